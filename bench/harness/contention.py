@@ -57,8 +57,8 @@ def contention(run):
             said = {**peer.described(), **as_peer(name)}
             try:
                 members.append({**said, **one_peer(run, peer, nodes, case, max(1, run.rounds // 4))})
-            except Failed as fault:
-                members.append({**said, "stuck": str(fault)})
+            except Failed as error:
+                members.append({**said, "stuck": str(error)})
             nodes.forget(peer.name)
             progress(i + 1, len(chosen))
         cases.append({"processes": processes, "workers": workers, "members": members})

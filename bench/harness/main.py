@@ -131,8 +131,8 @@ def draw(out, progress):
     try:
         output([ROOT / "bench/report/make", out / "results.json"], timeout=120)
         progress.say(f"{out}/report.html")
-    except Failed as fault:
-        progress.say(f"no page of {out}/results.json: {fault}")
+    except Failed as error:
+        progress.say(f"no page of {out}/results.json: {error}")
 
 
 def on_stop(what):
@@ -168,8 +168,8 @@ def supervised(command: str, work: Callable[[], int]) -> int:
             on_stop(not_now)
             # Ends all processes before the final message, so that this message is the last line of the output.
             end_all()
-    except (Failed, OSError, RedisError) as fault:
-        Progress().say(f"{command}: {fault}")
+    except (Failed, OSError, RedisError) as error:
+        Progress().say(f"{command}: {error}")
         return 69
     except KeyboardInterrupt:
         Progress().say(f"{command}: stopped")

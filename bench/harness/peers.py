@@ -52,8 +52,8 @@ class Npm:
             for name, (kind, _) in NPM.items():
                 output([self._run, place, "--mode", "check", "--peer", kind])
                 self._loads.append(name)
-        except Failed as fault:
-            self.missing = str(fault)
+        except Failed as error:
+            self.missing = str(error)
 
     def peers(self):
         return {name: Peer(name, NPM[name][1], [self._run, self._place], peer=NPM[name][0], min_share=0.2)

@@ -44,8 +44,8 @@ async def output(argv, env=None, timeout=60):
     try:
         process = await begin(argv, env, stdin=asyncio.subprocess.DEVNULL, stdout=asyncio.subprocess.PIPE,
                               stderr=asyncio.subprocess.PIPE)
-    except OSError as fault:
-        raise Failed(f"{argv[0]} cannot be run: {fault.strerror}") from None
+    except OSError as error:
+        raise Failed(f"{argv[0]} cannot be run: {error.strerror}") from None
     try:
         out, err = await asyncio.wait_for(process.communicate(), timeout)
     except asyncio.TimeoutError:

@@ -108,8 +108,8 @@ async def left_out(series, args, build, programs, adapters):
             programs["redlock_old"] = find_old(args.old, "redlock")
         if series.adapter:
             adapters[series.adapter] = await install(series.adapter, build)
-    except Failed as fault:
-        return str(fault)
+    except Failed as error:
+        return str(error)
     return None
 
 
@@ -140,8 +140,8 @@ async def run(args, place, watcher):
                 await Names.start(place)
             if series.database:
                 databases[series.id] = await find_database(series.database, place / series.id, ROOT)
-        except Failed as fault:
-            why = str(fault)
+        except Failed as error:
+            why = str(error)
         if why:
             if args.series:
                 raise Failed(f"{series.id}: {why}")
@@ -189,8 +189,8 @@ async def report(out, terminal):
     try:
         await output([ROOT / "chaos/report/make", out], timeout=300)
         terminal.say(f"the report: {out}/report.html")
-    except Failed as fault:
-        terminal.say(f"no report: {fault}")
+    except Failed as error:
+        terminal.say(f"no report: {error}")
 
 
 def main(argv):
@@ -211,11 +211,11 @@ def main(argv):
     watcher.tell(remove=str(place))
     try:
         return asyncio.run(until_told(run(args, place, watcher)))
-    except Failed as fault:
-        Terminal().say(f"chaos/run: {fault}")
+    except Failed as error:
+        Terminal().say(f"chaos/run: {error}")
         return 69
-    except (Broken, RedisError, OSError) as fault:
-        Terminal().say(f"chaos/run: stopped: {fault}")
+    except (Broken, RedisError, OSError) as error:
+        Terminal().say(f"chaos/run: stopped: {error}")
         return 70
     except asyncio.CancelledError:
         Terminal().say("chaos/run: stopped; everything is being cleaned up")

@@ -89,11 +89,11 @@ def main(what, argv):
         return 64
     try:
         return asyncio.run(until_told(bring_up(Path(__file__).resolve().parents[2]))) if what == "up" else take_down()
-    except Failed as fault:
-        print(f"chaos/{what}: {fault}", file=sys.stderr)
+    except Failed as error:
+        print(f"chaos/{what}: {error}", file=sys.stderr)
         return 69
-    except (Broken, OSError) as fault:
-        print(f"chaos/{what}: stopped: {fault}", file=sys.stderr)
+    except (Broken, OSError) as error:
+        print(f"chaos/{what}: stopped: {error}", file=sys.stderr)
         return 70
     except asyncio.CancelledError:
         print(f"chaos/{what}: stopped; what was up is taken down", file=sys.stderr)

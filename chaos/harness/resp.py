@@ -42,9 +42,9 @@ class Redis:
         async with self._turn:
             try:
                 return await asyncio.wait_for(self._exchange_on_any(commands), timeout)
-            except (OSError, EOFError, asyncio.TimeoutError, ConnectionError) as fault:
+            except (OSError, EOFError, asyncio.TimeoutError, ConnectionError) as error:
                 self.close()
-                raise ConnectionError(f"{self.host}:{self.port}: {fault or 'no answer in time'}") from None
+                raise ConnectionError(f"{self.host}:{self.port}: {error or 'no answer in time'}") from None
             except asyncio.CancelledError:
                 self.close()
                 raise

@@ -48,9 +48,9 @@ def print_table(directory):
         verdicts = {s["id"]: json.loads((directory / "series" / s["id"] / "verdict.json").read_text(encoding="utf-8"))
                     for s in run["series"]}
         lines = list(table_of(run, verdicts))
-    except (OSError, ValueError, KeyError, TypeError) as fault:
+    except (OSError, ValueError, KeyError, TypeError) as error:
         print(f"chaos/run: --table: {directory} is not the directory of a run that is over: "
-              f"{type(fault).__name__}: {fault}", file=sys.stderr)
+              f"{type(error).__name__}: {error}", file=sys.stderr)
         return 65
     print("\n".join(lines))
     return 0

@@ -9,7 +9,7 @@
 namespace redlock::chaos {
 namespace {
 
-std::string fault(const std::string& what) {
+std::string error(const std::string& what) {
   return fmt::format(R"({{"ok":false,"error":"{}"}})", what);
 }
 
@@ -136,15 +136,15 @@ std::string obey(Proxy& proxy, const std::string& line) {
   if (arguments.size() > 2 && arguments[0] == "listener") {
     const auto at = number(arguments[1]);
     if (!at || static_cast<std::size_t>(*at) >= proxy.listeners.size())
-      return fault("there is no such listener");
+      return error("there is no such listener");
     listeners = {proxy.listeners[static_cast<std::size_t>(*at)].get()};
     arguments.erase(arguments.begin(), arguments.begin() + 2);
   } else {
     for (const auto& listener : proxy.listeners) listeners.push_back(listener.get());
   }
-  if (arguments.empty()) return fault("an empty line is no command");
+  if (arguments.empty()) return error("an empty line is no command");
   if (!to_proxy(proxy, arguments) && !to_listeners(proxy, listeners, arguments))
-    return fault("no such command; see commands.h");
+    return error("no such command; see commands.h");
   return report(proxy);
 }
 

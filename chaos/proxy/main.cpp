@@ -99,10 +99,10 @@ int main(int argc, char** argv) {
   try {
     app.parse(argc, argv);
     return redlock::chaos::run(upstream, listen, seed);
-  } catch (const CLI::ParseError& fault) {
-    return app.exit(fault) == 0 ? 0 : redlock::chaos::kUsage;
-  } catch (const std::exception& fault) {
-    std::fprintf(stderr, "chaos_proxy: %s\n", fault.what());
+  } catch (const CLI::ParseError& error) {
+    return app.exit(error) == 0 ? 0 : redlock::chaos::kUsage;
+  } catch (const std::exception& error) {
+    std::fprintf(stderr, "chaos_proxy: %s\n", error.what());
     return redlock::chaos::kFailed;
   }
 }

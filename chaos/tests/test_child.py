@@ -67,7 +67,7 @@ class ProxyTest(unittest.IsolatedAsyncioTestCase):
     async def test_proxy_that_does_not_answer_is_reported_and_ended(self):
         silent = proxy.Proxy("none", "none", 1, 1)
         silent._process = await child.spawn(["sleep", "600"], stdin=asyncio.subprocess.PIPE, stdout=asyncio.subprocess.PIPE)
-        with mock.patch.object(proxy, "PATIENCE_S", 0.05):
+        with mock.patch.object(proxy, "TIMEOUT_S", 0.05):
             with self.assertRaisesRegex(child.Broken, "none did not answer"):
                 await silent.tell("counters")
             await silent.end()

@@ -49,7 +49,7 @@ class Transport {
   // Sends one command. Its reply is added to `answers`.
   void raw(const std::vector<std::string_view>& arguments, core::Micros timeout = kWaitTimeout);
 
-  // Runs the loop until `over` returns true. Returns false after kPatience.
+  // Runs the loop until `over` returns true. Returns false after kWaitTimeout.
   bool run_until(const std::function<bool()>& over);
   bool run_for_replies(std::size_t count);
   bool run_until_up() {

@@ -175,7 +175,7 @@ TEST(MultiLeaseRing, AllAreServedWhileServersAreKilled) {
   }
   EXPECT_EQ(sections, kCallers * kSections);
   EXPECT_EQ(overlaps, 0);
-  EXPECT_TRUE(crossings.faults(SIZE_MAX).empty());
+  EXPECT_TRUE(crossings.violations(SIZE_MAX).empty());
   RecordProperty("most_overtaken", std::to_string(crossings.max_overtaken()));
   std::printf("nobody was overtaken more than %zu times\n", crossings.max_overtaken());
 }

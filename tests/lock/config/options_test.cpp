@@ -31,14 +31,14 @@ ClientOptions good() {
   return options;
 }
 
-std::string faults(const ClientOptions& options) {
+std::string errors(const ClientOptions& options) {
   const auto error = validate(options);
   if (!error) return "";
   EXPECT_EQ(error->code, ErrorCode::invalid);
   return error->detail;
 }
 
-std::string faults(const AcquireOptions& options, const ClientOptions& client = good()) {
+std::string errors(const AcquireOptions& options, const ClientOptions& client = good()) {
   const auto error = validate(options, client);
   if (!error) return "";
   EXPECT_EQ(error->code, ErrorCode::invalid);
@@ -48,11 +48,11 @@ std::string faults(const AcquireOptions& options, const ClientOptions& client = 
 std::string faults_with_nodes(std::vector<std::string> nodes) {
   auto options = good();
   options.nodes = std::move(nodes);
-  return faults(options);
+  return errors(options);
 }
 
 TEST(ClientOptions, DefaultsWithNodesAreValid) {
-  EXPECT_EQ(faults(good()), "");
+  EXPECT_EQ(errors(good()), "");
   EXPECT_EQ(faults_with_nodes({"redis://a"}), "");
   EXPECT_EQ(faults_with_nodes({"unix:///a", "redis://a", "redis://a:1", "redis://[::1]"}), "");
 }
@@ -103,17 +103,17 @@ TEST(ClientOptions, InvalidNodesAreNotReportedAsDuplicates) {
 TEST(ClientOptions, AUserNeedsAPassword) {
   auto options = good();
   options.nodes[1] = "redis://joe@b";
-  EXPECT_TRUE(mentions(faults(options), {"node 2", "b:6379", "password", "user:@host"}));
+  EXPECT_TRUE(mentions(errors(options), {"node 2", "b:6379", "password", "user:@host"}));
   options.password = "pw";
-  EXPECT_EQ(faults(options), "");
+  EXPECT_EQ(errors(options), "");
   options = good();
   options.nodes = {"postgresql://joe@b/shop"};  // may know its user by the name of the system's user
-  EXPECT_EQ(faults(options), "");
+  EXPECT_EQ(errors(options), "");
   options = good();
   options.user = "joe";
-  EXPECT_TRUE(mentions(faults(options), {"user", "password"}));
+  EXPECT_TRUE(mentions(errors(options), {"user", "password"}));
   options.password = "";
-  EXPECT_EQ(faults(options), "");
+  EXPECT_EQ(errors(options), "");
 }
 
 TEST(ClientOptions, DurationsHaveLimits) {
@@ -126,15 +126,15 @@ TEST(ClientOptions, DurationsHaveLimits) {
     for (const auto wrong : {0ms, -1ms, milliseconds::min()}) {
       auto options = good();
       options.*member = wrong;
-      EXPECT_TRUE(mentions(faults(options), {name, "minimum", "1ms"}));
+      EXPECT_TRUE(mentions(errors(options), {name, "minimum", "1ms"}));
     }
     auto options = good();
     options.*member = milliseconds::max();
-    EXPECT_TRUE(mentions(faults(options), {name, "10000h"}));
+    EXPECT_TRUE(mentions(errors(options), {name, "10000h"}));
     options.*member = 1ms;
-    EXPECT_EQ(faults(options), "");
+    EXPECT_EQ(errors(options), "");
     options.*member = 10000h;
-    EXPECT_EQ(faults(options), "");
+    EXPECT_EQ(errors(options), "");
   }
 }
 
@@ -145,7 +145,7 @@ TEST(ClientOptions, ReportsAllErrorsAtOnceAndNoPassword) {
   options.connect_timeout = -5s;
   options.max_waiters_per_name = 0;
   options.user = "u";
-  const auto text = faults(options);
+  const auto text = errors(options);
   EXPECT_TRUE(mentions(text, {"node 1", "65535"}));
   EXPECT_TRUE(mentions(text, {"node 3: a:6379/1", "same server", "node 2"}));
   EXPECT_TRUE(mentions(
@@ -175,20 +175,20 @@ TEST_F(ClientOptionsFiles, APasswordFileNeedsARegularFileWithAShortFirstLine) {
   auto options = good();
   options.password_file = write("good", "hunter2\nand more\n");
   options.user = "u";
-  EXPECT_EQ(faults(options), "");
+  EXPECT_EQ(errors(options), "");
   options.password = "hunter2";
-  EXPECT_TRUE(mentions(faults(options), {"'password'", "'password_file'"}));
+  EXPECT_TRUE(mentions(errors(options), {"'password'", "'password_file'"}));
   options.password.reset();
   options.password_file = write("empty", "\nhunter2\n");
-  EXPECT_TRUE(mentions(faults(options), {"first line", "empty"}));
+  EXPECT_TRUE(mentions(errors(options), {"first line", "empty"}));
   options.password_file = write("long", std::string(4096, 'x'));
-  EXPECT_TRUE(mentions(faults(options), {"4095 bytes"}));
+  EXPECT_TRUE(mentions(errors(options), {"4095 bytes"}));
   options.password_file = write("longest", std::string(4095, 'x'));
-  EXPECT_EQ(faults(options), "");
+  EXPECT_EQ(errors(options), "");
   options.password_file = directory_ + "/none";
-  EXPECT_THAT(faults(options), HasSubstr("No such file"));
+  EXPECT_THAT(errors(options), HasSubstr("No such file"));
   options.password_file = directory_;
-  EXPECT_TRUE(mentions(faults(options), {directory_, "regular file"}));
+  EXPECT_TRUE(mentions(errors(options), {directory_, "regular file"}));
 }
 
 // The same password, as editors, PowerShell and Windows save it.
@@ -246,28 +246,28 @@ TEST_F(ClientOptionsFiles, TlsOptionsMustFitEachOther) {
   auto options = good();
   const auto file = write("pem", "");
   options.tls.ca_file = file;
-  EXPECT_TRUE(mentions(faults(options), {"TLS", "rediss://", "?sslmode=verify-full"}));
+  EXPECT_TRUE(mentions(errors(options), {"TLS", "rediss://", "?sslmode=verify-full"}));
   options.nodes = {"rediss://a", "rediss://b", "rediss://c"};
-  EXPECT_EQ(faults(options), "");
+  EXPECT_EQ(errors(options), "");
   EXPECT_TRUE(warnings(options).empty());
   options.tls.certificate_file = file;
-  EXPECT_TRUE(mentions(faults(options), {"tls.certificate_file", "tls.key_file"}));
+  EXPECT_TRUE(mentions(errors(options), {"tls.certificate_file", "tls.key_file"}));
   options.tls.key_file = directory_ + "/none";
   options.tls.verify = false;
-  EXPECT_TRUE(mentions(faults(options),
+  EXPECT_TRUE(mentions(errors(options),
                        {"tls.ca_file", "tls.verify", "tls.key_file", options.tls.key_file, "No such"}));
   for (const auto& name :
        {std::string(254, 'a'), std::string("a\0b", 3), std::string("a b"), std::string("\n")}) {
     options.tls = {};
     options.tls.server_name = name;
-    EXPECT_TRUE(mentions(faults(options), {"tls.server_name", "host name"}));
+    EXPECT_TRUE(mentions(errors(options), {"tls.server_name", "host name"}));
   }
   options.tls.server_name = "a.example";
-  EXPECT_EQ(faults(options), "");
+  EXPECT_EQ(errors(options), "");
   options.tls = {};
   options.tls.verify = false;
   options.nodes[0] = "redis://a";
-  EXPECT_EQ(faults(options), "");
+  EXPECT_EQ(errors(options), "");
   ASSERT_EQ(warnings(options).size(), 2U);
   EXPECT_TRUE(mentions(warnings(options)[0], {"1 of 3", "without TLS"}));
   EXPECT_TRUE(mentions(warnings(options)[1], {"tls.verify"}));
@@ -291,7 +291,7 @@ TEST(ClientOptions, WarnsAboutUnwiseNumbersOfNodes) {
 }
 
 TEST(AcquireOptions, DefaultsAreValid) {
-  EXPECT_EQ(faults(AcquireOptions{}), "");
+  EXPECT_EQ(errors(AcquireOptions{}), "");
 }
 
 // A ttl is accepted exactly if it is longer than its drift, so that the lease has some validity (S2).
@@ -300,68 +300,68 @@ TEST(AcquireOptions, TtlIsLongerThanItsDrift) {
     AcquireOptions options;
     options.ttl = milliseconds{ms};
     const bool works = options.ttl > core::drift(options.ttl) + core::kSignalMargin;
-    EXPECT_EQ(faults(options).empty(), works) << ms;
+    EXPECT_EQ(errors(options).empty(), works) << ms;
   }
 }
 
 TEST(AcquireOptions, TtlIsAtMostMaxTtl) {
   AcquireOptions options;
   options.ttl = 30s;
-  EXPECT_EQ(faults(options), "");
+  EXPECT_EQ(errors(options), "");
   options.ttl = 30001ms;
-  EXPECT_TRUE(mentions(faults(options), {"ttl", "30001ms", "max_ttl", "30s"}));
+  EXPECT_TRUE(mentions(errors(options), {"ttl", "30001ms", "max_ttl", "30s"}));
   options.ttl = milliseconds::max();
-  EXPECT_TRUE(mentions(faults(options), {"ttl", "10000h"}));
+  EXPECT_TRUE(mentions(errors(options), {"ttl", "10000h"}));
 }
 
 TEST(AcquireOptions, MinValidityIsLessThanTtlLessDrift) {
   AcquireOptions options;
   options.ttl = 10s;  // the drift is 102 ms, so at most 9898 ms remain
   options.min_validity = 9897ms;
-  EXPECT_EQ(faults(options), "");
+  EXPECT_EQ(errors(options), "");
   options.min_validity = 9898ms;
-  EXPECT_TRUE(mentions(faults(options), {"min_validity", "9898ms", "ttl", "10s"}));
+  EXPECT_TRUE(mentions(errors(options), {"min_validity", "9898ms", "ttl", "10s"}));
   options.min_validity = -1ms;
-  EXPECT_TRUE(mentions(faults(options), {"min_validity", "negative"}));
+  EXPECT_TRUE(mentions(errors(options), {"min_validity", "negative"}));
   options.min_validity = milliseconds::max();
-  EXPECT_NE(faults(options), "");
+  EXPECT_NE(errors(options), "");
 }
 
 TEST(AcquireOptions, WaitAndMaxHoldHaveLimits) {
   AcquireOptions options;
   options.wait = 0ms;
   options.max_hold = 5ms;
-  EXPECT_EQ(faults(options), "");
+  EXPECT_EQ(errors(options), "");
   options.wait = -1ms;
   options.max_hold = 0ms;
-  EXPECT_TRUE(mentions(faults(options), {"wait", "-1ms", "max_hold", "0s", "5ms"}));
+  EXPECT_TRUE(mentions(errors(options), {"wait", "-1ms", "max_hold", "0s", "5ms"}));
   options.wait = milliseconds::max();
   options.max_hold = milliseconds::max();
-  EXPECT_TRUE(mentions(faults(options), {"wait", "max_hold", "10000h"}));
+  EXPECT_TRUE(mentions(errors(options), {"wait", "max_hold", "10000h"}));
 }
 
 TEST(AcquireOptions, MaxHoldMustExceedMinValidity) {
   AcquireOptions options;
   options.min_validity = 2s;
   options.max_hold = 2001ms;
-  EXPECT_EQ(faults(options), "");
+  EXPECT_EQ(errors(options), "");
   options.max_hold = 2s;
-  EXPECT_TRUE(mentions(faults(options), {"max_hold", "min_validity", "2s"}));
+  EXPECT_TRUE(mentions(errors(options), {"max_hold", "min_validity", "2s"}));
 }
 
 TEST(AcquireOptions, MinHoldIsAtMostMaxTtlAndMaxHold) {
   AcquireOptions options;
   options.min_hold = 30s;
-  EXPECT_EQ(faults(options), "");
+  EXPECT_EQ(errors(options), "");
   options.max_hold = 30s;
-  EXPECT_EQ(faults(options), "");
+  EXPECT_EQ(errors(options), "");
   options.max_hold = 29s;
-  EXPECT_TRUE(mentions(faults(options), {"min_hold", "30s", "max_hold", "29s"}));
+  EXPECT_TRUE(mentions(errors(options), {"min_hold", "30s", "max_hold", "29s"}));
   options.max_hold.reset();
   options.min_hold = 31s;
-  EXPECT_TRUE(mentions(faults(options), {"min_hold", "31s", "max_ttl", "30s", "release()"}));
+  EXPECT_TRUE(mentions(errors(options), {"min_hold", "31s", "max_ttl", "30s", "release()"}));
   options.min_hold = -1ms;
-  EXPECT_TRUE(mentions(faults(options), {"min_hold", "negative"}));
+  EXPECT_TRUE(mentions(errors(options), {"min_hold", "negative"}));
 }
 
 TEST(AcquireOptions, ReportsAllErrorsAtOnce) {
@@ -370,7 +370,7 @@ TEST(AcquireOptions, ReportsAllErrorsAtOnce) {
   options.wait = -1ms;
   options.min_validity = -1ms;
   options.max_hold = -1ms;
-  EXPECT_TRUE(mentions(faults(options), {"ttl", "wait", "-1ms", "min_validity", "negative", "max_hold"}));
+  EXPECT_TRUE(mentions(errors(options), {"ttl", "wait", "-1ms", "min_validity", "negative", "max_hold"}));
 }
 
 }  // namespace

@@ -58,10 +58,10 @@ struct Search {
   bool explore(const Play& play, std::vector<Deviation>& deviations) {
     ++runs;
     const Performance done = perform(play, deviations);
-    if (!done.faults.empty()) {
+    if (!done.violations.empty()) {
       for (const Deviation& one : deviations)
         std::printf("deviation %d at step %zu\n", static_cast<int>(one.kind), one.step);
-      std::puts(done.faults.front().c_str());
+      std::puts(done.violations.front().c_str());
       return false;
     }
     // A play with an audit has twice as many steps, so its damage counts as one of the deviations.

@@ -114,17 +114,17 @@ class Stage {
     std::vector<verify::Command> commands;
     for (const auto& entry : entries_) commands.push_back(entry.command);
     Performance done{steps, verify::breaches(commands)};
-    if (open_ > 0) done.faults.emplace_back("L2: a command has no answer");
+    if (open_ > 0) done.violations.emplace_back("L2: a command has no answer");
     // One node whose connections break is a minority. It does not keep the only take of a lock from its answer.
     const bool is_only_take = play.before.empty() && play.second.front().kind == verify::Command::Kind::get;
     if (is_only_take && broken_.count() <= 1 && !entries_.front().error.empty())
-      done.faults.push_back("A4: " + entries_.front().error);
+      done.violations.push_back("A4: " + entries_.front().error);
     // Doubts pass, and so does a race with another take.
     const bool has_only_takes =
         play.before.empty() && play.second.front().kind == verify::Command::Kind::take;
     for (const auto& entry : entries_)
       if (has_only_takes && broken_.empty() && !entry.error.empty())
-        done.faults.push_back("A4: " + entry.error);
+        done.violations.push_back("A4: " + entry.error);
     return done;
   }
 

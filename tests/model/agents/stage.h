@@ -42,7 +42,7 @@ struct Play {
 
 struct Performance {
   std::size_t steps = 0;
-  std::vector<std::string> faults;
+  std::vector<std::string> violations;
 };
 
 // The client of the library tries once for the lock, at the same time as the agents' clients begin. If a command has

@@ -207,7 +207,7 @@ std::string_view kind_of(std::string_view fault) {
 }
 
 bool has_fault(const Outcome& outcome, std::string_view kind) {
-  return std::any_of(outcome.faults.begin(), outcome.faults.end(),
+  return std::any_of(outcome.violations.begin(), outcome.violations.end(),
                      [&](const std::string& fault) { return kind_of(fault) == kind; });
 }
 

@@ -35,8 +35,8 @@ Outcome show(std::uint64_t seed, const Arguments& args, const Smaller& smaller, 
   static_cast<void>(smaller.apply(swarm));
   auto outcome = run(seed, swarm, false);
   say(report(seed, swarm, lines, args.replay(seed, smaller)));
-  std::printf("%zu faults, %llu events, trace hash %016llx\n", outcome.faults.size(), number(outcome.events),
-              number(outcome.trace_hash));
+  std::printf("%zu faults, %llu events, trace hash %016llx\n", outcome.violations.size(),
+              number(outcome.events), number(outcome.trace_hash));
   return outcome;
 }
 
@@ -48,17 +48,17 @@ void show_shrunk(std::uint64_t seed, const Arguments& args, std::string_view kin
 
 std::string_view wanted_kind(const Arguments& args, const Outcome& outcome) {
   const bool named = !args.expect.empty() && args.expect != "any" && has_fault(outcome, args.expect);
-  return named ? std::string_view(args.expect) : kind_of(outcome.faults.front());
+  return named ? std::string_view(args.expect) : kind_of(outcome.violations.front());
 }
 
 bool is_wanted(const Arguments& args, const Outcome& outcome) {
-  if (args.expect.empty() || args.expect == "any") return !outcome.faults.empty();
+  if (args.expect.empty() || args.expect == "any") return !outcome.violations.empty();
   return has_fault(outcome, args.expect);
 }
 
 int replay(const Arguments& args) {
   const auto outcome = show(args.from, args, args.smaller, args.trace ? SIZE_MAX : kLast);
-  if (args.shrink && !outcome.faults.empty()) show_shrunk(args.from, args, wanted_kind(args, outcome));
+  if (args.shrink && !outcome.violations.empty()) show_shrunk(args.from, args, wanted_kind(args, outcome));
   return is_wanted(args, outcome) == args.expect.empty() ? 1 : 0;
 }
 
@@ -93,7 +93,7 @@ class Sweep {
   void found(std::uint64_t seed, const Outcome& outcome) {
     ++found_;
     if (args_.keep_going) {
-      std::printf("FAULT seed %llu: %s\n", number(seed), outcome.faults.front().c_str());
+      std::printf("FAULT seed %llu: %s\n", number(seed), outcome.violations.front().c_str());
       std::fflush(stdout);
       return;
     }

@@ -62,9 +62,9 @@ class Simulation {
     world_.queue.run_until(world_.queue.now() + world_.swarm.delay_max * 2);
     observer_.check_leftovers(servers_);
     observer_.check_history();
-    for (const std::string& fault : changes_.faults()) observer_.fault(fault);
-    for (auto& fault : agent_history_.faults(world_.swarm, truth_, observer_.history()))
-      observer_.fault(std::move(fault));
+    for (const std::string& violation : changes_.violations()) observer_.violation(violation);
+    for (auto& violation : agent_history_.violations(world_.swarm, truth_, observer_.history()))
+      observer_.violation(std::move(violation));
     return outcome();
   }
 
@@ -224,7 +224,7 @@ class Simulation {
 
   Outcome outcome() {
     Outcome out;
-    out.faults = observer_.faults();
+    out.violations = observer_.violations();
     out.two_holders = observer_.two_holders();
     out.trace_hash = world_.trace.hash();
     out.calls = observer_.calls().count() + agent_history_.entries.size();
@@ -266,7 +266,7 @@ std::string report(std::uint64_t seed, const Swarm& swarm, std::size_t last_line
       "seed " + std::to_string(seed) + "\nreplay: " + replay + "\nswarm: " + swarm.describe() + "\n";
   const auto from = outcome.trace.size() > last_lines ? outcome.trace.size() - last_lines : 0;
   for (auto i = from; i < outcome.trace.size(); ++i) out += outcome.trace[i] + "\n";
-  for (const auto& fault : outcome.faults) out += "FAULT " + fault + "\n";
+  for (const auto& violation : outcome.violations) out += "FAULT " + violation + "\n";
   return out;
 }
 

@@ -12,8 +12,8 @@
 namespace redlock::sim {
 
 struct Outcome {
-  std::vector<std::string> faults;  // what the checkers report, such as a broken rule
-  bool two_holders = false;         // two clients held one lock (S1); false if only other rules were broken
+  std::vector<std::string> violations;  // what the checkers report, such as a broken rule
+  bool two_holders = false;  // two clients held one lock (S1); false if only other rules were broken
   std::uint64_t trace_hash = 0;
   std::uint64_t calls = 0;
   std::uint64_t grants = 0;

@@ -33,7 +33,7 @@ TEST(Simulation, NoSeedBreaksARule) {
     const auto outcome = run(seed, Swarm::draw(seed), false);
     calls += outcome.calls;
     grants += outcome.grants;
-    ASSERT_TRUE(outcome.faults.empty()) << report(seed, Swarm::draw(seed), 40, replay(seed));
+    ASSERT_TRUE(outcome.violations.empty()) << report(seed, Swarm::draw(seed), 40, replay(seed));
   }
   // If there were no calls and grants, the checks would prove nothing.
   EXPECT_GT(calls, count * 20);
@@ -47,8 +47,8 @@ TEST(Simulation, CallsForSeveralLocksBreakNoRule) {  // S9
     Swarm swarm = Swarm::draw(seed);
     swarm.use_several_names(seed);
     const auto outcome = run(seed, swarm, false);
-    ASSERT_TRUE(outcome.faults.empty()) << "sim_run --several --seed " << seed << '\n'
-                                        << outcome.faults.front();
+    ASSERT_TRUE(outcome.violations.empty()) << "sim_run --several --seed " << seed << '\n'
+                                            << outcome.violations.front();
   }
 }
 
@@ -58,7 +58,8 @@ TEST(Simulation, InARingEveryCallerIsServedAndOvertakenByFewOthers) {  // L6
   const auto count = from_environment("REDLOCK_SIM_SEEDS", 5000) * 3 / 50;
   for (std::uint64_t seed = 1; seed <= count; ++seed) {
     const auto outcome = run(seed, Swarm::draw_ring(seed), false);
-    ASSERT_TRUE(outcome.faults.empty()) << "sim_run --ring --seed " << seed << '\n' << outcome.faults.front();
+    ASSERT_TRUE(outcome.violations.empty()) << "sim_run --ring --seed " << seed << '\n'
+                                            << outcome.violations.front();
     most = std::max(most, outcome.max_overtaken);
   }
   RecordProperty("most_overtaken", std::to_string(most));
@@ -84,7 +85,7 @@ TEST(Simulation, ComesToRestIfProcessesArePausedAtTheEnd) {
   swarm.faults_stop = core::Micros{1000000};
   for (std::uint64_t seed = 1; seed <= 1500; ++seed) {
     const auto outcome = run(seed, swarm, false);
-    ASSERT_TRUE(outcome.faults.empty()) << "seed " << seed << ": " << outcome.faults.front();
+    ASSERT_TRUE(outcome.violations.empty()) << "seed " << seed << ": " << outcome.violations.front();
   }
 }
 
@@ -98,7 +99,7 @@ TEST(Simulation, DetachedLeasesStayValidIfClocksStop) {  // S1
     swarm.faults_stop = core::Micros{200000};
     if (seed % 4 == 0) swarm.use_several_names(seed);
     const auto outcome = run(seed, swarm, false);
-    ASSERT_TRUE(outcome.faults.empty()) << "seed " << seed << ": " << outcome.faults.front();
+    ASSERT_TRUE(outcome.violations.empty()) << "seed " << seed << ": " << outcome.violations.front();
   }
 }
 

@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 TEST(Calls, OneAnswerInTimeIsFine) {
   Calls calls;
   calls.answered(calls.began("a", "acquire x", 1s, 2s), 2s);
-  EXPECT_TRUE(calls.faults().empty());
+  EXPECT_TRUE(calls.violations().empty());
   EXPECT_TRUE(calls.unanswered().empty());
   EXPECT_EQ(calls.count(), 1U);
 }
@@ -29,20 +29,20 @@ TEST(Calls, ASecondAnswerIsAViolation) {
   const auto id = calls.began("a", "acquire x", 1s, std::nullopt);
   calls.answered(id, 2s);
   calls.answered(id, 2s);
-  EXPECT_EQ(calls.faults().size(), 1U);
+  EXPECT_EQ(calls.violations().size(), 1U);
 }
 
 TEST(Calls, AnAnswerWithoutACallIsAViolation) {
   Calls calls;
   calls.answered(7, 2s);
-  EXPECT_EQ(calls.faults().size(), 1U);
+  EXPECT_EQ(calls.violations().size(), 1U);
 }
 
 TEST(Calls, AnAnswerThatIsAMicrosecondLateIsAViolation) {
   Calls calls;
   calls.answered(calls.began("a", "acquire x", 1s, 2s), 2s + 1us);
-  ASSERT_EQ(calls.faults().size(), 1U);
-  EXPECT_EQ(calls.faults()[0], "a: acquire x, called at 1.000000, answered at 2.000001, due by 2.000000");
+  ASSERT_EQ(calls.violations().size(), 1U);
+  EXPECT_EQ(calls.violations()[0], "a: acquire x, called at 1.000000, answered at 2.000001, due by 2.000000");
 }
 
 TEST(Calls, ADeadProcessNeedNotAndMustNotAnswer) {
@@ -52,9 +52,9 @@ TEST(Calls, ADeadProcessNeedNotAndMustNotAnswer) {
   calls.died("a");
   EXPECT_EQ(calls.unanswered().size(), 1U);
   calls.answered(other, 1s);
-  EXPECT_TRUE(calls.faults().empty());
+  EXPECT_TRUE(calls.violations().empty());
   calls.answered(id, 1s);
-  EXPECT_EQ(calls.faults().size(), 1U);
+  EXPECT_EQ(calls.violations().size(), 1U);
 }
 
 }  // namespace

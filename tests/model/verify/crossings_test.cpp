@@ -1,5 +1,5 @@
 // Hand-written histories of calls for several locks. They show which call counts as overtaken, and when that
-// is a fault.
+// is a violation.
 #include "tests/support/verify/crossings.h"
 
 #include <gtest/gtest.h>
@@ -19,9 +19,9 @@ TEST(Crossings, OnlyALaterCallForACommonLockOvertakes) {
   calls.granted(bc, 5s);
   EXPECT_EQ(calls.max_overtaken(), 1U);
   calls.granted(ab, 6s);
-  EXPECT_TRUE(calls.faults(1).empty());
-  ASSERT_EQ(calls.faults(0).size(), 1U);
-  EXPECT_EQ(calls.faults(0)[0], "L6: the call of 1.000000 for a, b was overtaken 1 times");
+  EXPECT_TRUE(calls.violations(1).empty());
+  ASSERT_EQ(calls.violations(0).size(), 1U);
+  EXPECT_EQ(calls.violations(0)[0], "L6: the call of 1.000000 for a, b was overtaken 1 times");
   EXPECT_EQ(calls.longest_wait(), 5s);
 }
 
@@ -30,8 +30,8 @@ TEST(Crossings, ACallThatIsNeverServedIsAViolation) {
   calls.waits({"a"}, 1s);
   const auto gone = calls.waits({"a"}, 1s);
   calls.gives_up(gone);
-  ASSERT_EQ(calls.faults(9).size(), 1U);
-  EXPECT_EQ(calls.faults(9)[0], "L6: the call of 1.000000 for a waits to the end, overtaken 0 times");
+  ASSERT_EQ(calls.violations(9).size(), 1U);
+  EXPECT_EQ(calls.violations(9)[0], "L6: the call of 1.000000 for a waits to the end, overtaken 0 times");
 }
 
 }  // namespace

@@ -41,14 +41,14 @@ class PromisesTest : public testing::Test {
     promises_.granted("p", kToken, report(at + kTtl, at + 1ms), 0us);
   }
   void expect(const std::string& only) {
-    ASSERT_EQ(faults_.size(), only.empty() ? 0U : 1U) << (faults_.empty() ? "" : faults_.back());
+    ASSERT_EQ(violations_.size(), only.empty() ? 0U : 1U) << (violations_.empty() ? "" : violations_.back());
     if (!only.empty()) {
-      EXPECT_EQ(faults_[0].rfind(only, 0), 0U) << faults_[0];
+      EXPECT_EQ(violations_[0].rfind(only, 0), 0U) << violations_[0];
     }
   }
 
-  std::vector<std::string> faults_;
-  Promises promises_{3, [this](std::string text) { faults_.push_back(std::move(text)); }};
+  std::vector<std::string> violations_;
+  Promises promises_{3, [this](std::string text) { violations_.push_back(std::move(text)); }};
 };
 
 TEST_F(PromisesTest, AGrantByAQuorumAtTheLatestEndIsFine) {
@@ -111,8 +111,8 @@ TEST_F(PromisesTest, S2CatchesAnEndThatIsAMicrosecondTooLate) {
   send(Kind::vote, 1, 1s);
   votes(1, 3);
   promises_.granted("p", kToken, report(1s + kTtl + 1us, 2s), 0us);
-  ASSERT_FALSE(faults_.empty());
-  EXPECT_EQ(faults_[0], "S2: p was granted with an end beyond T0 + ttl - drift by 1 us");
+  ASSERT_FALSE(violations_.empty());
+  EXPECT_EQ(violations_[0], "S2: p was granted with an end beyond T0 + ttl - drift by 1 us");
 }
 
 TEST_F(PromisesTest, S2LimitsTheEndOnBothClocks) {
@@ -121,8 +121,8 @@ TEST_F(PromisesTest, S2LimitsTheEndOnBothClocks) {
   auto wrong = report(1s + kTtl, 2s);
   wrong.end.raw += 1us;
   promises_.granted("p", kToken, wrong, 0us);
-  ASSERT_FALSE(faults_.empty());
-  EXPECT_EQ(faults_[0].rfind("S2: ", 0), 0U);
+  ASSERT_FALSE(violations_.empty());
+  EXPECT_EQ(violations_[0].rfind("S2: ", 0), 0U);
 }
 
 TEST_F(PromisesTest, S2TakesT0FromTheFirstSendOfTheRound) {
@@ -130,15 +130,15 @@ TEST_F(PromisesTest, S2TakesT0FromTheFirstSendOfTheRound) {
   EXPECT_FALSE(send(Kind::vote, 1, 2s));
   votes(1, 3);
   promises_.granted("p", kToken, report(2s + kTtl, 3s), 0us);
-  ASSERT_FALSE(faults_.empty());
-  EXPECT_EQ(faults_[0].rfind("S2: ", 0), 0U);
+  ASSERT_FALSE(violations_.empty());
+  EXPECT_EQ(violations_[0].rfind("S2: ", 0), 0U);
 }
 
 TEST_F(PromisesTest, S2CatchesAGrantWithTooLittleValidity) {
   for (const auto& [read, min, wrong] :
        {std::tuple{1s + kTtl, 0us, true}, {1s + kTtl - 1us, 0us, false}, {1s + kTtl - 1us, 2us, true}}) {
-    faults_.clear();
-    promises_ = {3, [this](std::string text) { faults_.push_back(std::move(text)); }};
+    violations_.clear();
+    promises_ = {3, [this](std::string text) { violations_.push_back(std::move(text)); }};
     send(Kind::vote, 1, 1s);
     votes(1, 2);
     promises_.granted("p", kToken, report(1s + kTtl, read), min);
@@ -210,8 +210,8 @@ TEST_F(PromisesTest, S3CatchesShortening) {
 
 TEST_F(PromisesTest, S3CatchesRevival) {
   for (const auto late : {0us, 1us}) {
-    faults_.clear();
-    promises_ = {3, [this](std::string text) { faults_.push_back(std::move(text)); }};
+    violations_.clear();
+    promises_ = {3, [this](std::string text) { violations_.push_back(std::move(text)); }};
     grant();
     send(Kind::vote, 2, 5s);
     votes(2, 2);
@@ -280,7 +280,7 @@ TEST_F(PromisesTest, AfterDeathReleaseOrDetachNoLossNeedBeReported) {
   promises_.died("p");
   promises_.finish();
   expect("");
-  promises_ = {3, [this](std::string text) { faults_.push_back(std::move(text)); }};
+  promises_ = {3, [this](std::string text) { violations_.push_back(std::move(text)); }};
   grant();
   promises_.let_go("p", kToken);
   EXPECT_FALSE(promises_.lost("p", kToken, 99s));
@@ -294,16 +294,17 @@ TEST_F(PromisesTest, AnAdoptionNeedsARoundOfItsOwn) {
   promises_.let_go("p", kToken);
   promises_.adopts(kToken);
   promises_.granted("p", kToken, report(1s + kTtl, 4s), 0us);
-  ASSERT_EQ(faults_.size(), 2U);  // also S2: the process that adopts has sent no round that allows this end
-  EXPECT_EQ(faults_[1].rfind("S7: ", 0), 0U);
+  ASSERT_EQ(violations_.size(),
+            2U);  // also S2: the process that adopts has sent no round that allows this end
+  EXPECT_EQ(violations_[1].rfind("S7: ", 0), 0U);
 }
 
 TEST_F(PromisesTest, CatchesASecondGrantAndOneWithoutARequest) {
   grant();
   promises_.granted("p", kToken, report(1s + kTtl, 2s), 0us);
-  ASSERT_FALSE(faults_.empty());
-  EXPECT_EQ(faults_[0], "granted twice: t1.7");
-  faults_.clear();
+  ASSERT_FALSE(violations_.empty());
+  EXPECT_EQ(violations_[0], "granted twice: t1.7");
+  violations_.clear();
   promises_.granted("p", {1, 8}, report(1s, 0s), 0us);
   expect("p was granted a token that was never sent");
 }

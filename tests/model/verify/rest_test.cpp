@@ -16,11 +16,11 @@ TEST(Progress, EveryExpectedCallHasToSucceed) {
   progress.succeeded("p", "x");
   progress.succeeded("q", "x");
   EXPECT_FALSE(progress.done());
-  ASSERT_EQ(progress.faults().size(), 1U);
-  EXPECT_EQ(progress.faults()[0], "no progress: p could not get y after faults had stopped");
+  ASSERT_EQ(progress.violations().size(), 1U);
+  EXPECT_EQ(progress.violations()[0], "no progress: p could not get y after faults had stopped");
   progress.succeeded("p", "y");
   EXPECT_TRUE(progress.done());
-  EXPECT_TRUE(progress.faults().empty());
+  EXPECT_TRUE(progress.violations().empty());
 }
 
 TEST(Progress, EachExpectedCallNeedsItsOwnSuccess) {
@@ -29,7 +29,7 @@ TEST(Progress, EachExpectedCallNeedsItsOwnSuccess) {
   progress.expects("p", "x");
   progress.succeeded("p", "x");
   progress.succeeded("q", "x");
-  EXPECT_EQ(progress.faults().size(), 1U);
+  EXPECT_EQ(progress.violations().size(), 1U);
   progress.succeeded("p", "x");
   progress.succeeded("p", "x");
   EXPECT_TRUE(progress.done());
@@ -39,20 +39,20 @@ TEST(Progress, WorkThatDoesNotEndIsAViolation) {
   Progress progress;
   progress.stuck("clean-up");
   EXPECT_TRUE(progress.done());
-  ASSERT_EQ(progress.faults().size(), 1U);
-  EXPECT_EQ(progress.faults()[0], "no progress: clean-up did not come to rest after faults had stopped");
+  ASSERT_EQ(progress.violations().size(), 1U);
+  EXPECT_EQ(progress.violations()[0], "no progress: clean-up did not come to rest after faults had stopped");
 }
 
 TEST(Leftovers, AKeyThatStaysIsAViolationUnlessItsOwnerIsExcused) {
   Leftovers leftovers;
-  EXPECT_TRUE(leftovers.faults().empty());
+  EXPECT_TRUE(leftovers.violations().empty());
   leftovers.found("node1", "lock:x", {1, 7});
   leftovers.found("node2", "lock:y", {1, 8});
-  EXPECT_EQ(leftovers.faults().size(), 2U);
+  EXPECT_EQ(leftovers.violations().size(), 2U);
   leftovers.excuse({1, 8});
   leftovers.excuse({2, 7});
-  ASSERT_EQ(leftovers.faults().size(), 1U);
-  EXPECT_EQ(leftovers.faults()[0], "L3: node1 still has lock:x of t1.7");
+  ASSERT_EQ(leftovers.violations().size(), 1U);
+  EXPECT_EQ(leftovers.violations()[0], "L3: node1 still has lock:x of t1.7");
 }
 
 }  // namespace

@@ -21,10 +21,10 @@ class TurnsTest : public testing::Test {
     turns_.ended("x", who, to);
   }
   void expect(const std::string& only) {
-    const auto faults = turns_.faults();
-    ASSERT_EQ(faults.size(), only.empty() ? 0U : 1U) << (faults.empty() ? "" : faults.back());
+    const auto violations = turns_.violations();
+    ASSERT_EQ(violations.size(), only.empty() ? 0U : 1U) << (violations.empty() ? "" : violations.back());
     if (!only.empty()) {
-      EXPECT_EQ(faults[0], only);
+      EXPECT_EQ(violations[0], only);
     }
   }
   // Makes all clients wait, each 11 ms after the one before. Each letter of `all` is a client.
@@ -81,9 +81,9 @@ TEST_F(TurnsTest, StarvationIsReportedOnce) {
     section("b", at, at + 1s);
   }
   turns_.granted("x", "a", 20s);
-  const auto faults = turns_.faults();
-  ASSERT_EQ(faults.size(), 2U);  // the first fault: the lock was free for 1 s before b came
-  EXPECT_EQ(faults[1], "L5: a waits for x at 2.000000, overtaken 2 times");
+  const auto violations = turns_.violations();
+  ASSERT_EQ(violations.size(), 2U);  // the first fault: the lock was free for 1 s before b came
+  EXPECT_EQ(violations[1], "L5: a waits for x at 2.000000, overtaken 2 times");
 }
 
 TEST_F(TurnsTest, WithManyWaitingClientsTheBoundIsWider) {

@@ -13,15 +13,15 @@ Calls::Id Calls::began(std::string who, std::string what, TrueTime at, std::opti
 void Calls::answered(Id id, TrueTime at) {
   const auto found = open_.find(id);
   if (found == open_.end()) {
-    faults_.push_back(
+    violations_.push_back(
         "call " + std::to_string(id) + " answered at " + seconds(at) +
         (id < next_ ? " though it had been answered or its process was dead" : " was never made"));
     return;
   }
   const auto& call = found->second;
   if (call.deadline && at > *call.deadline) {
-    faults_.push_back(call.who + ": " + call.what + ", called at " + seconds(call.began) + ", answered at " +
-                      seconds(at) + ", due by " + seconds(*call.deadline));
+    violations_.push_back(call.who + ": " + call.what + ", called at " + seconds(call.began) +
+                          ", answered at " + seconds(at) + ", due by " + seconds(*call.deadline));
   }
   open_.erase(found);
 }

@@ -21,11 +21,11 @@ class Calls {
   // ends.
   Id began(std::string who, std::string what, TrueTime at, std::optional<TrueTime> deadline);
   void answered(Id id, TrueTime at);
-  // Records that the process `who` died. Its calls need no answer any more, and an answer is now a fault.
+  // Records that the process `who` died. Its calls need no answer any more, and an answer is now a violation.
   void died(const std::string& who);
 
   // Reports calls that were answered twice, late, or after the death of their process.
-  [[nodiscard]] const std::vector<std::string>& faults() const { return faults_; }
+  [[nodiscard]] const std::vector<std::string>& violations() const { return violations_; }
   // Lists the calls without an answer, the oldest first, one line each. At the end of a run each of them is a
   // fault.
   [[nodiscard]] std::vector<std::string> unanswered() const;
@@ -39,7 +39,7 @@ class Calls {
     std::optional<TrueTime> deadline;
   };
   std::map<Id, Open> open_;
-  std::vector<std::string> faults_;
+  std::vector<std::string> violations_;
   Id next_ = 0;
 };
 

@@ -31,7 +31,7 @@ std::string Crossings::describe(const Waiting& call) {
   return "L6: the call of " + seconds(call.began) + " for " + names;
 }
 
-std::vector<std::string> Crossings::faults(std::size_t limit) const {
+std::vector<std::string> Crossings::violations(std::size_t limit) const {
   std::vector<std::string> lines;
   for (const Waiting& call : served_)
     if (call.overtaken > limit)

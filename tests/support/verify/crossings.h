@@ -24,7 +24,7 @@ class Crossings {
   void granted(Id call, TrueTime at);
 
   // Reports the calls that were overtaken more than `limit` times, and those that still wait.
-  [[nodiscard]] std::vector<std::string> faults(std::size_t limit) const;
+  [[nodiscard]] std::vector<std::string> violations(std::size_t limit) const;
   // The most times that one call was overtaken.
   [[nodiscard]] std::size_t max_overtaken() const { return max_overtaken_; }
   // The longest time from a call to its grant.

@@ -27,7 +27,7 @@ class KeptTokens {
   // Records that `node` voted for the lease, or confirmed its fencing token. `value` is the fencing counter
   // that the node stored. It is 0 if the node had no key of this lease, or stored no counter.
   void kept(TokenId lease, int node, std::uint64_t value);
-  // Returns a description of the fault if too few nodes have stored the granted token.
+  // Returns a description of the violation if too few nodes have stored the granted token.
   [[nodiscard]] std::optional<std::string> granted(const std::string& who, TokenId lease,
                                                    std::uint64_t fencing) const;
 

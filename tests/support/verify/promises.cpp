@@ -27,15 +27,15 @@ std::string brief(TokenId token) {
 bool Promises::sent(const std::string& who, TokenId token, const Request& request) {
   auto& lease = leases_[token];
   if (lease.who.empty()) lease.who = who;
-  if (lease.who != who) fault_("S4: " + who + " sends for a token of another process");
+  if (lease.who != who) violation_("S4: " + who + " sends for a token of another process");
   if (request.kind == Kind::clean_up) {
     lease.cleaning = true;
     return false;
   }
-  if (lease.cleaning) fault_("S3: " + who + " raises " + brief(token) + " after its clean-up began");
+  if (lease.cleaning) violation_("S3: " + who + " raises " + brief(token) + " after its clean-up began");
   if (request.kind == Kind::confirm) return false;
   if (request.timeout > request.ttl / 4)
-    fault_("a node may take longer than ttl/4: " + std::to_string(request.timeout.count()) + " us");
+    violation_("a node may take longer than ttl/4: " + std::to_string(request.timeout.count()) + " us");
   if (!lease.rounds.empty() && lease.rounds.back().id == request.round) return false;
   const TrueTime ttl = request.ttl - drift(request.ttl);
   const bool is_heartbeat = request.kind == Kind::heartbeat;
@@ -53,7 +53,7 @@ void Promises::voted(TokenId token, const RoundId& round, int node, bool may_cou
 Promises::Lease* Promises::find(const std::string& who, TokenId token, std::string_view what) {
   const auto found = leases_.find(token);
   if (found != leases_.end()) return &found->second;
-  fault_(who + " " + std::string(what) + " a token that was never sent");
+  violation_(who + " " + std::string(what) + " a token that was never sent");
   return nullptr;
 }
 
@@ -74,8 +74,8 @@ Promises::Source Promises::learn_end(const std::string& who, Lease& lease, const
   const auto allows = [&](const Round& r) { return beyond(report.end, r.promise) == TrueTime{0}; };
   if (std::none_of(rounds.begin(), rounds.end(), allows)) {
     const auto by = rounds.empty() ? TrueTime{0} : beyond(report.end, rounds.back().promise);
-    fault_("S2: " + who + " " + std::string(what) + " with an end beyond T0 + ttl - drift by " +
-           std::to_string(by.count()) + " us");
+    violation_("S2: " + who + " " + std::string(what) + " with an end beyond T0 + ttl - drift by " +
+               std::to_string(by.count()) + " us");
   }
   Source source;
   // The client reports either the end that the lease already had, or a new one. A new end needs a round with
@@ -85,8 +85,9 @@ Promises::Source Promises::learn_end(const std::string& who, Lease& lease, const
                                [&](const Round& r) { return allows(r) && carries(lease, r, report.end); });
   if (by != rounds.end()) source.round = static_cast<std::size_t>(by - rounds.begin());
   if (!source.in_force && !source.round)
-    fault_("S7: " + who + " " + std::string(what) + " by a round without a quorum of votes that count, at " +
-           seconds(report.own) + " of its time");
+    violation_("S7: " + who + " " + std::string(what) +
+               " by a round without a quorum of votes that count, at " + seconds(report.own) +
+               " of its time");
   lease.end = report.end;
   lease.due = report.due;
   return source;
@@ -96,7 +97,7 @@ Promises::Source Promises::granted(const std::string& who, TokenId token, const 
                                    TrueTime min_left) {
   Lease* lease = find(who, token, "was granted");
   if (lease == nullptr) return {};
-  if (lease->held) fault_("granted twice: " + brief(token));
+  if (lease->held) violation_("granted twice: " + brief(token));
   // Call learn_end() before `held` is set. If a lease is held, learn_end() also accepts its previous end. A
   // new lease has no previous end.
   const auto source = learn_end(who, *lease, report, "was granted");
@@ -104,7 +105,7 @@ Promises::Source Promises::granted(const std::string& who, TokenId token, const 
   lease->let_go = false;
   const auto remains = left(report.end, report.read);
   if (remains <= TrueTime{0} || remains < min_left)
-    fault_("S2: " + who + " was granted a lease with " + std::to_string(remains.count()) + " us left");
+    violation_("S2: " + who + " was granted a lease with " + std::to_string(remains.count()) + " us left");
   return source;
 }
 
@@ -112,10 +113,10 @@ std::optional<Promises::Source> Promises::extended(const std::string& who, Token
                                                    const Report& report) {
   Lease* lease = find(who, token, "extended");
   if (lease == nullptr || lease->let_go) return std::nullopt;
-  if (!lease->held) fault_("extended after its end: " + brief(token));
+  if (!lease->held) violation_("extended after its end: " + brief(token));
   if (left(report.end, report.read) < left(lease->end, report.read))
-    fault_("S3: an extension shortened " + brief(token));
-  if (report.own > lease->due) fault_("S3: an expired lease was revived: " + brief(token));
+    violation_("S3: an extension shortened " + brief(token));
+  if (report.own > lease->due) violation_("S3: an expired lease was revived: " + brief(token));
   return learn_end(who, *lease, report, "was extended");
 }
 
@@ -124,11 +125,11 @@ bool Promises::lost(const std::string& who, TokenId token, TrueTime own) {
   // A lease may end in the same loop iteration in which its holder releases it. The client may then still
   // report the loss, which is no fault.
   if (lease == nullptr || lease->let_go) return false;
-  if (!lease->held) fault_("lost after its end: " + brief(token));
+  if (!lease->held) violation_("lost after its end: " + brief(token));
   lease->held = false;
   if (own > lease->due)
-    fault_("L4: " + who + " was told of the loss of " + brief(token) + " at " + seconds(own) +
-           " of its time, due by " + seconds(lease->due));
+    violation_("L4: " + who + " was told of the loss of " + brief(token) + " at " + seconds(own) +
+               " of its time, due by " + seconds(lease->due));
   return true;
 }
 
@@ -151,7 +152,7 @@ void Promises::died(const std::string& who) {
 
 void Promises::finish() {
   for (const auto& [token, lease] : leases_)
-    if (lease.held) fault_("L4: nobody was told that " + brief(token) + " is over");
+    if (lease.held) violation_("L4: nobody was told that " + brief(token) + " is over");
 }
 
 }  // namespace redlock::verify

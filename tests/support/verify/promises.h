@@ -87,8 +87,8 @@ class Promises {
     std::optional<std::size_t> round;
   };
 
-  Promises(int nodes, std::function<void(std::string)> on_fault)
-      : quorum_(static_cast<std::size_t>(nodes / 2 + 1)), fault_(std::move(on_fault)) {}
+  Promises(int nodes, std::function<void(std::string)> on_violation)
+      : quorum_(static_cast<std::size_t>(nodes / 2 + 1)), violation_(std::move(on_violation)) {}
 
   // Returns true if this request is the first of a round of votes.
   bool sent(const std::string& who, TokenId token, const Request& request);
@@ -129,7 +129,7 @@ class Promises {
   Source learn_end(const std::string& who, Lease& lease, const Report& report, std::string_view what);
 
   std::size_t quorum_;
-  std::function<void(std::string)> fault_;
+  std::function<void(std::string)> violation_;
   std::map<TokenId, Lease> leases_;
 };
 

@@ -7,7 +7,7 @@ void Progress::succeeded(const std::string& who, const std::string& what) {
   if (found != missing_.end() && --found->second == 0) missing_.erase(found);
 }
 
-std::vector<std::string> Progress::faults() const {
+std::vector<std::string> Progress::violations() const {
   std::vector<std::string> lines;
   for (const auto& what : stuck_)
     lines.push_back("no progress: " + what + " did not come to rest after faults had stopped");
@@ -21,7 +21,7 @@ void Leftovers::found(const std::string& node, const std::string& key, TokenId o
   keys_.push_back({node, key, owner});
 }
 
-std::vector<std::string> Leftovers::faults() const {
+std::vector<std::string> Leftovers::violations() const {
   std::vector<std::string> lines;
   for (const auto& left : keys_)
     if (!excused_.contains(left.owner))

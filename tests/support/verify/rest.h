@@ -17,11 +17,11 @@ class Progress {
   // Adds a call that must succeed, because no more faults are injected.
   void expects(const std::string& who, const std::string& what) { ++missing_[{who, what}]; }
   void succeeded(const std::string& who, const std::string& what);
-  // Adds a fault: work that did not end in time.
+  // Adds a violation: work that did not end in time.
   void stuck(std::string what) { stuck_.push_back(std::move(what)); }
 
   [[nodiscard]] bool done() const { return missing_.empty(); }
-  [[nodiscard]] std::vector<std::string> faults() const;
+  [[nodiscard]] std::vector<std::string> violations() const;
 
  private:
   std::map<std::pair<std::string, std::string>, int> missing_;
@@ -35,7 +35,7 @@ class Leftovers {
   void excuse(TokenId owner) { excused_.insert(owner); }
   void found(const std::string& node, const std::string& key, TokenId owner);
 
-  [[nodiscard]] std::vector<std::string> faults() const;
+  [[nodiscard]] std::vector<std::string> violations() const;
 
  private:
   struct Key {

@@ -19,7 +19,7 @@ void Turns::granted(const std::string& name, const std::string& who, TrueTime at
   Lock& lock = locks_[name];
   const auto one = lock.waiting.find(who);
   if (one == lock.waiting.end()) {
-    faults_.push_back("L5: " + who + " was granted " + name + " without waiting for it");
+    violations_.push_back("L5: " + who + " was granted " + name + " without waiting for it");
     return;
   }
   ++sections_;
@@ -27,8 +27,8 @@ void Turns::granted(const std::string& name, const std::string& who, TrueTime at
     const TrueTime free = at - lock.idle_since;
     longest_free_ = std::max(longest_free_, free);
     if (free > bounds_.free)
-      faults_.push_back("L5: nobody had " + name + " from " + seconds(lock.idle_since) + " to " +
-                        seconds(at) + ", though somebody waited");
+      violations_.push_back("L5: nobody had " + name + " from " + seconds(lock.idle_since) + " to " +
+                            seconds(at) + ", though somebody waited");
   }
   lock.held = true;
   const auto came = one->second.came;
@@ -37,8 +37,8 @@ void Turns::granted(const std::string& name, const std::string& who, TrueTime at
     if (came - waiting.came <= bounds_.apart) continue;
     max_overtaken_ = std::max(max_overtaken_, ++waiting.overtaken);
     if (waiting.overtaken == waiting.limit + 1)
-      faults_.push_back("L5: " + other + " waits for " + name + " at " + seconds(at) + ", overtaken " +
-                        std::to_string(waiting.overtaken) + " times");
+      violations_.push_back("L5: " + other + " waits for " + name + " at " + seconds(at) + ", overtaken " +
+                            std::to_string(waiting.overtaken) + " times");
   }
 }
 
@@ -48,8 +48,8 @@ void Turns::ended(const std::string& name, const std::string& /*who*/, TrueTime 
   lock.idle_since = at;
 }
 
-std::vector<std::string> Turns::faults() const {
-  auto lines = faults_;
+std::vector<std::string> Turns::violations() const {
+  auto lines = violations_;
   for (const auto& [name, lock] : locks_)
     for (const auto& [who, waiting] : lock.waiting)
       lines.push_back("L5: " + who + " waits for " + name + " to the end, overtaken " +

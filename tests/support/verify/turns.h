@@ -37,7 +37,7 @@ class Turns {
 
   // Returns what broke the rule. Call this at the end of a history, because it also reports each client that
   // still waits.
-  [[nodiscard]] std::vector<std::string> faults() const;
+  [[nodiscard]] std::vector<std::string> violations() const;
   // The most times that one client was overtaken.
   [[nodiscard]] std::size_t max_overtaken() const { return max_overtaken_; }
   // The longest time that a lock was free while a client waited.
@@ -59,7 +59,7 @@ class Turns {
 
   Bounds bounds_;
   std::map<std::string, Lock> locks_;
-  std::vector<std::string> faults_;
+  std::vector<std::string> violations_;
   std::size_t max_overtaken_ = 0;
   TrueTime longest_free_{0};
   std::size_t sections_ = 0;

@@ -64,7 +64,7 @@ std::optional<Exemption> excuse_for(const AgentHistory& history, const Entry& en
 }
 
 // Rule A4. Only a minority fails, and the network is fast. So every command is quick, and gets no error.
-void check_availability(AgentHistory& history, std::vector<std::string>& faults) {
+void check_availability(AgentHistory& history, std::vector<std::string>& violations) {
   using enum Exemption;
   for (const Entry& entry : history.entries) {
     const verify::Command& command = entry.command;
@@ -74,9 +74,9 @@ void check_availability(AgentHistory& history, std::vector<std::string>& faults)
     for (const Exemption one : {bare_majority, majority_settles, concurrent_change, expiry_in_script})
       history.exemptions.count(one, excuse == one ? 1 : 0);
     if (is_hurt && !excuse)
-      faults.push_back("A4: " + command.who + " at " + verify::seconds(command.sent) + " about " +
-                       command.name + " waited until " + verify::seconds(command.answered) + " " +
-                       entry.error);
+      violations.push_back("A4: " + command.who + " at " + verify::seconds(command.sent) + " about " +
+                           command.name + " waited until " + verify::seconds(command.answered) + " " +
+                           entry.error);
   }
 }
 
@@ -109,8 +109,8 @@ bool excuse_data_loss(const GroundTruth::DataLoss& loss, core::Millis max_ttl,
 
 }  // namespace
 
-std::vector<std::string> AgentHistory::faults(const Swarm& swarm, const GroundTruth& truth,
-                                              const verify::History& library) {
+std::vector<std::string> AgentHistory::violations(const Swarm& swarm, const GroundTruth& truth,
+                                                  const verify::History& library) {
   using verify::Command;
   std::vector<Command> commands;
   for (const Entry& entry : entries) {
@@ -131,7 +131,7 @@ std::vector<std::string> AgentHistory::faults(const Swarm& swarm, const GroundTr
   std::size_t unexplained = 0;
   std::vector<std::string> found = verify::breaches(commands, &unexplained);
   exemptions.count(Exemption::stray_keys, unexplained, 0);
-  for (std::string& fault : of_libraries.faults()) found.push_back(std::move(fault));
+  for (std::string& violation : of_libraries.violations()) found.push_back(std::move(violation));
   if (swarm.only_a_minority) check_availability(*this, found);
   return found;
 }

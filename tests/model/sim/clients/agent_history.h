@@ -29,8 +29,8 @@ struct AgentHistory {
       latest;  // the value that each lock got last, which clients of any agent may know
 
   // `library` has the locks of the other processes.
-  [[nodiscard]] std::vector<std::string> faults(const Swarm& swarm, const GroundTruth& truth,
-                                                const verify::History& library);
+  [[nodiscard]] std::vector<std::string> violations(const Swarm& swarm, const GroundTruth& truth,
+                                                    const verify::History& library);
 };
 
 }  // namespace redlock::sim

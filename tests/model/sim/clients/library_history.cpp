@@ -6,7 +6,7 @@
 
 namespace redlock::sim {
 
-std::vector<std::string> LibraryHistory::faults() const {
+std::vector<std::string> LibraryHistory::violations() const {
   std::vector<std::string> found;
   found.reserve(missed_counts.size());
   for (const std::string& who : missed_counts) found.push_back("A2: " + who + " finds its counter missing");

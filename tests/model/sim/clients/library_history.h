@@ -22,7 +22,7 @@ struct LibraryHistory {
   std::vector<Section> sections;
   std::vector<std::string> missed_counts;  // the clients that found a key missing after their own INCR
 
-  [[nodiscard]] std::vector<std::string> faults() const;
+  [[nodiscard]] std::vector<std::string> violations() const;
 };
 
 }  // namespace redlock::sim

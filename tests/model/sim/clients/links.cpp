@@ -200,7 +200,7 @@ void Process::handle(const Readable& event) {
 void Process::on_reply(int node, const Readable& event) {
   auto& link = links_[static_cast<std::size_t>(node)];
   if (link.outstanding.empty() || link.outstanding.front().order != event.order) {
-    observer_.fault("the simulator lost the order of replies");
+    observer_.violation("the simulator lost the order of replies");
     return;
   }
   const auto o = std::move(link.outstanding.front());

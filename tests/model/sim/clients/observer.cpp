@@ -52,12 +52,12 @@ std::string brief(Token token) {
 
 Observer::Observer(World& world)
     : world_(world),
-      promises_(world.swarm.nodes, [this](std::string text) { fault(std::move(text)); }),
+      promises_(world.swarm.nodes, [this](std::string text) { violation(std::move(text)); }),
       kept_(world.swarm.nodes) {}
 
-void Observer::fault(std::string text) {
+void Observer::violation(std::string text) {
   world_.trace(world_.queue.now(), "FAULT", text);
-  if (faults_.size() < 20) faults_.push_back(std::move(text));
+  if (violations_.size() < 20) violations_.push_back(std::move(text));
 }
 
 void Observer::sent(Process& process, int node, client::RequestTag tag, const core::Request& request,
@@ -113,11 +113,11 @@ bool Observer::may_renew(int node, Token token, const client::RequestTag& tag, c
 
 void Observer::handed(int node, const core::HandOverMessage& hand_over, bool may_count) {
   const auto lease = leases_.find(hand_over.token);
-  if (lease == leases_.end()) return fault("L5: a node handed a key to a token that no client sent");
+  if (lease == leases_.end()) return violation("L5: a node handed a key to a token that no client sent");
   const auto tag = lease->second.heartbeats.find(hand_over.heartbeat);
   if (tag == lease->second.heartbeats.end())
-    return fault("L5: a hand-over message answers a heartbeat that was never sent: " +
-                 brief(hand_over.token));
+    return violation("L5: a hand-over message answers a heartbeat that was never sent: " +
+                     brief(hand_over.token));
   voted(node, hand_over.token, tag->second, hand_over.share, hand_over.fencing, may_count);
 }
 
@@ -163,7 +163,7 @@ void Observer::granted(Process& process, const std::string& name, const client::
   if (grant.fencing == core::kNoFencing || lease.adopted) return;
   const auto fencing = static_cast<std::uint64_t>(grant.fencing);
   history_.fenced(lease.claim, fencing);
-  if (auto unkept = kept_.granted(process.name(), id(grant.token), fencing)) fault(std::move(*unkept));
+  if (auto unkept = kept_.granted(process.name(), id(grant.token), fencing)) violation(std::move(*unkept));
 }
 
 // Records that the process has the lock until `true_end`. This is when the lease would end if the process's
@@ -262,27 +262,29 @@ void Observer::check_leftovers(const std::vector<std::unique_ptr<Server>>& serve
       if (is_known(token))
         leftovers.found("node" + std::to_string(server->index()), "a queue entry for " + key, id(token));
   }
-  for (auto& left : leftovers.faults()) fault(std::move(left));
+  for (auto& left : leftovers.violations()) violation(std::move(left));
 }
 
 void Observer::check_history() {
-  if (world_.swarm.keeps_leases && world_.lost_leases > 0) fault("L7: a restart of the nodes ended a lease");
-  for (auto& stuck : progress_.faults()) fault(std::move(stuck));
+  if (world_.swarm.keeps_leases && world_.lost_leases > 0)
+    violation("L7: a restart of the nodes ended a lease");
+  for (auto& stuck : progress_.violations()) violation(std::move(stuck));
   if (world_.swarm.check_turns)
-    for (auto& unfair : turns_.faults()) fault(std::move(unfair));
+    for (auto& unfair : turns_.violations()) violation(std::move(unfair));
   // In a ring, each caller takes two neighbouring locks again and again. A call may be overtaken by at most
   // as many later calls as there are callers (rule L6).
   const int callers = world_.swarm.processes * world_.swarm.several;
   if (world_.swarm.ring_sections > 0)
-    for (auto& unfair : crossings_.faults(static_cast<std::size_t>(callers))) fault(std::move(unfair));
+    for (auto& unfair : crossings_.violations(static_cast<std::size_t>(callers)))
+      violation(std::move(unfair));
   promises_.finish();
-  for (const auto& late : calls_.faults()) fault("L2: " + late);
-  for (const auto& missing : calls_.unanswered()) fault("L2: " + missing);
+  for (const auto& late : calls_.violations()) violation("L2: " + late);
+  for (const auto& missing : calls_.unanswered()) violation("L2: " + missing);
   for (const auto& overlap : verify::overlaps(history_)) {
     two_holders_ = true;
-    fault("S1: " + verify::describe(overlap));
+    violation("S1: " + verify::describe(overlap));
   }
-  for (const auto& disorder : verify::disorders(history_)) fault("S5: " + verify::describe(disorder));
+  for (const auto& disorder : verify::disorders(history_)) violation("S5: " + verify::describe(disorder));
 }
 
 }  // namespace redlock::sim

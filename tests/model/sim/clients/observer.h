@@ -78,13 +78,13 @@ class Observer {
   verify::Progress& progress() { return progress_; }
   verify::Turns& turns() { return turns_; }
   verify::Crossings& crossings() { return crossings_; }
-  void fault(std::string text);
+  void violation(std::string text);
 
   // ---- at the end of a run
   void check_leftovers(const std::vector<std::unique_ptr<Server>>& servers);
   void check_history();
 
-  [[nodiscard]] const std::vector<std::string>& faults() const { return faults_; }
+  [[nodiscard]] const std::vector<std::string>& violations() const { return violations_; }
   [[nodiscard]] bool two_holders() const { return two_holders_; }
   [[nodiscard]] std::uint64_t grants() const { return history_.holds().size(); }
   // How late the client may report an event, because timers of the simulated machine may be late.
@@ -131,7 +131,7 @@ class Observer {
   verify::Turns turns_;
   verify::Crossings crossings_;
   std::map<Token, Lease> leases_;
-  std::vector<std::string> faults_;
+  std::vector<std::string> violations_;
   bool two_holders_ = false;
 };
 

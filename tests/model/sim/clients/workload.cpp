@@ -40,7 +40,7 @@ verify::Calls::Id Workload::begin(const std::string& what, std::optional<Micros>
 }
 
 void Workload::answered(verify::Calls::Id id) {
-  if (in_call_) observer_.fault("L2: " + process_.name() + " was called back from inside a call");
+  if (in_call_) observer_.violation("L2: " + process_.name() + " was called back from inside a call");
   --open_;
   observer_.calls().answered(id, process_.own_time());
 }
@@ -101,7 +101,7 @@ void Workload::call(std::size_t who, const std::string& name, const AcquireOptio
   client::LeaseEvents events;
   events.extended = [this, who](core::Instant end) { observer_.extended(process_, actors_[who].token, end); };
   events.lost = [this, who](const Error&) {
-    if (in_call_) observer_.fault("L2: lost was called from inside a call");
+    if (in_call_) observer_.violation("L2: lost was called from inside a call");
     observer_.lost(process_, actors_[who].token);
     actors_[who].holds = false;
     if (actors_[who].sections > 0) return next_section(who);

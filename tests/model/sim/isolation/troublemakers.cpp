@@ -221,13 +221,13 @@ void Troublemakers::check_write(const Server& server, int process, const Flight&
   // A client that reaches a server only through the alias sees a step of that node's clock.
   const bool is_healthy =
       server.index() != 0 && (swarm_.trouble != Trouble::alias || swarm_.background == Background::none);
-  if (settles && is_healthy) observer_.fault("I2: a healthy node was made to settle: " + what);
+  if (settles && is_healthy) observer_.violation("I2: a healthy node was made to settle: " + what);
   if (found == processes_.end() || found->second.settings == settings_ || found->second.settings.nodes == 1)
     return;
   const bool asks_for_vote = flight.ask == Ask::request && core::is_vote(flight.request);
   if (settles ||
       (server.index() != 0 && (asks_for_vote || flight.ask == Ask::trim || flight.ask == Ask::voters)))
-    observer_.fault("I1: a client with other settings wrote: " + what);
+    observer_.violation("I1: a client with other settings wrote: " + what);
 }
 
 // A restart of node 0 lets it settle although the stray client has a lease: see docs/concepts/safety.md.
@@ -235,14 +235,14 @@ void Troublemakers::check_no_stray_lease() {
   if (swarm_.background == Background::all) return;
   for (const Caller* stray : strays_)
     if (stray->holds_at(world_.queue.now()))
-      observer_.fault("I5: node 0 got our settings while a lease under its old ones was valid");
+      observer_.violation("I5: node 0 got our settings while a lease under its old ones was valid");
 }
 
 void Troublemakers::check_canaries() {
   for (const Caller* canary : canaries_) {
-    if (canary->held().empty()) observer_.fault("I3: a correct client never got its lock");
+    if (canary->held().empty()) observer_.violation("I3: a correct client never got its lock");
     if (!canary->errors().empty())
-      observer_.fault("I3: a correct client was disturbed at " + canary->errors().front());
+      observer_.violation("I3: a correct client was disturbed at " + canary->errors().front());
   }
 }
 

@@ -131,7 +131,7 @@ void NodeChanges::check_long_locks() {
   }
   for (const auto& [lock, servers] : holders)
     if (servers.contains(now_->from) && std::ssize(servers) == core::quorum_of(world_.swarm.nodes))
-      faults_.push_back("A1: a replacement leaves " + lock.first + " without a majority");
+      violations_.push_back("A1: a replacement leaves " + lock.first + " without a majority");
 }
 
 // What the runbook advises if no agent can repair a lock. The checker treats it like a loss of data.

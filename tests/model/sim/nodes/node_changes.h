@@ -33,7 +33,7 @@ class NodeChanges {
   [[nodiscard]] bool enough_in(const std::vector<int>& list) const;
   // Whether the keys on this server count towards the majority of a long lock.
   [[nodiscard]] bool is_member(int server) const;
-  [[nodiscard]] const std::vector<std::string>& faults() const { return faults_; }
+  [[nodiscard]] const std::vector<std::string>& violations() const { return violations_; }
 
  private:
   struct Replacement {
@@ -59,7 +59,7 @@ class NodeChanges {
   std::vector<std::vector<int>> earlier_;  // all lists that were right at some time
   std::vector<int> spare_;
   std::optional<Replacement> now_;
-  std::vector<std::string> faults_;
+  std::vector<std::string> violations_;
 };
 
 }  // namespace redlock::sim

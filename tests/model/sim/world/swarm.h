@@ -2,7 +2,7 @@
 // which delays and faults happen, and how clocks run. Each seed draws its own mixture, because faults that
 // are always present hide each other.
 //
-// Names that end in `_most` are upper limits, and `_every` is the mean time between two faults of one kind
+// Names that end in `_max` are upper limits, and `_every` is the mean time between two faults of one kind
 // (0: never). `_per_million` is a probability.
 #pragma once
 
