@@ -40,7 +40,7 @@ def as_peer(name):
 
 
 class Npm:
-    """Clients from npm. npm installs the packages into a folder of the build, in the versions of package-lock.json."""
+    """Clients from npm. npm installs the packages into a directory of the build, in the versions of package-lock.json."""
 
     def __init__(self, bench, place, wanted):
         self._run, self._place = bench / "peers" / "npm" / "run", place
@@ -52,9 +52,9 @@ class Npm:
             for name, (kind, _) in NPM.items():
                 output([self._run, place, "--mode", "check", "--peer", kind])
                 self._loads.append(name)
-        except Failed as fault:
-            self.missing = str(fault)
+        except Failed as error:
+            self.missing = str(error)
 
     def peers(self):
-        return {name: Peer(name, NPM[name][1], [self._run, self._place], peer=NPM[name][0], least_share=0.2)
+        return {name: Peer(name, NPM[name][1], [self._run, self._place], peer=NPM[name][0], min_share=0.2)
                 for name in self._loads}

@@ -44,8 +44,8 @@ async def output(argv, env=None, timeout=60):
     try:
         process = await begin(argv, env, stdin=asyncio.subprocess.DEVNULL, stdout=asyncio.subprocess.PIPE,
                               stderr=asyncio.subprocess.PIPE)
-    except OSError as fault:
-        raise Failed(f"{argv[0]} cannot be run: {fault.strerror}") from None
+    except OSError as error:
+        raise Failed(f"{argv[0]} cannot be run: {error.strerror}") from None
     try:
         out, err = await asyncio.wait_for(process.communicate(), timeout)
     except asyncio.TimeoutError:
@@ -67,11 +67,11 @@ async def wait_state(pid, wanted):
 
 
 class Program:
-    """A process that reaches the nodes through a door of the proxies, and that faults can kill or stop."""
+    """A process that reaches the nodes through a listener of the proxies, and that faults can kill or stop."""
 
-    def __init__(self, name, door, argv, folder):
-        self.id, self.door, self.argv, self.env = name, door, argv, {}
-        self._output = folder / "output" / f"{self.id}.txt"
+    def __init__(self, name, listener, argv, directory):
+        self.id, self.listener, self.argv, self.env = name, listener, argv, {}
+        self._output = directory / "output" / f"{self.id}.txt"
         self._process = None
 
     async def start(self):

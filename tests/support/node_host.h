@@ -21,7 +21,9 @@ class NodeHost : public client::Host {
   NodeHost(const NodeHost&) = delete;
   NodeHost& operator=(const NodeHost&) = delete;
 
-  // The functions of client::NodeInterface.
+  void subscribe(core::Waiter /*waiter*/) override {}
+
+  // The functions of client::NodeInterface. By default, they ignore what concerns the guard and holder notes.
   virtual void send(core::Node node, client::RequestTag tag, const core::Request& request,
                     std::string_view key, core::Micros timeout_cap) = 0;
   virtual void verify(core::Node /*node*/) {}

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "lock/client/client.h"
-#include "lock/client/interface/host.h"
 #include "lock/net/redis/pipeline.h"
 #include "lock/redis/codec.h"
 #include "tests/support/node_host.h"
@@ -35,11 +34,7 @@ class Loopback final : public test::NodeHost {
             core::Micros timeout_cap) override;
   void verify(core::Node node) override { unverified_.push_back(node); }
   void read_clock(core::Node node) override { unverified_.push_back(node); }
-  void repair(core::Node, const core::GuardOrder&) override {}
-  void trim(core::Node, std::string_view, const core::DeploymentSettings&) override {}
-  void note_holder(core::Node, const core::HolderNote&) override {}
   void wake_at(std::optional<core::Instant> at) override { wake_ = at; }
-  void subscribe(core::Waiter) override {}
   void wake_at_iteration_end() override { turn_end_ = true; }
   [[nodiscard]] client::Random random() override { return {{1, ++tokens_}, 0}; }
 

@@ -37,8 +37,6 @@ class RecordingHost final : public redlock::test::NodeHost {
   // The guard uses none of these.
   core::Micros wall() override { return {}; }
   void send(core::Node, RequestTag, const core::Request&, std::string_view, core::Micros) override {}
-  void note_holder(core::Node, const core::HolderNote&) override {}
-  void subscribe(core::Waiter) override {}
   void wake_at(std::optional<core::Instant>) override {}
   void wake_at_iteration_end() override {}
   Random random() override { return {}; }
@@ -128,7 +126,7 @@ class NodeGuardTest : public testing::Test {
       verify(node);
     }
   }
-  // The node grants a lock, and answers the check behind it.
+  // The node grants a lock, and answers the check after it.
   core::Reply vote(Node node, bool is_extension = false) {
     guard->on_check(node, reading(node));
     run_commands();

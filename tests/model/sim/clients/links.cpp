@@ -166,7 +166,7 @@ void Process::handle(const Readable& event) {
       if (link.connection != nullptr && link.connection->id() == event.connection) {
         link.connection.reset();
         drop(event.node, Cause::disconnected);
-        connect(event.node, dice_.skewed(world_.swarm.reconnect_most));
+        connect(event.node, dice_.skewed(world_.swarm.reconnect_max));
       }
       break;
     case Readable::Kind::connected:
@@ -200,7 +200,7 @@ void Process::handle(const Readable& event) {
 void Process::on_reply(int node, const Readable& event) {
   auto& link = links_[static_cast<std::size_t>(node)];
   if (link.outstanding.empty() || link.outstanding.front().order != event.order) {
-    observer_.fault("the simulator lost the order of replies");
+    observer_.violation("the simulator lost the order of replies");
     return;
   }
   const auto o = std::move(link.outstanding.front());
@@ -286,7 +286,7 @@ void Process::connect(int node, Micros delay) {
 // A server that is switched off never comes back. So it gets few attempts, which would otherwise be most of the
 // events of a run.
 Micros Process::until_next_attempt(const Server& server) {
-  return dice_.skewed(world_.swarm.reconnect_most) + Micros{server.is_off() ? 10000000 : 1000};
+  return dice_.skewed(world_.swarm.reconnect_max) + Micros{server.is_off() ? 10000000 : 1000};
 }
 
 // Connects after one round trip, if the server is up.

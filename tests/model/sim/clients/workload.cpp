@@ -40,7 +40,7 @@ verify::Calls::Id Workload::begin(const std::string& what, std::optional<Micros>
 }
 
 void Workload::answered(verify::Calls::Id id) {
-  if (in_call_) observer_.fault("L2: " + process_.name() + " was called back from inside a call");
+  if (in_call_) observer_.violation("L2: " + process_.name() + " was called back from inside a call");
   --open_;
   observer_.calls().answered(id, process_.own_time());
 }
@@ -48,7 +48,7 @@ void Workload::answered(verify::Calls::Id id) {
 void Workload::think(std::size_t who) {
   ++actors_[who].turn;
   if (winding_down_) return;
-  later(dice_.skewed(world_.swarm.think_most), who, &Workload::acquire);
+  later(dice_.skewed(world_.swarm.think_max), who, &Workload::acquire);
 }
 
 AcquireOptions Workload::draw_options() {
@@ -101,7 +101,7 @@ void Workload::call(std::size_t who, const std::string& name, const AcquireOptio
   client::LeaseEvents events;
   events.extended = [this, who](core::Instant end) { observer_.extended(process_, actors_[who].token, end); };
   events.lost = [this, who](const Error&) {
-    if (in_call_) observer_.fault("L2: lost was called from inside a call");
+    if (in_call_) observer_.violation("L2: lost was called from inside a call");
     observer_.lost(process_, actors_[who].token);
     actors_[who].holds = false;
     if (actors_[who].sections > 0) return next_section(who);
@@ -172,7 +172,7 @@ void Workload::plan_hold(std::size_t who) {
   if (dice_.chance(200000)) later(dice_.skewed(Micros{actor.ttl}), who, &Workload::extend);
   if (dice_.chance(s.expire_per_million))
     return;  // do not release: the lease ends when it expires, or with the run
-  later(dice_.skewed(s.hold_most), who, &Workload::release);
+  later(dice_.skewed(s.hold_max), who, &Workload::release);
 }
 
 // Adopts a detached lease, perhaps only after it has expired.

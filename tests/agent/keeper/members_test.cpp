@@ -9,6 +9,7 @@
 
 #include "agent/keeper/commands/transaction.h"
 #include "agent/keeper/state/number.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::keeper {
 namespace {
@@ -45,14 +46,11 @@ TEST_F(AgentMembers, EveryValueIsStoredAsItself) {
 }
 
 TEST_F(AgentMembers, SecondOwnerIsRefusedByName) {
-  const auto npos = std::string::npos;
-  EXPECT_NE(refusal(holding(with_member(Type::hash)), {{"HGET", "k", "me"}, {"HSET", "k", "you", "1"}})
-                .find("PERMITS"),
-            npos);
-  EXPECT_NE(refusal(holding(with_member(Type::sorted_set)), {{"ZCARD", "k"}, {"ZADD", "k", "1", "you"}})
-                .find("PERMITS"),
-            npos);
-  EXPECT_NE(refusal(holding({}), {{"HINCRBY", "k", "me", "1"}}).find("PERMITS"), npos);
+  EXPECT_THAT(refusal(holding(with_member(Type::hash)), {{"HGET", "k", "me"}, {"HSET", "k", "you", "1"}}),
+              HasSubstr("PERMITS"));
+  EXPECT_THAT(refusal(holding(with_member(Type::sorted_set)), {{"ZCARD", "k"}, {"ZADD", "k", "1", "you"}}),
+              HasSubstr("PERMITS"));
+  EXPECT_THAT(refusal(holding({}), {{"HINCRBY", "k", "me", "1"}}), HasSubstr("PERMITS"));
   EXPECT_EQ(
       refusal(holding(with_member(Type::sorted_set)), {{"ZSCORE", "k", "me"}, {"ZADD", "k", "1", "flag"}}),
       "");
@@ -98,7 +96,7 @@ TEST_F(AgentMembers, ListGivesNoLock) {
       {{"SET", "s", "me", "NX"}, {"LPUSH", "s", "1"}, {"DEL", "k"}},
       {{"SET", "other", "me", "NX"}, {"LPUSH", "s", "1"}, {"DEL", "s2"}}};
   for (const auto& commands : scripts)
-    EXPECT_NE(refusal(holding({}), commands).find("the list"), std::string::npos) << commands.size();
+    EXPECT_THAT(refusal(holding({}), commands), HasSubstr("the list")) << commands.size();
 }
 
 TEST_F(AgentMembers, OnlyQuestionsAboutTheServerMayBeCaught) {
