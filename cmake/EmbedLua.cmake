@@ -1,59 +1,157 @@
-# Generates a header with the Lua scripts: each FOLDER/NAME.lua becomes `inline constexpr std::string_view kName`. Comments
-# and indentation are removed, since servers receive and keep the text. A line `--include OTHER` is replaced by the text of OTHER.lua.
+# Turns each file name.lua of a directory into a constant `const redis::Script& kNameScript`.
 #
-# Without a build:  cmake -D FOLDER=DIRECTORY -D HEADER=FILE -P EmbedLua.cmake
+# A server runs a script from the top for every request, and pays for each variable and function that it defines. So that
+# names cost nothing, the text is prepared here:
+#   - A line `--include PATH`, with a path below src, is replaced by that file. Each file is included only once, so the first
+#     such line must be in a block that encloses all uses of the file's functions.
+#   - An unindented line `local NAME = VALUE`, with a name in capitals, defines a constant for the whole script. The name is
+#     replaced by the text of the value, or by its result if that is integer arithmetic. A string.rep() of one
+#     character and a constant count is replaced by its result, too.
+#   - Unindented functions that nothing calls are dropped; such a function must end with an unindented `end`. Comments and
+#     indentation are dropped, too.
+# Each script is prepared twice: after parts/on_server.lua, and after parts/in_slot.lua for a slot of a cluster.
+#
+# Without a build:  cmake -D ROOT=$PWD/src -D DIRECTORY=PATH (-D OUTPUT=FILE | -D TEXTS=DIRECTORY) -P EmbedLua.cmake
+# TEXTS receives name.lua and name.slot.lua. With -D PRELUDE=FILE, they begin with that file.
+cmake_policy(VERSION 3.25)
 
-function(redlock_read_lua folder name result)
-  set(file "${folder}/${name}.lua")
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${file}")
-  file(READ "${file}" text)
-  set(text "\n${text}")
-  string(REGEX MATCHALL "\n--include [a-z_/]+" includes "${text}")
-  foreach(line IN LISTS includes)
-    string(REPLACE "\n--include " "" other "${line}")
-    redlock_read_lua("${folder}" "${other}" part)
-    string(REGEX REPLACE "\n$" "" part "${part}")
-    string(REPLACE "${line}\n" "\n${part}\n" text "${text}")
+function(_redlock_lua_include root text result)
+  set(included "")
+  while(text MATCHES "\n *--include ([^\n]+)")
+    set(path "${CMAKE_MATCH_1}")
+    set(part "")
+    if(NOT path IN_LIST included)
+      list(APPEND included "${path}")
+      set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${root}/${path}")
+      file(READ "${root}/${path}" part)
+    endif()
+    string(FIND "${text}" "${CMAKE_MATCH_0}" begin)
+    string(LENGTH "${CMAKE_MATCH_0}" length)
+    math(EXPR end "${begin} + ${length}")
+    string(SUBSTRING "${text}" 0 ${begin} before)
+    string(SUBSTRING "${text}" ${end} -1 after)
+    set(text "${before}\n${part}${after}")
+  endwhile()
+  set(${result} "${text}" PARENT_SCOPE)
+endfunction()
+
+function(_redlock_lua_fold_constants text result)
+  while(text MATCHES "\nlocal ([A-Z][A-Z0-9_]*) = ([^\n]+)")
+    set(name "${CMAKE_MATCH_1}")
+    set(value "${CMAKE_MATCH_2}")
+    string(REPLACE "${CMAKE_MATCH_0}\n" "\n" text "${text}")
+    if(text MATCHES "\nlocal ${name} = ")
+      message(FATAL_ERROR "the Lua constant ${name} has two values")
+    elseif(value MATCHES "^[-+*() 0-9]+$")
+      math(EXPR value "${value}")
+    elseif(value MATCHES "^[-+*() 0-9A-Z_]+$")
+      message(FATAL_ERROR "the Lua constant ${name} uses one that is defined later")
+    endif()
+    string(REPLACE "\\" "\\\\" value "${value}")
+    string(REGEX REPLACE "([^A-Za-z0-9_.'])${name}([^A-Za-z0-9_])" "\\1${value}\\2" text "${text}")
+  endwhile()
+  string(REPLACE " '' .. '" " '" text "${text}") # the empty tag
+  while(text MATCHES "string\\.rep\\('(.)', ([0-9]+)\\)")
+    string(REPEAT "${CMAKE_MATCH_1}" ${CMAKE_MATCH_2} repeated)
+    string(REPLACE "${CMAKE_MATCH_0}" "'${repeated}'" text "${text}")
+  endwhile()
+  set(${result} "${text}" PARENT_SCOPE)
+endfunction()
+
+# A function can call only earlier ones, so one pass from the end finds all that are unused.
+function(_redlock_lua_drop_unused text result)
+  string(REGEX MATCHALL "\nlocal function [a-z_]+" heads "${text}")
+  list(REVERSE heads)
+  foreach(head IN LISTS heads)
+    string(REPLACE "\nlocal function " "" name "${head}")
+    string(REGEX MATCHALL "[^a-z_]${name}[^a-z_]" mentions "${text}")
+    if(NOT mentions MATCHES "^ ${name}\\($")
+      continue()
+    endif()
+    string(FIND "${text}" "${head}(" begin)
+    string(SUBSTRING "${text}" 0 ${begin} before)
+    string(SUBSTRING "${text}" ${begin} -1 after)
+    string(FIND "${after}" "\nend\n" end)
+    string(SUBSTRING "${after}" ${end} -1 after)
+    string(SUBSTRING "${after}" 4 -1 after)
+    set(text "${before}${after}")
   endforeach()
-  string(REGEX REPLACE "\n *--[^\n]*" "" text "${text}")
-  string(REGEX REPLACE "\n +" "\n" text "${text}")
+  if(NOT text MATCHES "slot_tag.*slot_tag")
+    string(REGEX REPLACE "\nlocal slot_tag = [^\n]*" "" text "${text}")
+  endif()
+  set(${result} "${text}" PARENT_SCOPE)
+endfunction()
+
+function(_redlock_lua_prepare root path variant result)
+  _redlock_lua_include("${root}" "\n--include lock/redis/scripts/parts/${variant}.lua\n--include ${path}\n" text)
+  string(REGEX REPLACE "\n *--[^\n]*|  +-- [^\n]*" "" text "${text}")
+  _redlock_lua_fold_constants("${text}" text)
+  _redlock_lua_drop_unused("${text}" text)
+  string(REGEX REPLACE "\n[ \n]+" "\n" text "${text}")
   string(SUBSTRING "${text}" 1 -1 text)
   set(${result} "${text}" PARENT_SCOPE)
 endfunction()
 
-function(redlock_write_lua_header folder header)
-  file(GLOB files ${ARGN} "${folder}/*.lua")
-  set(constants "")
-  foreach(file IN LISTS files)
-    get_filename_component(name "${file}" NAME_WE)
-    redlock_read_lua("${folder}" "${name}" text)
-    string(REPLACE "_" ";" words "${name}")
-    set(constant k)
-    foreach(word IN LISTS words)
-      string(SUBSTRING "${word}" 0 1 first)
-      string(SUBSTRING "${word}" 1 -1 rest)
-      string(TOUPPER "${first}" first)
-      string(APPEND constant "${first}${rest}")
-    endforeach()
-    string(APPEND constants "inline constexpr std::string_view ${constant} = R\"lua(${text})lua\";\n\n")
+function(_redlock_lua_constant_name name result)
+  string(REPLACE "_" ";" terms "${name}")
+  set(constant k)
+  foreach(term IN LISTS terms)
+    string(SUBSTRING "${term}" 0 1 first)
+    string(SUBSTRING "${term}" 1 -1 rest)
+    string(TOUPPER "${first}" first)
+    string(APPEND constant "${first}${rest}")
   endforeach()
-  file(CONFIGURE OUTPUT "${header}" @ONLY CONTENT "// Generated from ${folder}.
-#pragma once
+  set(${result} "${constant}Script" PARENT_SCOPE)
+endfunction()
 
-#include <string_view>
+# The objects are not const, so that a test can replace them with mutants.
+function(_redlock_lua_write_definitions root directory output)
+  file(GLOB paths ${ARGN} RELATIVE "${root}" "${root}/${directory}/*.lua")
+  set(code "")
+  foreach(path IN LISTS paths)
+    get_filename_component(name "${path}" NAME_WE)
+    _redlock_lua_prepare("${root}" "${path}" on_server text)
+    _redlock_lua_prepare("${root}" "${path}" in_slot slot_text)
+    string(SHA1 hash "${text}")
+    string(SHA1 slot_hash "${slot_text}")
+    set(in_slot nullptr)
+    if(NOT slot_hash STREQUAL hash)
+      string(APPEND code "static constinit Script ${name}_in_slot{R\"lua(${slot_text})lua\", \"${slot_hash}\"};\n")
+      set(in_slot "&${name}_in_slot")
+    endif()
+    _redlock_lua_constant_name(${name} constant)
+    string(APPEND code "static constinit Script ${name}_on_server{R\"lua(${text})lua\", \"${hash}\", ${in_slot}};\n"
+      "constinit const Script& ${constant} = ${name}_on_server;\n\n")
+  endforeach()
+  file(CONFIGURE OUTPUT "${output}" @ONLY CONTENT "// Generated from src/@directory@.
+#include \"lock/redis/scripts.h\"
 
-namespace redlock::redis::lua {
+namespace redlock::redis {
 
-${constants}}  // namespace redlock::redis::lua
+@code@}  // namespace redlock::redis
 ")
 endfunction()
 
-function(redlock_embed_lua target folder header)
+# `directory` is a path below src. One source of the target must include `output`.
+function(redlock_embed_lua target directory output)
   set(generated "${CMAKE_CURRENT_BINARY_DIR}/generated")
-  redlock_write_lua_header("${folder}" "${generated}/${header}" CONFIGURE_DEPENDS)
+  _redlock_lua_write_definitions("${PROJECT_SOURCE_DIR}/src" "${directory}" "${generated}/${output}" CONFIGURE_DEPENDS)
   target_include_directories(${target} PRIVATE "${generated}")
 endfunction()
 
-if(CMAKE_SCRIPT_MODE_FILE)
-  redlock_write_lua_header("${FOLDER}" "${HEADER}")
+if(CMAKE_SCRIPT_MODE_FILE AND TEXTS)
+  set(prelude "")
+  if(PRELUDE)
+    file(READ "${PRELUDE}" prelude)
+  endif()
+  file(GLOB paths RELATIVE "${ROOT}" "${ROOT}/${DIRECTORY}/*.lua")
+  foreach(path IN LISTS paths)
+    get_filename_component(name "${path}" NAME_WE)
+    _redlock_lua_prepare("${ROOT}" "${path}" on_server text)
+    file(WRITE "${TEXTS}/${name}.lua" "${prelude}${text}")
+    _redlock_lua_prepare("${ROOT}" "${path}" in_slot text)
+    file(WRITE "${TEXTS}/${name}.slot.lua" "${prelude}${text}")
+  endforeach()
+elseif(CMAKE_SCRIPT_MODE_FILE)
+  _redlock_lua_write_definitions("${ROOT}" "${DIRECTORY}" "${OUTPUT}")
 endif()

@@ -74,12 +74,16 @@ if(NOT PROJECT_IS_TOP_LEVEL)
   set(redlock_only_if_linked EXCLUDE_FROM_ALL)
 endif()
 
-# redlock_layer(name directory [COLD] [LINK target...]) adds the static library of one directory of src. It contains all .cpp
-# files of the directory and one level below. It may include only the layers that it links; scripts/checks/layers checks that as well.
+# redlock_layer(name directory [COLD] [WITHOUT subdirectory] [LINK target...]) adds the static library of one directory of src.
+# It contains all .cpp files of the directory and one level below. It may include only the layers that it links; scripts/checks/layers checks that as well.
 function(redlock_layer name directory)
-  cmake_parse_arguments(ARG COLD "" "LINK" ${ARGN})
+  cmake_parse_arguments(ARG COLD WITHOUT "LINK" ${ARGN})
   get_filename_component(directory "${directory}" ABSOLUTE)
   file(GLOB sources CONFIGURE_DEPENDS "${directory}/*.cpp" "${directory}/*/*.cpp")
+  if(ARG_WITHOUT) # a subdirectory that is a layer of its own
+    file(GLOB others "${directory}/${ARG_WITHOUT}/*.cpp")
+    list(REMOVE_ITEM sources ${others})
+  endif()
   add_library(redlock_${name} STATIC ${redlock_only_if_linked} ${sources})
   redlock_reuse_standard_headers(redlock_${name})
   if(ARG_COLD)

@@ -16,7 +16,7 @@ endforeach()
 list(APPEND redlock_mariadb_needs OpenSSL::Crypto)
 
 set(redlock_lock_layers core config client redis os net api)
-set(redlock_all_layers ${redlock_lock_layers} record sql admin)
+set(redlock_all_layers ${redlock_lock_layers} storage storage_redis record sql rules admin)
 
 function(redlock_library target kind) # SHARED or STATIC, then the layers
   list(TRANSFORM ARGN REPLACE ".+" "$<TARGET_OBJECTS:redlock_\\0>" OUTPUT_VARIABLE objects)

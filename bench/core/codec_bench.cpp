@@ -33,7 +33,7 @@ void encode(benchmark::State& state, Request what) {
     ++what.token.low;  // a new token each time, as for real attempts
     for (auto& bytes : out) {
       bytes.clear();
-      encoder.append(what, "lock:stock:42", false, bytes);
+      encoder.append(what, "lock:stock:42", false, bytes, {});
     }
     benchmark::DoNotOptimize(out);
   }

@@ -8,8 +8,9 @@ import shutil
 import subprocess
 from pathlib import Path
 
+from .lua_embedding import DIRECTORIES, embed_command
+
 FOLDERS = ("src", "include")
-SCRIPTS = "src/lock/redis/scripts"
 INCLUDES = "-include random -include thread"  # so that a change may delay something by chance
 
 
@@ -44,9 +45,12 @@ def patched_program(root: Path, build: Path, target: str, texts: dict[str, str],
         shutil.copytree(root / folder, work / folder)
     for name, text in texts.items():
         (work / name).write_text(text, encoding="utf-8")
-    changed = [root / (f"{SCRIPTS}.cpp" if name.endswith(".lua") else name) for name in texts]
-    header = (work / SCRIPTS).with_name("script_texts.h")  # the include path has the sources before the build directory
-    output(["cmake", f"-DFOLDER={work / SCRIPTS}", f"-DHEADER={header}", "-P", "cmake/EmbedLua.cmake"], root)
+    changed = [root / name for name in texts if not name.endswith(".lua")]
+    if len(changed) < len(texts):  # any script may include the changed one
+        for directory, (generated, includer) in DIRECTORIES.items():
+            # The include path has the sources before the build directory.
+            output(embed_command(work, directory, OUTPUT=work / "src" / generated), root)
+            changed.append(root / "src" / includer)
 
     *steps, link = output(["ninja", "-t", "commands", target], build).splitlines()
     objects: list[str] = []

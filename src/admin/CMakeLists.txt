@@ -1,2 +1,4 @@
 # Administration: what `redlock status`, `init`, `break`, `doctor` and the like do.
-redlock_layer(admin . COLD LINK redlock_sql)
+redlock_layer(rules rules COLD LINK redlock_storage)
+redlock_layer(admin . WITHOUT rules COLD LINK redlock_rules redlock_sql redlock_storage_redis)
+redlock_embed_lua(redlock_admin admin/access admin/access/scripts.inc)

@@ -1,5 +1,5 @@
 # Locks in PostgreSQL, MariaDB and SQLite.
-redlock_layer(record record LINK redlock_core)
+redlock_layer(record record LINK redlock_storage)
 redlock_layer(sql sql LINK redlock_net redlock_record)
 # Nothing refers to a driver, so its target makes the linker keep it. It is a library's flag and no link option, since
 # CMake drops the options of private dependencies in projects for versions before 3.17.

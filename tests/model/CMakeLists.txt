@@ -13,7 +13,7 @@ set(run_source "${CMAKE_CURRENT_SOURCE_DIR}/sim/sim_run.cpp")
 list(REMOVE_ITEM world_sources ${sim_tests} "${run_source}")
 add_library(redlock_sim_world STATIC ${world_sources})
 target_include_directories(redlock_sim_world PUBLIC "${PROJECT_SOURCE_DIR}")
-target_link_libraries(redlock_sim_world PUBLIC redlock_keeper redlock_record redlock_verify PRIVATE redlock_flags)
+target_link_libraries(redlock_sim_world PUBLIC redlock_keeper redlock_record redlock_rules redlock_verify PRIVATE redlock_flags)
 add_executable(sim_run "${run_source}")
 target_link_libraries(sim_run PRIVATE redlock_sim_world redlock_flags)
 
@@ -63,7 +63,7 @@ if(NOT REDLOCK_SANITIZE)
   foreach(half plain guarded)
     redlock_command_test(search_${half} GROUP search LABELS computes SECONDS 200 NEEDS search_run COMMAND $<TARGET_FILE:search_run> --${half})
   endforeach()
-  redlock_test(voters_search GROUP search OPTIMISED LABELS computes FOLDERS voters LINK redlock_core)
+  redlock_test(voters_search GROUP search OPTIMISED LABELS computes FOLDERS voters LINK redlock_rules)
 endif()
 
 # The search for agents.
@@ -81,7 +81,7 @@ redlock_python_test(spin_large GROUP search LABELS computes SECONDS 80 FILE spin
 # The core, the client, the records of locks and the agent's decisions must use no clock, socket, thread or randomness. The last test shows that
 # the check can fail.
 set(check -P "${CMAKE_CURRENT_SOURCE_DIR}/purity/check.cmake")
-foreach(layer core client record keeper)
+foreach(layer core client storage rules record keeper)
   redlock_command_test(${layer}_is_pure GROUP quick NEEDS redlock_${layer}
     COMMAND ${CMAKE_COMMAND} -DNM=${CMAKE_NM} -DFILES=$<TARGET_FILE:redlock_${layer}> ${check})
 endforeach()

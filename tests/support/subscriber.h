@@ -29,7 +29,7 @@ inline std::string hand_over_of(const std::string& key, int heartbeat = 1) {
 class Subscriber {
  public:
   explicit Subscriber(const NodeUrl& node, TransportOptions options = {})
-      : transport(node, std::move(options)), subscription_(node.label(), events()) {
+      : transport(node, std::move(options)), subscription_(node.label(), {}, events()) {
     transport.on_up = [this] { subscription_.on_up(); };
     transport.on_down = [this] { subscription_.on_down(); };
     transport.on_push = [this](const redis::Value& value) { return subscription_.on_push(value); };

@@ -3,26 +3,56 @@
 #include <cstddef>
 #include <utility>
 
+#include "lock/net/redis/redis_node.h"
 #include "lock/redis/codec.h"
 
 namespace redlock::admin {
+namespace {
+
+// Whether the argument at this index is a key, or a pattern of keys. List every command with keys that is asked.
+bool is_key(const std::vector<std::string>& command, std::size_t index) {
+  const std::string& name = command.front();
+  if (name == "GET" || name == "SET" || name == "TYPE" || name == "PTTL" || name == "PEXPIRE")
+    return index == 1;
+  if (name == "MGET" || name == "DEL") return index >= 1;
+  if (name == "EVAL" || name == "EVALSHA") return index >= 3 && index < 3 + std::stoul(command[2]);
+  return name == "SCAN" && index == 3;  // SCAN cursor MATCH pattern
+}
+
+}  // namespace
+
 Question& Question::add(const std::vector<std::string_view>& words) {
-  redis::append_command(resp, words);
-  ++replies;
+  commands.emplace_back(words.begin(), words.end());
   return *this;
+}
+
+const redis::Tag& tag_of(net::UvHost& host, core::Node node) {
+  return dynamic_cast<net::RedisNode&>(host.link(node)).tag();
+}
+
+void send_question(net::UvHost& host, core::Node node, const Question& question, core::Millis timeout,
+                   std::function<void(net::RawAnswer)> done) {
+  const redis::Tag& tag = tag_of(host, node);
+  std::string resp;
+  for (std::vector<std::string> command : question.commands) {
+    for (std::size_t i = 1; i < command.size(); ++i)
+      if (is_key(command, i)) command[i] = tag.key(command[i]);
+    redis::append_command(resp, {command.begin(), command.end()});
+  }
+  host.raw(node, resp, static_cast<int>(question.commands.size()), timeout, std::move(done));
 }
 
 std::vector<Answer> ask(OneShot& shot, const std::vector<Question>& questions, core::Millis timeout) {
   std::vector<Answer> answers(questions.size());
   std::size_t missing = 0;
   for (std::size_t i = 0; i < questions.size(); ++i) {
-    if (questions[i].replies == 0) continue;
+    if (questions[i].commands.empty()) continue;
     ++missing;
-    shot.engine().host().raw(core::node_at(static_cast<int>(i)), questions[i].resp, questions[i].replies,
-                             timeout, [&answer = answers[i], &missing](net::RawAnswer raw) {
-                               --missing;
-                               answer.raw = std::move(raw);
-                             });
+    send_question(shot.engine().host(), core::node_at(static_cast<int>(i)), questions[i], timeout,
+                  [&answer = answers[i], &missing](net::RawAnswer raw) {
+                    --missing;
+                    answer.raw = std::move(raw);
+                  });
   }
   shot.run_until([&missing] { return missing == 0; });
   return answers;

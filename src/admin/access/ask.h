@@ -2,6 +2,7 @@
 // Question, and its replies are an Answer.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -9,18 +10,23 @@
 #include "admin/access/one_shot.h"
 #include "lock/core/base/time.h"
 #include "lock/net/uv_host.h"
+#include "lock/redis/cluster/tag.h"
 
 namespace redlock::admin {
 
-// The commands for one node in Redis' wire format (RESP), and the number of their replies. A node whose
-// question has no commands is not asked.
+// The commands for one node, each with one reply. A node whose question has no commands is not asked.
 struct Question {
-  std::string resp;
-  int replies = 0;
+  std::vector<std::vector<std::string>> commands;
 
-  // Appends a command that has one reply.
+  // Keys are given without the node's hash tag.
   Question& add(const std::vector<std::string_view>& words);
 };
+
+const redis::Tag& tag_of(net::UvHost& host, core::Node node);
+
+// Sends a question to one Redis node. `done` is called exactly once.
+void send_question(net::UvHost& host, core::Node node, const Question& question, core::Millis timeout,
+                   std::function<void(net::RawAnswer)> done);
 
 // The replies of one node.
 struct Answer {

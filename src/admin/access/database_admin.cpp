@@ -14,6 +14,7 @@
 #include "admin/access/key_probe.h"
 #include "admin/base/pattern.h"
 #include "admin/base/verdict.h"
+#include "agent/storage/core/value_request.h"
 #include "databases/record/lock_record.h"
 #include "databases/sql/access/facts.h"
 #include "databases/sql/table/lock_table.h"

@@ -15,10 +15,10 @@
 #include <vector>
 
 #include "admin/access/node_probe.h"
+#include "agent/storage/core/long_index.h"
 #include "lock/core/base/time.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/core/guard/voters.h"
-#include "lock/core/lease/long_index.h"
 #include "redlock/admin.h"
 #include "redlock/token.h"
 

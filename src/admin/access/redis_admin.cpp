@@ -14,8 +14,10 @@
 #include "admin/access/key_probe.h"
 #include "admin/access/redis_index.h"
 #include "admin/access/redis_probe.h"
+#include "admin/access/take_over.h"
 #include "admin/base/verdict.h"
-#include "lock/core/guard/replacement.h"
+#include "admin/base/wait_queue.h"
+#include "admin/rules/replacement.h"
 #include "lock/core/messages/holder_note.h"
 #include "lock/net/redis/redis_node.h"
 #include "lock/redis/codec.h"
@@ -23,8 +25,6 @@
 #include "lock/redis/holder_note.h"
 #include "lock/redis/info.h"
 #include "lock/redis/scripts.h"
-#include "lock/redis/take_over.h"
-#include "lock/redis/wait_queue.h"
 #include "redlock/node_url.h"
 
 namespace redlock::admin {
@@ -190,16 +190,16 @@ class RedisAdmin final : public NodeAdmin {
   }
 
   void take_over(const std::string& key, const TakeOver& request, Done<TakenOver> done) override {
-    Question question{{}, 1};
-    redis::append_take_over(question.resp, key, {request.token, request.ttl, request.owners});
-    send(question, [done = std::move(done)](const net::RawAnswer& answer) { done(read_taken_over(answer)); });
+    std::string resp;
+    redis::append_take_over(resp, link_.tag(), key, {request.token, request.ttl, request.owners});
+    send(resp, 1, [done = std::move(done)](const net::RawAnswer& answer) { done(read_taken_over(answer)); });
   }
 
   void remove(const std::string& key, Token token, Done<bool> done) override {
     const core::Request request = core::RemoveRequest{token, core::HandOver::ours_or_free};
-    Question question{{}, 1};
-    redis::Encoder().append(request, key, true, question.resp);
-    send(question, [request, done = std::move(done)](const net::RawAnswer& answer) {
+    std::string resp;
+    redis::Encoder().append(request, key, true, resp, link_.tag());
+    send(resp, 1, [request, done = std::move(done)](const net::RawAnswer& answer) {
       if (answer.cause != Cause::none) return done(false);
       const auto reply = redis::interpret(request, answer.values.data()).reply;
       done(reply.kind != core::ReplyKind::failed && reply.kind != core::ReplyKind::unknown);
@@ -230,16 +230,17 @@ class RedisAdmin final : public NodeAdmin {
   }
 
   void probe(bool guarded, Done<NodeProbe> done) override {
-    const Question question{std::string(redis::verification_commands()), redis::kVerificationReplies};
-    send(question, [guarded, &link = link_, slot = slot_, database = database_,
-                    done = std::move(done)](const net::RawAnswer& answer) {
-      NodeProbe found = read_probe(answer, guarded);
-      found.found.receipt.space = database;
-      found.certificate_expiry = link.certificate_expiry();
-      if (slot != nullptr) found.master = master_of(*slot);
-      if (slot != nullptr && found.known()) add_slot_facts(*slot, found);
-      done(std::move(found));
-    });
+    const std::string resp = redis::verification_commands(link_.tag());
+    send(resp, redis::kVerificationReplies,
+         [guarded, &link = link_, slot = slot_, database = database_,
+          done = std::move(done)](const net::RawAnswer& answer) {
+           NodeProbe found = read_probe(answer, guarded);
+           found.found.receipt.space = database;
+           found.certificate_expiry = link.certificate_expiry();
+           if (slot != nullptr) found.master = master_of(*slot);
+           if (slot != nullptr && found.known()) add_slot_facts(*slot, found);
+           done(std::move(found));
+         });
   }
 
   void read_clock(Done<ClockAnswer> done) override {
@@ -250,28 +251,31 @@ class RedisAdmin final : public NodeAdmin {
   }
 
   void write_mark(const MarkOrder& order, Done<MarkAnswer> done) override {
-    Question question{{}, 1};
+    const redis::Tag& tag = link_.tag();
+    std::string resp;
+    int replies = 1;
     if (order.repair) {
-      redis::append_repair(question.resp, *order.repair);
+      redis::append_repair(resp, tag, *order.repair);
     } else if (order.reconfigure) {
       core::GuardOrder repair;
       repair.mark = order.mark;
       repair.grace = order.grace;
       repair.receipt = order.receipt;
-      redis::append_repair(question.resp, repair, true);
+      redis::append_repair(resp, tag, repair, true);
       if (order.settles_anew) {
         repair.settle = true;
         repair.why = core::Why::endless;
-        redis::append_repair(question.resp, repair, false);
-        ++question.replies;
+        redis::append_repair(resp, tag, repair, false);
+        ++replies;
       }
       // The set of nodes may have changed, so replace or delete the stored list of the nodes that vote.
-      order.voters.empty() ? question.add({"DEL", redis::kVotersKey})
-                           : question.add({"SET", redis::kVotersKey, order.voters});
+      order.voters.empty() ? redis::append_command(resp, {"DEL", tag.key(redis::kVotersKey)})
+                           : redis::append_command(resp, {"SET", tag.key(redis::kVotersKey), order.voters});
+      ++replies;
     } else {
-      redis::append_init(question.resp, order.mark, order.expected, order.receipt);
+      redis::append_init(resp, tag, order.mark, order.expected, order.receipt);
     }
-    send(question, [done = std::move(done)](const net::RawAnswer& answer) {
+    send(resp, replies, [done = std::move(done)](const net::RawAnswer& answer) {
       if (answer.cause != Cause::none) return done({{}, false, answer.cause, redis::clean_text(answer.text)});
       const redis::Value& value = answer.values.front();
       const auto result = redis::read_repair(value);
@@ -282,8 +286,8 @@ class RedisAdmin final : public NodeAdmin {
   }
 
   void write_voters(const core::Voters::Write& write, Done<Written> done) override {
-    const Question question = Question().add({"EVAL", redis::voters_script().text(), "1", redis::kVotersKey,
-                                              write.expected, write.text, "operator"});
+    const Question question = Question().add({"EVAL", redis::kVotersScript.for_node(link_.tag()).text(), "1",
+                                              redis::kVotersKey, write.expected, write.text, "operator"});
     send(question, [done = std::move(done), text = write.text](const net::RawAnswer& answer) {
       Written written = written_of(answer);
       written.done = written.done && redis::read_voters(answer.values.front()) == text;
@@ -308,7 +312,10 @@ class RedisAdmin final : public NodeAdmin {
   // The time for connecting does not count towards the timeout. A vote must arrive within the node timeout.
   // Here a late answer is still of use, so wait for the longer connect timeout.
   void send(const Question& question, std::function<void(net::RawAnswer)> done) {
-    host_.raw(node_, question.resp, question.replies, timeout_, std::move(done));
+    send_question(host_, node_, question, timeout_, std::move(done));
+  }
+  void send(const std::string& resp, int replies, std::function<void(net::RawAnswer)> done) {
+    link_.raw(resp, replies, timeout_, std::move(done));
   }
 
   net::UvHost& host_;

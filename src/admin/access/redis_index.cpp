@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "admin/access/ask.h"
+#include "agent/storage/redis/value_codec.h"
 #include "lock/redis/codec.h"
 #include "lock/redis/guard_wire.h"
 #include "lock/redis/info.h"
-#include "lock/redis/scripts.h"
 
 namespace redlock::admin {
 namespace {
@@ -64,10 +64,11 @@ struct IndexRead {
   NodeAdmin::Done<IndexAnswer> done;
 
   void by_script() const {
-    const Question question = Question().add(
-        {"EVAL", redis::value_index_script().text(), "1", redis::kAgentKey, "", std::to_string(range.first),
-         std::to_string(range.count), std::to_string(core::IndexPage::kMaxBytes), ""});
-    host.raw(node, question.resp, question.replies, timeout, [self = *this](const net::RawAnswer& answer) {
+    const Question question =
+        Question().add({"EVAL", redis::kValueIndexScript.for_node(tag_of(host, node)).text(), "1",
+                        redis::kAgentKey, "", std::to_string(range.first), std::to_string(range.count),
+                        std::to_string(core::IndexPage::kMaxBytes), ""});
+    send_question(host, node, question, timeout, [self = *this](const net::RawAnswer& answer) {
       auto failure = index_failure(answer);
       if (failure && failure->cause == Cause::permission)
         return self.by_buckets(std::min(self.range.count, kSampledBuckets));
@@ -79,15 +80,14 @@ struct IndexRead {
 
   void by_buckets(std::uint16_t count) const {
     const Question question = ask_for_buckets(range.first, count);
-    host.raw(node, question.resp, question.replies, timeout,
-             [self = *this, count](const net::RawAnswer& answer) {
-               if (auto failure = index_failure(answer)) return self.done(std::move(*failure));
-               const std::string text = page_of_buckets(answer.values);
-               if (count == self.range.count) return self.done(IndexAnswer::of(text));
-               if (text.size() * self.range.count > core::IndexPage::kMaxBytes * count)
-                 return self.done({core::IndexPage{.overflows = true}});
-               self.by_buckets(self.range.count);
-             });
+    send_question(host, node, question, timeout, [self = *this, count](const net::RawAnswer& answer) {
+      if (auto failure = index_failure(answer)) return self.done(std::move(*failure));
+      const std::string text = page_of_buckets(answer.values);
+      if (count == self.range.count) return self.done(IndexAnswer::of(text));
+      if (text.size() * self.range.count > core::IndexPage::kMaxBytes * count)
+        return self.done({core::IndexPage{.overflows = true}});
+      self.by_buckets(self.range.count);
+    });
   }
 };
 

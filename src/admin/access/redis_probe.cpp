@@ -40,7 +40,7 @@ void read(const net::RawAnswer& answer, bool guarded, NodeProbe& probe) {
     });
     probe.fail(found->reading.failed, error == values.end() ? "" : redis::clean_text(error->text));
     if (!probe.missing.empty())
-      probe.text = core::missing_in_words(probe.missing) + "; " + std::string(core::kMissingRemedy);
+      probe.text = core::describe_missing(probe.missing) + "; " + std::string(core::kMissingRemedy);
     return;
   }
   probe.found = *found;

@@ -84,7 +84,7 @@ bool will_vote(GuardState state) {
 }  // namespace
 
 std::vector<std::vector<std::string_view>> lock_commands(std::string_view key) {
-  const redis::Script& extend = redis::extend_script();
+  const redis::Script& extend = redis::kExtendScript;  // the same in a slot of a cluster
   return {{"SET", key, "", "XX", "PX", "1"},
           {"GET", key},
           {"PTTL", key},
@@ -101,7 +101,7 @@ void check_writes(net::UvHost& host, core::Node node, const ClientOptions& optio
   // Random, so that no lock has this name. Constant, so that error messages that quote it do not change.
   static const std::string name = "redlock:line:check:" + host.random().token.to_string();
   const auto send = [&host, node, timeout = options.connect_timeout](const Question& question, auto then) {
-    host.raw(node, question.resp, question.replies, timeout, std::move(then));
+    send_question(host, node, question, timeout, std::move(then));
   };
   // A user may be limited to some of the lock names, which it cannot look up. So try a key of redlock's own first.
   send(writes_to(name),

@@ -1,7 +1,5 @@
 #include "admin/base/server_version.h"
 
-#include <algorithm>
-
 #include "lock/redis/info.h"
 #include "redlock/name.h"
 
@@ -19,13 +17,7 @@ std::string clean(std::string_view text) {
 }  // namespace
 
 Version read_version(std::string_view text) {
-  Version version;
-  for (int& part : version.number) {
-    const auto end = std::min(text.find('.'), text.size());
-    part = redis::parse_number<int>(text.substr(0, end)).value_or(0);
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return version;
+  return {redis::version_numbers(text)};
 }
 
 Product read_product(std::string_view info) {

@@ -16,7 +16,7 @@
 #include <string>
 #include <utility>
 
-#include "lock/redis/shared_lock.h"
+#include "admin/base/shared_lock.h"
 #include "redlock/name.h"
 
 namespace redlock::admin {

@@ -46,7 +46,7 @@ const char* remedy_of_write_error(Cause cause) {
 void report_refusal(const NodeFacts& node, Findings& out) {
   const NodeProbe& probe = node.probe;
   if (!probe.missing.empty())
-    return out.add(Severity::error, "refused", node, core::missing_in_words(probe.missing),
+    return out.add(Severity::error, "refused", node, core::describe_missing(probe.missing),
                    std::string(core::kMissingRemedy));
   if (probe.blocked)
     return out.add(

@@ -26,7 +26,7 @@ std::vector<DatabaseNumbers> other_databases_with_keys(const ClientOptions& opti
   const auto answers = ask(shot, questions, options.connect_timeout);
   std::vector<DatabaseNumbers> databases(nodes.size());
   for (std::size_t i = 0; i < nodes.size(); ++i) {
-    if (questions[i].replies == 0 || !answers[i].whole()) continue;
+    if (questions[i].commands.empty() || !answers[i].whole()) continue;
     databases[i] = redis::read_keyspace(answers[i].raw.values.front().text);
     std::erase(databases[i], shot.engine().urls()[i].database);
   }

@@ -120,7 +120,7 @@ class Gathering {
       if (asked_[i]) make(nodes_[i], questions[i]);
     const auto answers = ask(shot_, questions, options_.connect_timeout);
     for (std::size_t i = 0; i < nodes_.size(); ++i)
-      if (questions[i].replies > 0) read(nodes_[i], answers[i]);
+      if (!questions[i].commands.empty()) read(nodes_[i], answers[i]);
   }
 
   void ask_lives() {

@@ -109,7 +109,7 @@ void add_replica_facts(const ClientOptions& options, OneShot& shot, std::vector<
   }
   const auto answers = ask(shot, questions, options.connect_timeout);
   for (std::size_t i = 0; i < nodes.size(); ++i)
-    if (questions[i].replies > 0 && answers[i].whole())
+    if (!questions[i].commands.empty() && answers[i].whole())
       nodes[i].known_replicas = count_cluster_replicas(answers[i].raw.values.front().text);
 }
 

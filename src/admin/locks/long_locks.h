@@ -9,7 +9,7 @@
 
 #include "admin/access/node_probe.h"
 #include "admin/access/one_shot.h"
-#include "lock/core/lease/node_change.h"
+#include "admin/rules/node_change.h"
 
 namespace redlock::admin {
 

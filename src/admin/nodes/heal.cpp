@@ -13,7 +13,7 @@
 #include "admin/access/node_probe.h"
 #include "admin/access/one_shot.h"
 #include "admin/locks/long_locks.h"
-#include "lock/core/guard/settings_change.h"
+#include "admin/rules/settings_change.h"
 #include "redlock/guard_admin.h"
 
 namespace redlock::admin {

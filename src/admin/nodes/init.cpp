@@ -13,9 +13,9 @@
 #include "admin/access/node_probe.h"
 #include "admin/access/one_shot.h"
 #include "admin/locks/long_locks.h"
+#include "admin/rules/settings_change.h"
 #include "lock/core/base/duration_text.h"
 #include "lock/core/guard/marks.h"
-#include "lock/core/guard/settings_change.h"
 #include "lock/core/guard/voter_list.h"
 #include "redlock/guard_admin.h"
 

@@ -9,7 +9,7 @@
 
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
-#include "lock/core/lease/long_index.h"
+#include "agent/storage/core/long_index.h"
 
 namespace redlock::admin {
 

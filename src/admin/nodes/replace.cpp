@@ -1,4 +1,4 @@
-// Carries out the steps of lock/core/guard/replacement.h on real nodes.
+// Carries out the steps of admin/rules/replacement.h on real nodes.
 #include "redlock/replace.h"
 
 #include <algorithm>
@@ -11,8 +11,8 @@
 #include "admin/access/one_shot.h"
 #include "admin/nodes/listed_nodes.h"
 #include "admin/nodes/repair_wait.h"
+#include "admin/rules/replacement.h"
 #include "lock/config/text/setting_name.h"
-#include "lock/core/guard/replacement.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
 

@@ -21,7 +21,7 @@ constexpr std::chrono::seconds kMinLogInterval{30};
 
 std::string explain_verdict(Cause verdict, const core::Verification& found, const ClientOptions& client) {
   if (verdict == Cause::none) return {};
-  if (!found.missing.empty()) return core::missing_in_words(found.missing);
+  if (!found.missing.empty()) return core::describe_missing(found.missing);
   if (found.reading.mark_state == core::MarkState::garbled)
     return "its data-loss detection mark is corrupt; see 'redlock doctor'";
   const core::DeploymentSettings ours = admin::settings_of(client);

@@ -12,6 +12,7 @@
 #include "agent/server/base/digest.h"
 #include "agent/server/base/settling_watch.h"
 #include "agent/server/connection.h"
+#include "agent/storage/redis/value_codec.h"
 #include "lock/core/base/hex.h"
 #include "lock/net/link/node_link.h"
 #include "redlock/duration.h"
@@ -156,6 +157,7 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
       channels_(keeper_.nodes, channel_events()),
       shared_{operations_, own_, channels_, signals_, journal_, KeyPolicy(options.keys, journal_)} {
   operations_.publish = [this](const keeper::Message& message) { channels_.publish(message); };
+  redis::install_value_codec();
   keeper_.leases.released_for_another = [this](const std::string& name, Token token) {
     channels_.announce_release(name, token);
   };

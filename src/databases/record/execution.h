@@ -36,7 +36,7 @@ class Execution {
   core::Reply answer(const core::JoinRequest& request);
   core::Reply answer(const core::LookRequest& request);
   // Always fails: a ValueRequest needs more than the lock's record, so execute() in values.h handles it.
-  static core::Reply answer(const core::ValueRequest& /*request*/) {
+  static core::Reply answer(const core::GuestRequest& /*request*/) {
     return {core::ReplyKind::failed, Cause::other};
   }
 

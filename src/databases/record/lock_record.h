@@ -38,7 +38,7 @@ struct Entry {
 };
 
 // The lock's fencing counter. In a database, it expires a day after its last use; Redis keeps it for less
-// (counter_ttl.lua).
+// (fencing.lua).
 struct Counter {
   core::Fencing value = core::kNoFencing;
   core::Millis expires{0};

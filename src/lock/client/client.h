@@ -75,9 +75,8 @@ class Client {
   // Call this if a lock remains on the nodes for `time` although this client has no lease for it. Until then, the
   // guard keeps verifying the nodes as if the client were in use.
   void stay_in_use(core::Millis time);
-  // Call this right after acquire() if the agent makes the call on behalf of a client that polls. The call's tokens
-  // then get core::kPollerMark (lock/core/messages/value.h).
-  void mark_for_poller(CallId call);
+  // Call this right after acquire(). Unless `prefix` is 0, it replaces the first 32 bits of the call's tokens.
+  void set_token_prefix(CallId call, std::uint32_t prefix);
   // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.
   // Returns its votes, or nothing if the lease is lost.
   [[nodiscard]] std::optional<core::LiveVotes> abandon(CallId lease);

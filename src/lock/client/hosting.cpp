@@ -16,8 +16,8 @@ void Client::stay_in_use(core::Millis time) {
   impl_->stay_in_use(time);
 }
 
-void Client::mark_for_poller(CallId call) {
-  impl_->sessions.mark_for_poller(call);
+void Client::set_token_prefix(CallId call, std::uint32_t prefix) {
+  impl_->sessions.set_token_prefix(call, prefix);
 }
 
 std::optional<core::LiveVotes> Client::abandon(CallId lease) {

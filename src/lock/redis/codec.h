@@ -1,6 +1,6 @@
 // Turns typed requests into RESP, the protocol of Redis, and RESP into typed replies. An error reply becomes
-// a cause and a printable line. A reply that breaks the protocol ends the connection. Each kind of request
-// has its own code in requests/.
+// a cause and a printable line. A reply that breaks the protocol ends the connection. requests/ has the
+// code for each kind of request.
 #pragma once
 
 #include <cstddef>
@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "lock/core/messages/request.h"
+#include "lock/redis/cluster/tag.h"
 
 namespace redlock::redis {
 
@@ -32,7 +33,8 @@ core::CountRequest count_alone(const core::AcquireRequest& acquire);
 // `full_script` is set. If the last request was the same, its bytes are copied.
 class Encoder {
  public:
-  void append(const core::Request& request, std::string_view key, bool full_script, std::string& out);
+  void append(const core::Request& request, std::string_view key, bool full_script, std::string& out,
+              const Tag& tag);
 
  private:
   core::Request last_request_;
@@ -41,8 +43,8 @@ class Encoder {
   std::string last_bytes_;
 };
 
-// Appends any command in RESP, given as its words. For a core::Request, use the Encoder.
-void append_command(std::string& out, const std::vector<std::string_view>& words);
+// Appends any command in RESP, given as its name and arguments. For a core::Request, use the Encoder.
+void append_command(std::string& out, const std::vector<std::string_view>& arguments);
 
 // ---- replies ---------------------------------------------------------------------------------------------
 
@@ -100,7 +102,7 @@ struct Interpreted {
   core::Reply reply;
   // What went wrong, as printable text from the server's reply. Empty if nothing did. A lock may be granted
   // although the script for its fencing token failed. Then the text says why that script failed. After a
-  // ValueRequest that did not fail, it is the text that the script returned (lock/core/messages/value.h).
+  // GuestRequest that did not fail, it is whatever the guest's codec passes on.
   std::string text;
   // True if the server does not know the script (NOSCRIPT). Then send the request once more, with the full
   // text of the script. After an acquire, send count_alone() instead.

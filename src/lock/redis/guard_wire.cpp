@@ -4,36 +4,19 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include "lock/redis/info.h"
 
 namespace redlock::redis {
 namespace {
 
-constexpr core::Millis kMax = std::chrono::hours(10000);
+constexpr core::Millis kMaxDuration = std::chrono::hours(10000);
 // The error code that repair.lua returns as a receipt. The number of the lock space follows.
 constexpr std::string_view kReceipt = "REDLOCK_WATCH_";
 
+// A server's id has the format of a token.
 std::string hex(const core::ServerId& id) {
-  std::string text(32, '0');
-  std::array<char, 16> digits{};
-  const auto put = [&](std::uint64_t half, std::size_t at) {
-    const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), half, 16).ptr;
-    const auto size = static_cast<std::size_t>(end - digits.data());
-    std::copy(digits.data(), end, text.begin() + static_cast<std::ptrdiff_t>(at + 16 - size));
-  };
-  put(id.high, 0);
-  put(id.low, 16);
-  return text;
-}
-
-// Removes the first word from `text`, and returns it.
-std::string_view word(std::string_view& text) {
-  const auto end = std::min(text.find(' '), text.size());
-  const auto first = text.substr(0, end);
-  text.remove_prefix(std::min(end + 1, text.size()));
-  return first;
+  return Token{id.high, id.low}.to_string();
 }
 
 // Returns the value of one line of INFO. `name` is "\n", the line's name and ":". `place` remembers where the
@@ -58,7 +41,7 @@ std::int64_t first_count(std::string_view stats, std::string_view name) {
   return std::max(parse_number<std::int64_t>(line.substr(0, line.find(','))).value_or(0), std::int64_t{0});
 }
 
-// Only a slot of a cluster is asked for these sections (cluster/tagged.h). A server that has seen too many kinds of
+// Only a slot of a cluster is asked for these sections. A server that has seen too many kinds of
 // errors stops counting them, so that a failure would not show.
 void read_migrations(std::string_view stats, std::size_t& place, core::Migrations& migrations) {
   const auto errors = stats.find("# Errorstats");
@@ -121,8 +104,7 @@ bool text_or_nil(const Value& value) {
 // For a server with a `volatile-*` policy. Before version 7, the errors of scripts are not counted; nor are they on a
 // server that has seen too many kinds of errors.
 void read_receipts(std::string_view server, std::string_view errors, core::Verification& found) {
-  const std::string_view version = info_field(server, "redis_version");
-  const bool keeps_receipts = parse_number<int>(version.substr(0, version.find('.'))).value_or(0) >= 7 &&
+  const bool keeps_receipts = version_numbers(info_field(server, "redis_version"))[0] >= 7 &&
                               errors.starts_with("# Errorstats") &&
                               errors.find("errorstat_ERRORSTATS_") == std::string_view::npos;
   if (!keeps_receipts && found.reading.history != core::kHiddenHistory) return;
@@ -139,17 +121,11 @@ std::string format_receipt(const std::optional<core::Receipt>& receipt) {
 }  // namespace
 
 core::ServerId parse_server_id(std::string_view text) {
-  core::ServerId id;
-  if (text.size() < 32) return id;
+  if (text.size() < 32) return {};
   const auto half = [&](std::size_t at) {
-    std::uint64_t value = 0;
-    const char* const end = text.data() + at + 16;
-    const auto result = std::from_chars(text.data() + at, end, value, 16);
-    return result.ec == std::errc{} && result.ptr == end ? value : 0;
+    return parse_number<std::uint64_t, 16>(text.substr(at, 16)).value_or(0);
   };
-  id.high = half(0);
-  id.low = half(16);
-  return id;
+  return {half(0), half(16)};
 }
 
 std::string format_mark(const core::Mark& mark) {
@@ -172,16 +148,16 @@ const std::optional<core::Mark>& MarkMemory::parse(std::string_view text) {
 
 std::optional<core::Mark> parse_mark(std::string_view text) {
   const std::string_view whole = text;
-  if (word(text) != kWireVersion) return std::nullopt;
+  if (take_field(text) != kWireVersion) return std::nullopt;
   core::Mark mark;
-  mark.server = parse_server_id(word(text));
-  mark.history = parse_server_id(word(text));
-  const auto nodes = parse_number<std::uint8_t>(word(text));
-  const auto max_ttl = parse_number<std::int64_t>(word(text));
-  const auto deployment = word(text);
-  const auto evicted = parse_number<std::int64_t>(word(text));
+  mark.server = parse_server_id(take_field(text));
+  mark.history = parse_server_id(take_field(text));
+  const auto nodes = parse_number<std::uint8_t>(take_field(text));
+  const auto max_ttl = parse_number<std::int64_t>(take_field(text));
+  const auto deployment = take_field(text);
+  const auto evicted = parse_number<std::int64_t>(take_field(text));
   const bool fits = mark.server.known() && mark.history.known() && nodes && *nodes >= 1 && max_ttl &&
-                    *max_ttl >= 1 && *max_ttl <= kMax.count() && core::Deployment::fits(deployment) &&
+                    *max_ttl >= 1 && *max_ttl <= kMaxDuration.count() && core::Deployment::fits(deployment) &&
                     evicted && *evicted >= 0;
   if (!fits) return std::nullopt;
   mark.settings = {*nodes, core::Millis{*max_ttl}, core::Deployment(deployment)};
@@ -190,8 +166,10 @@ std::optional<core::Mark> parse_mark(std::string_view text) {
   return mark;
 }
 
-void append_joined_info(std::string& out) {
-  append_command(out, {"INFO", "replication", "stats"});
+// A slot is also asked about MIGRATE, here and in check_commands().
+void append_joined_info(std::string& out, const Tag& tag) {
+  tag.empty() ? append_command(out, {"INFO", "replication", "stats"})
+              : append_command(out, {"INFO", "replication", "stats", "errorstats"});
 }
 
 Sections sections_of(const Value& answer) {
@@ -200,35 +178,28 @@ Sections sections_of(const Value& answer) {
   return both ? Sections::joined : Sections::apart;
 }
 
-std::string_view check_commands(Sections sections) {
-  const auto make = [](Sections how) {
-    std::string out;
-    append_command(out, {"MGET", kGuardKey, kSettlingKey});
-    append_command(out, {"TIME"});
-    if (how == Sections::joined) {
-      append_joined_info(out);
-    } else {
-      append_command(out, {"INFO", "replication"});
-      append_command(out, {"INFO", "stats"});
-    }
-    return out;
-  };
-  static const std::string& apart = *new std::string(make(Sections::apart));
-  static const std::string& joined = *new std::string(make(Sections::joined));
-  return sections == Sections::joined ? joined : apart;
+std::string check_commands(Sections sections, const Tag& tag) {
+  std::string out;
+  append_command(out, {"MGET", tag.key(kGuardKey), tag.key(kSettlingKey)});
+  append_command(out, {"TIME"});
+  if (sections == Sections::joined) {
+    append_joined_info(out, tag);
+  } else {
+    append_command(out, {"INFO", "replication"});
+    tag.empty() ? append_command(out, {"INFO", "stats"})
+                : append_command(out, {"INFO", "stats", "commandstats", "errorstats"});
+  }
+  return out;
 }
 
-std::string_view verification_commands() {
-  static const std::string& commands = *new std::string([] {
-    std::string out(check_commands(Sections::apart));
-    append_command(out, {"INFO", "server"});
-    append_command(out, {"INFO", "memory"});
-    append_command(out, {"GET", kVotersKey});
-    append_command(out, {"INFO", "errorstats"});
-    append_command(out, {"GET", kSettlingKey});
-    return out;
-  }());
-  return commands;
+std::string verification_commands(const Tag& tag) {
+  std::string out = check_commands(Sections::apart, tag);
+  append_command(out, {"INFO", "server"});
+  append_command(out, {"INFO", "memory"});
+  append_command(out, {"GET", tag.key(kVotersKey)});
+  append_command(out, {"INFO", "errorstats"});
+  append_command(out, {"GET", tag.key(kSettlingKey)});
+  return out;
 }
 
 std::optional<core::Micros> read_time(const Value& value) {
@@ -268,7 +239,7 @@ std::optional<core::Reading> read_check(const Value* values, Sections sections, 
   if (reading.settling) {
     const auto end = core::Millis{parse_number<std::int64_t>(keys.items[1].text).value_or(0)};
     const auto now = std::chrono::floor<core::Millis>(reading.node_time);
-    reading.settling_left = end > now ? std::min(end - now, kMax) : core::Millis{0};
+    reading.settling_left = end > now ? std::min(end - now, kMaxDuration) : core::Millis{0};
   }
   read_facts(info.text, stats.text, memory, reading);
   return reading;
@@ -326,7 +297,7 @@ std::optional<core::Verification> read_verification(const Value* values) {
   return found;
 }
 
-void append_repair(std::string& out, const core::GuardOrder& order, bool reconfigure) {
+void append_repair(std::string& out, const Tag& tag, const core::GuardOrder& order, bool reconfigure) {
   const std::string mark = format_mark(order.mark);
   const std::string nodes = std::to_string(order.mark.settings.nodes);
   const std::string max_ttl = std::to_string(order.mark.settings.max_ttl.count());
@@ -338,13 +309,15 @@ void append_repair(std::string& out, const core::GuardOrder& order, bool reconfi
                                 : order.why == core::Why::endless ? "endless"
                                 : order.why == core::Why::repair  ? "repair"
                                                                   : "settle";
-  append_command(out, {"EVAL", repair_script().text(), "2", kGuardKey, kSettlingKey, mark, what, nodes,
-                       max_ttl, order.mark.settings.deployment.view(), grace, expected, order.voters,
-                       format_receipt(order.receipt)});
+  append_command(
+      out, {"EVAL", kRepairScript.for_node(tag).text(), "2", tag.key(kGuardKey), tag.key(kSettlingKey), mark,
+            what, nodes, max_ttl, order.mark.settings.deployment.view(), grace, expected, order.voters,
+            format_receipt(order.receipt)});
 }
 
-void append_voters(std::string& out, const core::Voters::Write& write) {
-  append_command(out, {"EVAL", voters_script().text(), "1", kVotersKey, write.expected, write.text});
+void append_voters(std::string& out, const Tag& tag, const core::Voters::Write& write) {
+  append_command(out, {"EVAL", kVotersScript.for_node(tag).text(), "1", tag.key(kVotersKey), write.expected,
+                       write.text});
 }
 
 std::optional<std::string> read_voters(const Value& value) {
@@ -352,15 +325,17 @@ std::optional<std::string> read_voters(const Value& value) {
   return value.text;
 }
 
-void append_trim(std::string& out, std::string_view key, const core::DeploymentSettings& ours) {
-  append_command(out, {"EVAL", trim_script().text(), "1", key,
+void append_trim(std::string& out, const Tag& tag, std::string_view key,
+                 const core::DeploymentSettings& ours) {
+  append_command(out, {"EVAL", kTrimScript.for_node(tag).text(), "1", tag.key(key),
                        std::to_string(core::max_key_lifetime(ours.max_ttl).count()), format_settings(ours)});
 }
 
-void append_init(std::string& out, const core::Mark& mark, std::string_view instead_of,
+void append_init(std::string& out, const Tag& tag, const core::Mark& mark, std::string_view instead_of,
                  const std::optional<core::Receipt>& receipt) {
-  append_command(out, {"EVAL", repair_script().text(), "2", kGuardKey, kSettlingKey, format_mark(mark),
-                       "init", "", "", "", "", instead_of, "", format_receipt(receipt)});
+  append_command(out,
+                 {"EVAL", kRepairScript.for_node(tag).text(), "2", tag.key(kGuardKey), tag.key(kSettlingKey),
+                  format_mark(mark), "init", "", "", "", "", instead_of, "", format_receipt(receipt)});
 }
 
 std::optional<core::RepairResult> read_repair(const Value& value) {

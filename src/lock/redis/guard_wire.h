@@ -1,6 +1,6 @@
 // The guard's commands, and how to read the replies to them. lock/core/guard/guard_facts.h explains what they mean. Each
 // write that asks a node for votes ends with a *check*: commands that read whether the node may have
-// forgotten locks. Their bytes are always the same, so they are made only once.
+// forgotten locks.
 #pragma once
 
 #include <array>
@@ -30,14 +30,14 @@ inline constexpr std::string_view kWireVersion = "redlock1";
 // Older servers reply to that command with a syntax error. So the client tries it once on each connection.
 
 enum class Sections : std::uint8_t { apart, joined };
-void append_joined_info(std::string& out);
+void append_joined_info(std::string& out, const Tag& tag);
 Sections sections_of(const Value& answer);
 
 inline constexpr int kCheckReplies = 4;  // with a separate command for each section of INFO
 constexpr int check_replies(Sections sections) {
   return sections == Sections::joined ? kCheckReplies - 1 : kCheckReplies;
 }
-std::string_view check_commands(Sections sections);
+std::string check_commands(Sections sections, const Tag& tag);
 
 // Parses marks, and keeps the last one. A node's mark hardly ever changes, and comparing its text costs a
 // tenth of parsing it.
@@ -70,7 +70,7 @@ std::optional<core::Micros> read_time(const Value& value);
 // ---- verification: a check, INFO server, INFO memory, GET voters, INFO errorstats, GET settling -----------
 
 inline constexpr int kVerificationReplies = kCheckReplies + 5;
-std::string_view verification_commands();
+std::string verification_commands(const Tag& tag);
 // Returns the lock spaces whose receipts appear in this INFO text.
 std::vector<std::uint32_t> receipted_spaces(std::string_view errors);
 // The caller must set `receipt.space` in the result.
@@ -81,25 +81,23 @@ std::optional<core::Verification> read_verification(const Value* values);
 // Appends the script that carries out `order`: it makes the node settle, or only replaces its mark. The
 // script has one reply. It leaves a mark with other deployment settings unchanged, unless `reconfigure` is
 // set.
-void append_repair(std::string& out, const core::GuardOrder& order, bool reconfigure = false);
+void append_repair(std::string& out, const Tag& tag, const core::GuardOrder& order, bool reconfigure = false);
 // Appends a script that marks the node ready without settling. The script does so only if the guard's key
 // still has the value `instead_of`. If `instead_of` is empty, there must be no such key.
-void append_init(std::string& out, const core::Mark& mark, std::string_view instead_of,
+void append_init(std::string& out, const Tag& tag, const core::Mark& mark, std::string_view instead_of,
                  const std::optional<core::Receipt>& receipt = {});
 // Returns nothing on a protocol error.
 std::optional<core::RepairResult> read_repair(const Value& value);
 
 // Appends a script that replaces the node's list of the nodes that vote. Its one reply is the list that is
 // stored afterwards.
-void append_voters(std::string& out, const core::Voters::Write& write);
+void append_voters(std::string& out, const Tag& tag, const core::Voters::Write& write);
 // Returns nothing if the node answered with an error.
 std::optional<std::string> read_voters(const Value& value);
 
-// src/lock/redis/scripts/repair.lua, trim.lua and voters.lua describe the arguments and replies.
-const Script& repair_script();
-const Script& trim_script();
-const Script& voters_script();
-void append_trim(std::string& out, std::string_view key, const core::DeploymentSettings& ours);
+// Appends trim.lua, which shortens a lease that outlasts max_ttl.
+void append_trim(std::string& out, const Tag& tag, std::string_view key,
+                 const core::DeploymentSettings& ours);
 
 // ---- the mark as text ------------------------------------------------------------------------------------
 

@@ -1,12 +1,15 @@
 // Reads the reply to INFO, which is lines of name:value.
 #pragma once
 
-#include <charconv>
-#include <optional>
+#include <array>
 #include <string_view>
-#include <system_error>
+
+#include "lock/core/base/fields.h"
 
 namespace redlock::redis {
+
+using core::parse_number;
+using core::take_field;
 
 // Returns the value of the line `name`, or nothing if there is no such line.
 inline std::string_view info_field(std::string_view info, std::string_view name) {
@@ -29,13 +32,11 @@ inline std::string_view server_mode(std::string_view info) {
   return {};
 }
 
-// Returns nothing unless all of `text` is one number.
-template <class Number>
-std::optional<Number> parse_number(std::string_view text) {
-  Number value{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return value;
+// Reads a version such as "7.0.15". A part that is not a number counts as `otherwise`.
+inline std::array<int, 3> version_numbers(std::string_view text, int otherwise = 0) {
+  std::array<int, 3> numbers{};
+  for (int& number : numbers) number = parse_number<int>(take_field(text, '.')).value_or(otherwise);
+  return numbers;
 }
 
 }  // namespace redlock::redis

@@ -2,7 +2,7 @@
 
 #include "lock/redis/guard_wire.h"
 #include "lock/redis/info.h"
-#include "lock/redis/script_texts.h"
+#include "lock/redis/scripts.h"
 
 namespace redlock::redis {
 
@@ -12,7 +12,7 @@ bool is_current_mark(std::string_view mark, core::ServerId server, std::string_v
 }
 
 void append_other_databases(std::string& out, std::uint32_t own) {
-  append_command(out, {"EVAL", lua::kOtherDatabases, "1", kGuardKey, std::to_string(own)});
+  append_command(out, {"EVAL", kOtherDatabasesScript.text(), "1", kGuardKey, std::to_string(own)});
 }
 
 std::optional<std::uint32_t> read_other_database(const Value& reply, core::ServerId server,

@@ -8,16 +8,16 @@
 
 namespace redlock::redis {
 
-void ReleaseBatch::add(const core::RemoveRequest& request, std::string_view key) {
+void ReleaseBatch::add(const core::RemoveRequest& request, std::string_view key, const Tag& tag) {
   if (size_++ == 0) first_ = request;
   REDLOCK_ASSERT(size_ <= core::kMaxBatch && request.waiter == first_.waiter);
-  append_word(keys_, key);
+  append_argument(keys_, Key{tag, key});
   tokens_ += std::string_view(TokenDigits(request.token));
 }
 
-void ReleaseBatch::append(bool full_script, std::string& out) const {
-  const auto append_all = [&](const auto&... words) { (append_word(out, words), ...); };
-  const Script& script = release_batch_script();
+void ReleaseBatch::append(bool full_script, std::string& out, const Tag& tag) const {
+  const auto append_all = [&](const auto&... arguments) { (append_argument(out, arguments), ...); };
+  const Script& script = kReleaseBatchScript.for_node(tag);
   append_header(out, '*', 3 + size_ + 5);
   append_all(full_script ? "EVAL" : "EVALSHA", full_script ? script.text() : script.sha1(),
              Digits(static_cast<std::int64_t>(size_)));

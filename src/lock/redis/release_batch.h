@@ -14,9 +14,9 @@ namespace redlock::redis {
 
 class ReleaseBatch {
  public:
-  void add(const core::RemoveRequest& request, std::string_view key);
+  void add(const core::RemoveRequest& request, std::string_view key, const Tag& tag);
   [[nodiscard]] std::size_t size() const { return size_; }
-  void append(bool full_script, std::string& out) const;
+  void append(bool full_script, std::string& out, const Tag& tag) const;
   void clear();
 
  private:

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "lock/core/messages/request.h"
+#include "lock/redis/cluster/tag.h"
 #include "lock/redis/hand_over_message.h"
 
 namespace redlock::redis {
@@ -45,10 +46,11 @@ struct WaiterDigits {
   std::array<char, kWaiterChars> text{};
 };
 
-// One argument that consists of two parts.
-struct Joined {
-  std::string_view first;
-  std::string_view second;
+// The name of a key on a node: the concatenation of these parts.
+struct Key {
+  const Tag& tag;
+  std::string_view name;
+  std::string_view prefix{};  // between the tag and the name
 };
 
 inline std::string_view flag(bool set) {
@@ -71,25 +73,27 @@ inline void append_header(std::string& out, char type, std::size_t count) {
   out.append(line.data(), static_cast<std::size_t>(end - line.data()));
 }
 
-template <class Word>
-void append_word(std::string& out, const Word& word) {
-  const std::string_view text(word);
+template <class Argument>
+void append_argument(std::string& out, const Argument& argument) {
+  const std::string_view text(argument);
   append_header(out, '$', text.size());
   out += text;
   out += "\r\n";
 }
 
-inline void append_word(std::string& out, const Joined& word) {
-  append_header(out, '$', word.first.size() + word.second.size());
-  out += word.first;
-  out += word.second;
+inline void append_argument(std::string& out, const Key& key) {
+  append_header(out, '$', key.tag.prefix().size() + key.prefix.size() + key.name.size());
+  if (!key.tag.empty()) out += key.tag.prefix();
+  if (!key.prefix.empty()) out += key.prefix;
+  out += key.name;
   out += "\r\n";
 }
 
-template <class... Words>
-void append_words(std::string& out, const Words&... words) {
-  append_header(out, '*', sizeof...(Words));
-  (append_word(out, words), ...);
+// Appends a whole command.
+template <class... Arguments>
+void append_arguments(std::string& out, const Arguments&... arguments) {
+  append_header(out, '*', sizeof...(Arguments));
+  (append_argument(out, arguments), ...);
 }
 
 }  // namespace redlock::redis

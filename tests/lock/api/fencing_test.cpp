@@ -151,7 +151,7 @@ TEST_F(Fencing, AClientsWrongClockDoesNoHarm) {
     for (int i = 0; i < 5; ++i) {
       servers()[i].command({"SET", "lock:a", token});
       const auto value = std::stoull(
-          servers()[i].command({"EVAL", std::string(redis::count_script().text()), "2", "lock:a",
+          servers()[i].command({"EVAL", std::string(redis::kCountScript.text()), "2", "lock:a",
                                 "redlock:fence:lock:a", token, std::to_string(wall() + wrong), "30000"}));
       EXPECT_GT(value, last);
       EXPECT_LT(static_cast<std::int64_t>(value), wall() + 10000000);

@@ -13,6 +13,7 @@
 #include "lock/core/messages/action.h"
 #include "lock/core/messages/request.h"
 #include "lock/core/vote/votes.h"
+#include "tests/lock/core/printing.h"
 
 namespace redlock::core {
 

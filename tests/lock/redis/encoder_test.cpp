@@ -42,7 +42,7 @@ std::string resp(const std::vector<std::string>& words) {
 
 std::string encode(const Request& r, std::string_view key, bool full_script = false) {
   std::string out;
-  Encoder().append(r, key, full_script, out);
+  Encoder().append(r, key, full_script, out, {});
   return out;
 }
 
@@ -60,7 +60,7 @@ TEST(Encoder, EncodesAcquire) {
 }
 
 TEST(Encoder, EncodesExtend) {
-  const auto& script = extend_script();
+  const auto& script = kExtendScript;
   EXPECT_EQ(encode(extend(1ms), "k"), resp({"EVALSHA", sha1(script), "1", "k", kTokenText, "1", "0", "0"}));
   EXPECT_EQ(encode(extend(1ms, true), "k"),
             resp({"EVALSHA", sha1(script), "1", "k", kTokenText, "1", "1", "0"}));
@@ -69,12 +69,12 @@ TEST(Encoder, EncodesExtend) {
 }
 
 TEST(Encoder, EncodesRemove) {
-  const auto& without_queue = remove_script();
+  const auto& without_queue = kRemoveScript;
   EXPECT_EQ(encode(remove(HandOver::not_queued), "k"),
             resp({"EVALSHA", sha1(without_queue), "1", "k", kTokenText}));
   EXPECT_EQ(encode(remove(HandOver::not_queued), "k", true),
             resp({"EVAL", text(without_queue), "1", "k", kTokenText}));
-  const auto& script = release_script();
+  const auto& script = kReleaseScript;
   const std::pair<HandOver, const char*> rows[] = {
       {HandOver::ours_or_free, "1"}, {HandOver::ours, "2"}, {HandOver::nobody, "0"}};
   for (const auto& [hand_over, digit] : rows) {
@@ -91,11 +91,11 @@ TEST(Encoder, EncodesRemove) {
 
 TEST(Encoder, EncodesKeep) {
   EXPECT_EQ(encode(core::KeepRequest{kToken, 700ms}, "k"),
-            resp({"EVALSHA", sha1(keep_script()), "1", "k", kTokenText, "700"}));
+            resp({"EVALSHA", sha1(kKeepScript), "1", "k", kTokenText, "700"}));
 }
 
 TEST(Encoder, EncodesEnter) {
-  const auto& script = enter_script();
+  const auto& script = kEnterScript;
   EnterRequest enter{.token = kToken,
                      .ttl = 3000ms,
                      .waiter = core::Waiter{0xa},
@@ -128,26 +128,26 @@ TEST(Encoder, AFencedAcquireSendsTheCounterScriptAfterSet) {
   auto fenced = acquire();
   fenced.proposal = 9007199254740991;
   fenced.max_ttl = 30000ms;
-  EXPECT_EQ(encode(fenced, "k"), plain + count("EVALSHA", sha1(count_script())));
-  EXPECT_EQ(encode(fenced, "k", true), plain + count("EVAL", text(count_script())));
+  EXPECT_EQ(encode(fenced, "k"), plain + count("EVALSHA", sha1(kCountScript)));
+  EXPECT_EQ(encode(fenced, "k", true), plain + count("EVAL", text(kCountScript)));
   auto timed = fenced;
   timed.want_time_left = true;
-  EXPECT_EQ(encode(timed, "k"), plain + count("EVALSHA", sha1(count_script())) + ttl);
+  EXPECT_EQ(encode(timed, "k"), plain + count("EVALSHA", sha1(kCountScript)) + ttl);
   EXPECT_EQ(replies_expected(fenced), 2);
   EXPECT_EQ(replies_expected(timed), 3);
   // After NOSCRIPT, the client sends only the counter script again, not the SET that preceded it.
-  EXPECT_EQ(encode(count_alone(timed), "k", true), count("EVAL", text(count_script())));
+  EXPECT_EQ(encode(count_alone(timed), "k", true), count("EVAL", text(kCountScript)));
   EXPECT_EQ(replies_expected(count_alone(timed)), 1);
 }
 
 TEST(Encoder, EncodesRaiseAndFencedExtension) {
   EXPECT_EQ(encode(core::RaiseRequest{kToken, 9007199254740991, 30000ms}, "k"),
-            resp({"EVALSHA", sha1(raise_script()), "2", "k", "redlock:fence:k", kTokenText,
-                  "9007199254740991", "30000"}));
+            resp({"EVALSHA", sha1(kRaiseScript), "2", "k", "redlock:fence:k", kTokenText, "9007199254740991",
+                  "30000"}));
   auto fenced = extend(10000ms, true);
   fenced.fencing = 9007199254740991;
   fenced.max_ttl = 30000ms;
-  EXPECT_EQ(encode(fenced, "k"), resp({"EVALSHA", sha1(extend_fenced_script()), "2", "k", "redlock:fence:k",
+  EXPECT_EQ(encode(fenced, "k"), resp({"EVALSHA", sha1(kExtendFencedScript), "2", "k", "redlock:fence:k",
                                        kTokenText, "10000", "1", "0", "9007199254740991", "30000"}));
 }
 
@@ -156,9 +156,9 @@ TEST(Encoder, WithTheGuardAnExtensionSendsTheLongestAllowedTtl) {
   guarded.max_ttl = 30000ms;
   guarded.trims_ttl = true;
   EXPECT_EQ(encode(guarded, "k"),
-            resp({"EVALSHA", sha1(extend_script()), "1", "k", kTokenText, "10000", "1", "30302"}));
+            resp({"EVALSHA", sha1(kExtendScript), "1", "k", kTokenText, "10000", "1", "30302"}));
   guarded.fencing = 9007199254740991;
-  EXPECT_EQ(encode(guarded, "k"), resp({"EVALSHA", sha1(extend_fenced_script()), "2", "k", "redlock:fence:k",
+  EXPECT_EQ(encode(guarded, "k"), resp({"EVALSHA", sha1(kExtendFencedScript), "2", "k", "redlock:fence:k",
                                         kTokenText, "10000", "1", "30302", "9007199254740991", "30000"}));
 }
 
@@ -179,7 +179,7 @@ TEST(Encoder, CountsTheExpectedReplies) {
 TEST(Encoder, AppendsTheSameRequestRepeatedly) {
   Encoder encoder;
   std::string out = "before";
-  for (int i = 0; i < 5; ++i) encoder.append(acquire(), "k", false, out);
+  for (int i = 0; i < 5; ++i) encoder.append(acquire(), "k", false, out, {});
   const auto one = encode(acquire(), "k");
   EXPECT_EQ(out, "before" + one + one + one + one + one);
 }
@@ -211,8 +211,8 @@ TEST(Encoder, ReusesBytesOnlyForAnEqualRequest) {
   for (const auto& first : cases) {
     for (const auto& second : cases) {
       std::string out;
-      encoder.append(first.request, first.key, first.full_script, out);
-      encoder.append(second.request, second.key, second.full_script, out);
+      encoder.append(first.request, first.key, first.full_script, out, {});
+      encoder.append(second.request, second.key, second.full_script, out, {});
       ASSERT_EQ(out, encode(first.request, first.key, first.full_script) +
                          encode(second.request, second.key, second.full_script));
     }
@@ -230,30 +230,25 @@ TEST(Encoder, EncodesPlainCommands) {
 TEST(Encoder, EncodesRequestsForSharesOfALock) {
   const core::JoinRequest join{kToken, 10000ms, core::Sharing::readers, 5, 30000ms};
   EXPECT_EQ(encode(join, "k"),
-            resp({"EVALSHA", sha1(join_script()), "1", "k", kTokenText, "10000", "65535", "5", "30000"}));
+            resp({"EVALSHA", sha1(kJoinScript), "1", "k", kTokenText, "10000", "65535", "5", "30000"}));
   auto extension = extend(10000ms, true);
   extension.share = core::Share{2};
-  EXPECT_EQ(encode(extension, "k"), resp({"EVALSHA", sha1(extend_share_script()), "1", "k", kTokenText,
-                                          "10000", "1", "0", "2", "0", "0"}));
+  EXPECT_EQ(encode(extension, "k"), resp({"EVALSHA", sha1(kExtendShareScript), "1", "k", kTokenText, "10000",
+                                          "1", "0", "2", "0", "0"}));
 }
 
-// With a wrong hash, the library would still work, but slowly. The server would reply NOSCRIPT, and the
-// library would send the whole script with every request.
-TEST(Scripts, HashesMatchTheTexts) {
-  EXPECT_EQ(Script("return 1").sha1(),
-            // The output of: redis-cli SCRIPT LOAD "return 1"
-            "e0e1f9fabfc9d4800c877a703b823ac0578ff8db");
-  const std::vector<const Script*> all = {&extend_script(),        &remove_script(), &release_script(),
-                                          &enter_script(),         &count_script(),  &raise_script(),
-                                          &extend_fenced_script(), &join_script(),   &extend_share_script()};
+// ServerRequests.HashesAreThoseThatTheServerComputes checks their values.
+TEST(Scripts, HaveDistinctHashes) {
+  const std::vector<const Script*> all = {&kExtendScript,       &kRemoveScript, &kReleaseScript,
+                                          &kEnterScript,        &kCountScript,  &kRaiseScript,
+                                          &kExtendFencedScript, &kJoinScript,   &kExtendShareScript};
   for (std::size_t i = 0; i < all.size(); ++i)
     for (std::size_t j = 0; j < i; ++j) EXPECT_NE(all[i]->sha1(), all[j]->sha1());
 }
 
 TEST(Scripts, HaveNoShebangLine) {
-  for (const auto* script :
-       {&extend_script(), &remove_script(), &release_script(), &enter_script(), &count_script(),
-        &raise_script(), &extend_fenced_script(), &join_script(), &extend_share_script()})
+  for (const auto* script : {&kExtendScript, &kRemoveScript, &kReleaseScript, &kEnterScript, &kCountScript,
+                             &kRaiseScript, &kExtendFencedScript, &kJoinScript, &kExtendShareScript})
     EXPECT_FALSE(script->text().starts_with("#!"));
 }
 

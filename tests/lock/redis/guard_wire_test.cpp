@@ -126,7 +126,7 @@ TEST(GuardWire, NamesTheMissingLinesOfInfo) {
     expected.add(static_cast<core::InfoLine>(i));
     EXPECT_EQ(found.missing, expected) << core::kInfoLines[i];
     EXPECT_EQ(found.reading.failed, Cause::unverified) << core::kInfoLines[i];
-    EXPECT_NE(core::missing_in_words(found.missing).find(" no " + std::string(core::kInfoLines[i]) + ","),
+    EXPECT_NE(core::describe_missing(found.missing).find(" no " + std::string(core::kInfoLines[i]) + ","),
               std::string::npos);
   }
   auto zeros = healthy();

@@ -120,8 +120,8 @@ void Script::delay_replies(int agent, int node, core::Micros time) {
 
 void Script::reject_new_keys(int node, bool rejects) {
   server(node).rejects = [rejects](int /*process*/, const core::Request& request) {
-    const auto* value = std::get_if<core::ValueRequest>(&request);
-    return rejects && value != nullptr && value->sets_key;
+    const auto value = core::value_request(request);
+    return rejects && value && value->sets_key;
   };
 }
 

@@ -275,8 +275,8 @@ class Stage {
 
   record::ValueResult execute(const Sent& sent) {
     sim::RedisModel& node = nodes_.at(static_cast<std::size_t>(core::index(sent.node)));
-    const auto* value = std::get_if<core::ValueRequest>(&sent.request);
-    if (value != nullptr) return node.execute_value(network_.now, *value, sent.key);
+    const auto value = core::value_request(sent.request);
+    if (value) return node.execute_value(network_.now, *value, sent.key);
     return {node.execute(network_.now, sent.request, sent.key)};
   }
 

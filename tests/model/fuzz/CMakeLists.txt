@@ -37,9 +37,10 @@ set(REDLOCK_FUZZ_SECONDS 10 CACHE STRING "How long ctest lets each fuzzer run")
 set(sanitizers address,undefined)
 get_target_property(core_sources redlock_core SOURCES)
 get_target_property(options_sources redlock_config SOURCES)
+get_target_property(storage_sources redlock_storage SOURCES)
 get_target_property(record_sources redlock_record SOURCES)
 get_target_property(redis_sources redlock_redis SOURCES)
-add_library(redlock_fuzzed STATIC ${core_sources} ${options_sources} ${record_sources} ${redis_sources}
+add_library(redlock_fuzzed STATIC ${core_sources} ${options_sources} ${storage_sources} ${record_sources} ${redis_sources}
   "${PROJECT_SOURCE_DIR}/src/databases/sql/access/facts.cpp" "${PROJECT_SOURCE_DIR}/src/databases/sql/table/hand_over_text.cpp" ${target_sources})
 set_target_properties(redlock_fuzzed PROPERTIES UNITY_BUILD_BATCH_SIZE 8) # its layers use the same names
 target_link_libraries(redlock_fuzzed PUBLIC tl::expected PkgConfig::libuv OpenSSL::Crypto redlock_flags PRIVATE redlock_hiredis)

@@ -88,7 +88,7 @@ std::string text_of(const client::test::Sent& sent) {
           [&](const core::KeepRequest& r) { return "keep" + what + " " + format_duration(r.ttl); },
           [&](const core::JoinRequest& r) { return "join" + what + " " + format_duration(r.ttl); },
           [&](const core::LookRequest&) { return "look" + what; },
-          [&](const core::ValueRequest&) { return "value" + what; }},
+          [&](const core::GuestRequest&) { return "value" + what; }},
       sent.request);
 }
 

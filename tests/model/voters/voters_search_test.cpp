@@ -20,7 +20,7 @@
 #include <utility>
 #include <vector>
 
-#include "lock/core/guard/replacement.h"
+#include "admin/rules/replacement.h"
 
 namespace redlock::core {
 namespace {

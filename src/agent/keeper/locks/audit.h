@@ -1,4 +1,4 @@
-// Compares the nodes' indexes of long locks (lock/core/lease/long_index.h), page by page and without end, and repairs what
+// Compares the nodes' indexes of long locks (agent/storage/core/long_index.h), page by page and without end, and repairs what
 // differs. It is slow while the nodes agree, and fast as long as its repairs help. Each page goes through these steps:
 //
 //   step     | reads the page, and then
@@ -14,7 +14,7 @@
 
 #include "agent/keeper/jobs/lock.h"
 #include "agent/keeper/locks/repair_batch.h"
-#include "lock/core/lease/long_index.h"
+#include "agent/storage/core/long_index.h"
 
 namespace redlock::keeper {
 

@@ -56,7 +56,7 @@ void Polling::wait(const std::string& name, Wish& wish) {
   };
   const auto begun = nodes_.client().acquire(*LockName::make(name), options, granted, {{}, ended});
   if (!begun) return;
-  nodes_.client().mark_for_poller(*begun);
+  nodes_.client().set_token_prefix(*begun, core::kPollerMark);
   wish.call = *call = *begun;
 }
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "lock/core/lease/long_index.h"
+#include "agent/storage/core/long_index.h"
 #include "lock/core/vote/validity.h"
 
 namespace redlock::keeper {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agent/keeper/state/value.h"
+#include "agent/storage/core/value_request.h"
 #include "lock/core/messages/request.h"
 #include "lock/core/vote/quorum.h"
 

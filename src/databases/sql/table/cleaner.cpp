@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "agent/storage/core/value_request.h"
 #include "lock/net/loop/clocks.h"
 
 namespace redlock::sql {
@@ -17,7 +18,7 @@ constexpr core::Millis kMaxPage{15000};
 
 bool may_add_rows(const core::Request& request, const core::Reply& reply, bool has_tables) {
   if (reply.kind != core::ReplyKind::granted) return false;
-  if (const auto* value = std::get_if<core::ValueRequest>(&request))
+  if (const auto value = core::value_request(request))
     return value->step == core::ValueRequest::Step::write || value->step == core::ValueRequest::Step::promise;
   const bool takes = std::holds_alternative<core::AcquireRequest>(request) ||
                      std::holds_alternative<core::EnterRequest>(request);

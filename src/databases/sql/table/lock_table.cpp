@@ -7,6 +7,7 @@
 #include <utility>
 #include <variant>
 
+#include "agent/storage/core/value_request.h"
 #include "databases/record/lock_record.h"
 #include "databases/sql/access/facts.h"
 #include "databases/sql/table/hand_over_text.h"
@@ -14,7 +15,6 @@
 #include "databases/sql/table/row_update.h"
 #include "databases/sql/table/value_call.h"
 #include "lock/core/base/hex.h"
-#include "lock/core/messages/value.h"
 #include "lock/net/loop/clocks.h"
 
 namespace redlock::sql {
@@ -252,8 +252,8 @@ void LockTable::remember(const std::string& key, Snapshot snapshot) {
 void LockTable::execute(Connection& connection, const core::Request& request, const std::string& key,
                         Done done) {
   const auto snapshot = snapshots_.extract(key);
-  const auto* value = std::get_if<core::ValueRequest>(&request);
-  if (value != nullptr) return execute_value(connection, driver_, *value, key, std::move(done));
+  const auto value = core::value_request(request);
+  if (value) return execute_value(connection, driver_, *value, key, std::move(done));
   const auto call = std::make_shared<Call>(*this, connection, request, key, std::move(done));
   snapshot ? call->begin(snapshot.mapped()) : call->begin();
 }

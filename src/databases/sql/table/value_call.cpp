@@ -6,13 +6,13 @@
 #include <utility>
 #include <vector>
 
+#include "agent/storage/core/long_index.h"
 #include "databases/record/values.h"
 #include "databases/sql/access/facts.h"
 #include "databases/sql/table/hand_over_text.h"
 #include "databases/sql/table/row.h"
 #include "databases/sql/table/row_update.h"
 #include "lock/core/base/hex.h"
-#include "lock/core/lease/long_index.h"
 #include "lock/net/loop/clocks.h"
 
 namespace redlock::sql {

@@ -38,8 +38,7 @@ struct SessionSlot {
   // The holder has called detach(), so the keys must stay on the nodes. The slot is freed at the end of the loop
   // iteration.
   bool detached = false;
-  // The agent makes this call on behalf of a client that polls, so its tokens get core::kPollerMark.
-  bool for_poller = false;
+  std::uint32_t token_prefix = 0;  // see Client::set_token_prefix()
   bool clock_failed = false;       // the lease was given up because this machine's clock fell behind
   PartId part;                     // set if this is one of several locks that a call takes together
   std::string note;                // AcquireOptions::note
@@ -69,7 +68,7 @@ struct SessionSlot {
     nodes_failed = false;
     hands_on = false;
     detached = false;
-    for_poller = false;
+    token_prefix = 0;
     part = {};
     note.clear();
     value.clear();

@@ -268,7 +268,9 @@ void Sessions::attempt(Entry& entry) {
   const Random random = host_.random();
   core::Event event;
   event.kind = core::EventKind::attempt;
-  event.token = entry.value.for_poller ? core::for_poller(random.token) : random.token;
+  event.token = random.token;
+  if (entry.value.token_prefix != 0)
+    event.token.high = std::uint64_t{entry.value.token_prefix} << 32U | (event.token.high & UINT32_MAX);
   event.jitter = random.jitter;
   if (entry.value.session.setup().fenced) event.wall = host_.wall();
   event.nodes = subscriptions_.nodes();

@@ -51,8 +51,8 @@ class Sessions final : private Admission::Owner {
   expected<void, Error> extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done);
   void release(CallId lease, ReleaseCallback done, bool at_once);
   void close();
-  void mark_for_poller(CallId call) {
-    if (Entry* entry = find(call)) entry->value.for_poller = true;
+  void set_token_prefix(CallId call, std::uint32_t prefix) {
+    if (Entry* entry = find(call)) entry->value.token_prefix = prefix;
   }
 
   // Returns the error if a call for this name cannot begin now, otherwise nothing.

@@ -256,7 +256,7 @@ std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
     return "the guard requires MGET, TIME and INFO to detect data loss, but this server lacks at least one "
            "of these commands";
   if (cause == Cause::unverified && !guard_.missing(node).empty())
-    return core::missing_in_words(guard_.missing(node)) + "; " + std::string(core::kMissingRemedy);
+    return core::describe_missing(guard_.missing(node)) + "; " + std::string(core::kMissingRemedy);
   if (cause == Cause::not_listed) {
     const std::string& label = config_.node_labels[static_cast<std::size_t>(core::index(node))];
     for (const core::VoterNode& listed : voters_.list()->nodes)

@@ -169,8 +169,8 @@ ClockFindings ClockWatch::investigate(NodeSet reachable, Instant now) {
   // A gradual gain on a minority is more likely the fault of those nodes, so the others still count when they answer.
   const bool only_in_doubt =
       stepped_.empty() && skewed(opposite(found.own), now).count() < quorum_of(all_.count());
-  if (found.own != Skew::none && !only_in_doubt) own_fault_at_ = now;
-  // Without enough nodes to compare, a node that may have dropped keys settles although the fault may be ours.
+  if (found.own != Skew::none && !only_in_doubt) own_error_at_ = now;
+  // Without enough nodes to compare, a node that may have dropped keys settles although our own clock may be the wrong one.
   const NodeSet unexplained = suspects_.where([&](Node node) {
     const bool only_node_gained = all_.count() == 1 && at(node).skew == Skew::ahead;
     return only_node_gained || (stepped_.has(node) && !is_corroborated(node, sampled, now));

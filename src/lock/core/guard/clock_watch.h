@@ -57,7 +57,7 @@ class ClockWatch {
   // Whether votes requested at `sent` must be discarded, because some clock was found wrong in the meantime.
   [[nodiscard]] bool is_outdated(Instant sent) const { return valid_from_ && !passed(*valid_from_, sent); }
   // When our own clock was last found wrong.
-  [[nodiscard]] std::optional<Instant> own_fault_at() const { return own_fault_at_; }
+  [[nodiscard]] std::optional<Instant> own_error_at() const { return own_error_at_; }
   [[nodiscard]] Instant sampled_at(Node node) const { return at(node).last.received; }
 
   template <class V>
@@ -116,7 +116,7 @@ class ClockWatch {
   std::optional<Inquiry> inquiry_;
   std::optional<Instant> last_inquiry_;
   std::optional<Instant> valid_from_;
-  std::optional<Instant> own_fault_at_;
+  std::optional<Instant> own_error_at_;
 };
 
 // For the model checker, in which nodes are interchangeable. So each node reports only how many others it disagrees with.
@@ -124,7 +124,7 @@ template <class V>
 void ClockWatch::visit(V&& v) {
   if (inquiry_) v(inquiry_->since);
   if (valid_from_) v(*valid_from_);
-  if (own_fault_at_) v(*own_fault_at_);
+  if (own_error_at_) v(*own_error_at_);
   all_.each([&](Node node) {
     visit_node(v, node, [&] {
       NodeClock& clock = at(node);

@@ -1,4 +1,4 @@
-// Decides whether a node's vote counts. The client sends a *check* of the node behind each group of requests for votes.
+// Decides whether a node's vote counts. The client sends a *check* of the node after each group of requests for votes.
 // A *verification* follows each connect, and is repeated every second while the client is in use. If the verification
 // shows that the node may have forgotten votes, the client orders the node to settle. It is specified in
 // docs/internals/protocol.md: "Guard"; rule S7.
@@ -56,7 +56,7 @@ void Guard::find_duplicates(Instant now) {
     const ServerId server = at(node).server;
     const NodeSet same = where([&](const NodeState& other) { return other.server == server; });
     if (server.known() && same.count() > 1) duplicates_.add(node);
-    // Either address may be the wrong one, so the next server behind it must not renew its votes.
+    // Either address may be the wrong one, so the next server at it must not renew its votes.
     if (duplicates_.has(node)) at(node).succession = {};
     if ((same - aliases_).empty() && (!setup_.on || moved(node, now) == nullptr)) aliases_.remove(node);
   });
@@ -141,7 +141,7 @@ void Guard::investigate(Instant now, GuardCommands& out) {
 }
 
 std::optional<NodeVerdict> Guard::own_clock(Instant now) const {
-  const auto since = clocks_.own_fault_at();
+  const auto since = clocks_.own_error_at();
   if (!since) return std::nullopt;
   const Micros left = remaining(*since + Micros{max_key_lifetime(setup_.settings.max_ttl)}, now);
   if (left <= Micros{0}) return std::nullopt;
@@ -205,7 +205,7 @@ void Guard::repair(Node node, const Verification& found, bool listed, Instant no
 // The proof measures time, so it needs a clock that has never been in doubt.
 bool Guard::has_kept_slot(Node node, const Reading& reading, Instant now) const {
   const NodeState& state = at(node);
-  return !state.lacks_receipt && !clocks_.own_fault_at() && !clocks_.distrusted_until(node, now) &&
+  return !state.lacks_receipt && !clocks_.own_error_at() && !clocks_.distrusted_until(node, now) &&
          state.succession.has_kept_slot(reading, limits(), now);
 }
 
@@ -323,7 +323,7 @@ bool Guard::is_fresh(Node node, const Reading& reading) const {
 // What the masters of a cluster said before our clock stood still is older than it seems.
 bool Guard::is_recent(std::optional<Instant> named, const Reading& reading) const {
   if (!named || elapsed(*named, reading.received) > setup_.named_for) return false;
-  return passed(clocks_.own_fault_at().value_or(*named), *named);
+  return passed(clocks_.own_error_at().value_or(*named), *named);
 }
 
 void Guard::on_wake(Instant now, bool in_use, GuardCommands& out) {

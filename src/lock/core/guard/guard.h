@@ -5,7 +5,7 @@
 // state when it was last ready to vote.
 //
 // The client reads the state of a node in two ways:
-//   - A *check* is sent behind each group of requests for votes, in the same write. The votes count only if
+//   - A *check* is sent after each group of requests for votes, in the same write. The votes count only if
 //     the check allows it.
 //   - A *verification* follows each connect, and is repeated every second while the client is in use. It reads
 //     more than a check. If the last one is old, the next votes bring a whole verification instead of a check.
@@ -86,7 +86,7 @@ class Guard {
       : setup_(setup),
         clocks_(setup.on ? setup.settings.nodes : 0, max_key_lifetime(setup.settings.max_ttl)) {}
 
-  // Call this for each new connection. `server` identifies the server behind it. The verification of the
+  // Call this for each new connection. `server` identifies the server that it reached. The verification of the
   // previous connection does not count any more.
   void connected(Node node, ServerId server, Instant now);
   void disconnected(Node node, Instant now);
@@ -122,7 +122,7 @@ class Guard {
   [[nodiscard]] NodeSet aliases() const { return aliases_; }
   // The verdict on all votes while our own clock is considered wrong.
   [[nodiscard]] std::optional<NodeVerdict> own_clock(Instant now) const;
-  [[nodiscard]] bool ever_doubted_own_clock() const { return clocks_.own_fault_at().has_value(); }
+  [[nodiscard]] bool ever_doubted_own_clock() const { return clocks_.own_error_at().has_value(); }
   // Rejects a vote that may be the second vote of the same server (S6). Returns nothing if there is no such
   // risk. This check also runs with the guard off. There are two cases:
   //   - The node is an alias. With the guard off, no vote of any node counts then.

@@ -1,5 +1,5 @@
 // What a node reports about itself, as plain values. The guard's mark is what the clients stored on the node
-// when it was last ready to vote. The client sends a *check* behind each group of requests for votes. It
+// when it was last ready to vote. The client sends a *check* after each group of requests for votes. It
 // sends a *verification* after each connect and then every second while it is in use. Both are specified in
 // docs/internals/protocol.md, "Guard". Only src/lock/redis knows the commands that read them.
 #pragma once
@@ -114,7 +114,7 @@ enum class MarkState : std::uint8_t {
   garbled  // the mark's key holds something that no version of the guard wrote
 };
 
-// The result of one guard check. The client sends the check behind a group of requests for votes, in the same
+// The result of one guard check. The client sends the check after a group of requests for votes, in the same
 // write. So the node executes the check directly after these requests.
 struct Reading {
   Cause failed = Cause::none;  // if not `none`, the check failed, and the other fields are not set
@@ -188,7 +188,7 @@ struct Verification {
 constexpr Millis settle_time(Millis max_ttl, Millis grace) {
   return max_ttl + Millis{(max_ttl.count() + 99) / 100} + Millis{2} + grace;
 }
-// No key of a lock lives longer than this, unless the clock of its node was set back.
+// No key of a lock has a longer TTL than this, unless the clock of its node was set back.
 constexpr Millis max_key_lifetime(Millis max_ttl) {
   return settle_time(max_ttl, Millis{0});
 }
@@ -200,7 +200,7 @@ enum class Why : std::uint8_t {
   // The node lost keys, although its mark may look right. So it must settle whatever the mark says.
   again,
   // The node's remaining settling time is far too long, so the settling starts again with the normal time. Either
-  // its data were copied from a replaced node, which settles for ever (replacement.h), or its clock was set back.
+  // its data were copied from a replaced node, which settles for ever (admin/rules/replacement.h), or its clock was set back.
   endless,
   // A client with other settings has marked the node, which still settles (marks.h).
   repair

@@ -2,7 +2,7 @@
 
 namespace redlock::core {
 
-std::string missing_in_words(InfoLines missing) {
+std::string describe_missing(InfoLines missing) {
   std::string names;
   for (std::size_t i = 0; i < kInfoLines.size(); ++i) {
     if (!missing.has(static_cast<InfoLine>(i))) continue;

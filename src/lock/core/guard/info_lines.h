@@ -30,8 +30,8 @@ class InfoLines {
 };
 
 // Returns for example "its INFO gives no master_replid, run_id, so ...". `missing` must not be empty.
-std::string missing_in_words(InfoLines missing);
-// The advice that messages add after missing_in_words().
+std::string describe_missing(InfoLines missing);
+// The advice that messages add after describe_missing().
 inline constexpr std::string_view kMissingRemedy =
     "use a Redis or Valkey server for this node, or disable the guard";
 

@@ -89,7 +89,7 @@ NodeSet Marks::to_repair(const Voters& voters, Instant now) const {
   return (conflicts_ - unverified_ - failed_).where([&](Node node) { return is_repairable(node, voters); });
 }
 
-Marks::Decision Marks::decide_on_faults(const Voters& voters, bool is_extension) const {
+Marks::Decision Marks::decide_on_conflicts(const Voters& voters, bool is_extension) const {
   const int quorum = quorum_of(ours_.nodes);
   if (ours_.nodes - (conflicts_ | corrupt_).count() < quorum) return Decision::refuse;
   const NodeSet blocking = conflicts_.where(

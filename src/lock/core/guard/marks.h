@@ -46,7 +46,7 @@ class Marks {
   }
 
   [[nodiscard]] Decision decide(const Voters& voters, bool is_extension) const {
-    return (conflicts_ | corrupt_).empty() ? Decision::serve : decide_on_faults(voters, is_extension);
+    return (conflicts_ | corrupt_).empty() ? Decision::serve : decide_on_conflicts(voters, is_extension);
   }
   // The conflicts whose marks this client may replace with its own now.
   [[nodiscard]] NodeSet to_repair(const Voters& voters, Instant now) const;
@@ -54,7 +54,7 @@ class Marks {
   [[nodiscard]] bool may_mark_empty_nodes(Instant now) const;
 
  private:
-  [[nodiscard]] Decision decide_on_faults(const Voters& voters, bool is_extension) const;
+  [[nodiscard]] Decision decide_on_conflicts(const Voters& voters, bool is_extension) const;
   [[nodiscard]] bool is_repairable(Node node, const Voters& voters) const;
   [[nodiscard]] NodeSet recent(Instant now) const;
 

@@ -9,7 +9,7 @@
 
 namespace redlock::core {
 
-// For how long a master's word about the owner of a slot counts.
+// For how long a master's statement about the owner of a slot counts.
 inline constexpr Millis kNamedFor{10000};
 // A new owner settles longer by the guard's grace, which must cover that time.
 inline constexpr Millis kMinSlotGrace{12000};

@@ -1,4 +1,4 @@
-// Follows which server is behind one node, and decides whether another server may still grant locks in its place: a
+// Tracks which server answers for one node, and decides whether another server may still grant locks in its place: a
 // former master after a failover, or a former owner of a cluster's slot. Rules S12, C6 and C7 depend on that.
 #pragma once
 

@@ -1,4 +1,4 @@
-// The format is one line of words:
+// The format is one line of fields:
 //
 //   voters1 SERVER PLACE ID CHANGES ADDITIONS DEPLOYMENT NODE...
 //
@@ -12,6 +12,7 @@
 #include <charconv>
 #include <utility>
 
+#include "lock/core/base/fields.h"
 #include "redlock/name.h"
 
 namespace redlock::core {
@@ -25,14 +26,6 @@ std::string hex_digits(std::uint64_t value) {
   const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), value, 16).ptr;
   const std::string text(digits.data(), end);
   return std::string(digits.size() - text.size(), '0') + text;
-}
-
-template <class Number>
-std::optional<Number> read_number(std::string_view digits, int base = 10) {
-  Number value = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value, base);
-  if (error != std::errc{} || end != digits.data() + digits.size()) return std::nullopt;
-  return value;
 }
 
 bool is_plain(char c) {
@@ -59,7 +52,7 @@ std::optional<std::string> decode(std::string_view text) {
       text.remove_prefix(1);
       continue;
     }
-    const auto code = text.size() < 3 ? std::nullopt : read_number<std::uint8_t>(text.substr(1, 2), 16);
+    const auto code = text.size() < 3 ? std::nullopt : parse_number<std::uint8_t, 16>(text.substr(1, 2));
     if (!code) return std::nullopt;
     name += static_cast<char>(*code);
     text.remove_prefix(3);
@@ -67,26 +60,18 @@ std::optional<std::string> decode(std::string_view text) {
   return name;
 }
 
-// Removes the text before the first `separator` from `text`, and returns it.
-std::string_view cut(std::string_view& text, char separator) {
-  const auto end = std::min(text.find(separator), text.size());
-  const auto first = text.substr(0, end);
-  text.remove_prefix(std::min(end + 1, text.size()));
-  return first;
-}
-
-std::optional<VoterNode> parse_node(std::string_view word) {
+std::optional<VoterNode> parse_node(std::string_view field) {
   VoterNode node;
-  node.leaving = word.starts_with('-');
+  node.leaving = field.starts_with('-');
   if (node.leaving) {
-    word.remove_prefix(1);
-    const auto names = cut(word, '>');
-    auto successor = decode(std::exchange(word, names));
+    field.remove_prefix(1);
+    const auto names = take_field(field, '>');
+    auto successor = decode(std::exchange(field, names));
     if (!successor) return std::nullopt;
     node.successor = std::move(*successor);
   }
-  while (!word.empty()) {
-    auto name = decode(cut(word, ','));
+  while (!field.empty()) {
+    auto name = decode(take_field(field, ','));
     if (!name) return std::nullopt;
     node.names.push_back(std::move(*name));
   }
@@ -112,7 +97,7 @@ std::optional<std::size_t> VoterList::find(std::string_view name) const {
 
 std::string format_voters(const VoterRecord& record) {
   std::string text(kVotersFormat);
-  const auto add = [&](std::string_view word) { (text += ' ') += word; };
+  const auto add = [&](std::string_view field) { (text += ' ') += field; };
   add(hex_digits(record.server.high) + hex_digits(record.server.low));
   add(std::to_string(record.place ? *record.place + 1 : 0));
   add(hex_digits(record.list.id));
@@ -120,30 +105,30 @@ std::string format_voters(const VoterRecord& record) {
   add(std::to_string(record.list.additions));
   add(record.deployment.view());
   for (const VoterNode& node : record.list.nodes) {
-    std::string word;
-    for (const std::string& name : node.names) (word += word.empty() ? "" : ",") += encode(name);
-    add(node.leaving ? "-" + word + ">" + encode(node.successor) : word);
+    std::string field;
+    for (const std::string& name : node.names) (field += field.empty() ? "" : ",") += encode(name);
+    add(node.leaving ? "-" + field + ">" + encode(node.successor) : field);
   }
   return text;
 }
 
 std::optional<VoterRecord> parse_voters(std::string_view text) {
   const std::string_view whole = text;
-  if (text.size() > kMaxText || cut(text, ' ') != kVotersFormat) return std::nullopt;
+  if (text.size() > kMaxText || take_field(text, ' ') != kVotersFormat) return std::nullopt;
   VoterRecord record;
-  const auto server = cut(text, ' ');
+  const auto server = take_field(text, ' ');
   if (server.size() != 32) return std::nullopt;
-  const auto high = read_number<std::uint64_t>(server.substr(0, 16), 16);
-  const auto low = read_number<std::uint64_t>(server.substr(16), 16);
-  const auto place = read_number<std::uint8_t>(cut(text, ' '));
-  const auto id = read_number<std::uint64_t>(cut(text, ' '), 16);
-  const auto changes = read_number<std::uint32_t>(cut(text, ' '));
-  const auto additions = read_number<std::uint32_t>(cut(text, ' '));
-  const auto deployment = cut(text, ' ');
+  const auto high = parse_number<std::uint64_t, 16>(server.substr(0, 16));
+  const auto low = parse_number<std::uint64_t, 16>(server.substr(16));
+  const auto place = parse_number<std::uint8_t>(take_field(text, ' '));
+  const auto id = parse_number<std::uint64_t, 16>(take_field(text, ' '));
+  const auto changes = parse_number<std::uint32_t>(take_field(text, ' '));
+  const auto additions = parse_number<std::uint32_t>(take_field(text, ' '));
+  const auto deployment = take_field(text, ' ');
   if (!high || !low || !place || !id || !changes || !additions || !Deployment::fits(deployment))
     return std::nullopt;
   while (!text.empty()) {
-    auto node = parse_node(cut(text, ' '));
+    auto node = parse_node(take_field(text, ' '));
     if (!node) return std::nullopt;
     record.list.nodes.push_back(std::move(*node));
   }

@@ -2,10 +2,10 @@
 #include "redlock/detached.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <utility>
 
+#include "lock/core/base/fields.h"
 #include "lock/core/vote/fencing.h"
 #include "redlock/duration.h"
 #include "redlock/name.h"
@@ -57,17 +57,9 @@ std::optional<std::string> unescaped(std::string_view text) {
   return bytes;
 }
 
-std::string_view next_word(std::string_view& text) {
-  const auto word = text.substr(0, text.find(' '));
-  text.remove_prefix(std::min(word.size() + 1, text.size()));
-  return word;
-}
-
-std::optional<std::uint64_t> fencing_of(std::string_view word) {
-  core::Fencing value = core::kNoFencing;
-  const auto [end, fault] = std::from_chars(word.data(), word.data() + word.size(), value);
-  if (fault != std::errc{} || end != word.data() + word.size() || !core::usable(value)) return std::nullopt;
-  if (std::to_string(value) != word) return std::nullopt;
+std::optional<std::uint64_t> fencing_of(std::string_view field) {
+  const core::Fencing value = core::parse_number<core::Fencing>(field).value_or(core::kNoFencing);
+  if (!core::usable(value) || std::to_string(value) != field) return std::nullopt;
   return static_cast<std::uint64_t>(value);
 }
 
@@ -81,23 +73,23 @@ std::string Detached::to_string() const {
 }
 
 expected<Detached, std::string> Detached::parse(std::string_view text) {
-  const auto fault = [](std::string why) { return unexpected<std::string>(std::move(why)); };
-  const auto mark = next_word(text);
+  const auto invalid = [](std::string why) { return unexpected<std::string>(std::move(why)); };
+  const auto mark = core::take_field(text);
   if (mark != kMark && mark != kFencedMark)
-    return fault("a detached lease must start with " + std::string(kMark) + " or " +
-                 std::string(kFencedMark));
-  const auto token = Token::parse(next_word(text));
-  if (!token) return fault("the second field must be a token of 32 hexadecimal digits");
-  const auto validity = parse_duration(next_word(text));
+    return invalid("a detached lease must start with " + std::string(kMark) + " or " +
+                   std::string(kFencedMark));
+  const auto token = Token::parse(core::take_field(text));
+  if (!token) return invalid("the second field must be a token of 32 hexadecimal digits");
+  const auto validity = parse_duration(core::take_field(text));
   // Leave out parse_duration()'s own message, because it quotes the text. If the user mixed up the order of
-  // the words, that text may be the token, which is secret.
-  if (!validity) return fault("the third field must be a duration such as 9s or 1500ms");
+  // the fields, that text may be the token, which is secret.
+  if (!validity) return invalid("the third field must be a duration such as 9s or 1500ms");
   std::optional<std::uint64_t> fencing;
-  if (mark == kFencedMark && !(fencing = fencing_of(next_word(text))))
-    return fault("the fourth field must be a fencing token (a number without leading zeros)");
+  if (mark == kFencedMark && !(fencing = fencing_of(core::take_field(text))))
+    return invalid("the fourth field must be a fencing token (a number without leading zeros)");
   auto name = unescaped(text);
-  if (!name || escaped(*name) != text) return fault("the lock name is not escaped correctly");
-  if (const auto checked = LockName::make(*name); !checked) return fault(checked.error().detail);
+  if (!name || escaped(*name) != text) return invalid("the lock name is not escaped correctly");
+  if (const auto checked = LockName::make(*name); !checked) return invalid(checked.error().detail);
   return Detached{std::move(*name), *token, *validity, fencing};
 }
 

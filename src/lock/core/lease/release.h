@@ -107,7 +107,7 @@ class Release {
   WriteSet write_set_;
   NodeSet touched_;
   NodeSet broken_;
-  NodeSet unanswered_;  // nodes that still owed a reply for this token when the release began
+  NodeSet unanswered_;  // nodes whose reply for this token was outstanding when the release began
   NodeSet caught_up_;   // nodes that refused a removal, so they have executed all older requests
   NodeSet last_;        // nodes whose latest removal was sent after `until_`, so that no other is needed
   Millis key_ttl_{0};   // the longest ttl of any key of this token

@@ -1,8 +1,7 @@
-// The actions that the core's state machines return. Their driver (src/lock/client) carries them out. Actions can
-// be compared and printed, so that a test can list the expected ones.
+// The actions that the core's state machines return. Their driver (src/lock/client) carries them out.
 #pragma once
 
-#include <iosfwd>
+#include <cstdint>
 #include <vector>
 
 #include "lock/core/base/time.h"
@@ -51,10 +50,8 @@ struct Action {
 // list, so that no memory is allocated in normal operation.
 using Actions = std::vector<Action>;
 
-Action send_action(NodeSet nodes, Round round, const Request& request, Millis ttl);
-
-std::ostream& operator<<(std::ostream& out, const Action& action);
-std::ostream& operator<<(std::ostream& out, const Request& request);
-std::ostream& operator<<(std::ostream& out, const Reply& reply);
+inline Action send_action(NodeSet nodes, Round round, const Request& request, Millis ttl) {
+  return {.kind = ActionKind::send, .nodes = nodes, .round = round, .request = request, .ttl = ttl};
+}
 
 }  // namespace redlock::core

@@ -13,8 +13,8 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
+#include "lock/core/base/fields.h"
 #include "lock/core/base/hex.h"
 
 namespace redlock::core {
@@ -22,19 +22,12 @@ namespace {
 
 constexpr std::string_view kFormat = "holder1";
 
-// Replaces control characters, such as the end of a line, by blanks.
+// Replaces control characters, such as the end of a line, by spaces.
 std::string in_one_line(std::string_view text) {
   std::string line(text);
   std::replace_if(
       line.begin(), line.end(), [](unsigned char c) { return c < 0x20 || c == 0x7f; }, ' ');
   return line;
-}
-
-std::optional<std::int64_t> number(std::string_view digits) {
-  std::int64_t value = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
-  if (error != std::errc{} || end != digits.data() + digits.size()) return std::nullopt;
-  return value;
 }
 
 }  // namespace
@@ -62,8 +55,8 @@ std::optional<admin::HolderInfo> read_holder_text(std::string_view text) {
     if (end == std::string_view::npos && i + 1 < lines.size()) return std::nullopt;
     text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
   }
-  const auto since = number(lines[1]);
-  const auto process = number(lines[2]);
+  const auto since = parse_number<std::int64_t>(lines[1]);
+  const auto process = parse_number<std::int64_t>(lines[2]);
   // A year has 3.2e10 ms. A clock in the far future would overflow when its nanoseconds are counted.
   constexpr std::int64_t kLatest = 8'000'000'000'000;
   if (lines[0] != kFormat || !since || !process || *since < 0 || *since > kLatest) return std::nullopt;

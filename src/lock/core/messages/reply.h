@@ -34,7 +34,7 @@ inline constexpr std::uint64_t kHolderBits = (std::uint64_t{1} << 52U) - 1;
 struct Reply {
   ReplyKind kind = ReplyKind::unknown;
   Cause cause = Cause::none;
-  Millis time_left = kNoTimeLeft;  // held: how long the other key still lives, if the request asked for it
+  Millis time_left = kNoTimeLeft;  // held: the other key's remaining TTL, if the request asked for it
   bool nothing_sent = false;       // the request never left the client, so no node can execute it later
   // False: the node did what the reply says, but its vote does not count, because the guard's check of the
   // node failed. `cause` gives the reason. If that is `settling`, time_left says how long the node settles.

@@ -9,14 +9,14 @@
 // handle it.
 #pragma once
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
-#include <string>
 #include <variant>
 
 #include "lock/core/base/node.h"
 #include "lock/core/base/time.h"
 #include "lock/core/messages/reply.h"
-#include "lock/core/messages/value.h"
 #include "redlock/token.h"
 
 namespace redlock::core {
@@ -59,7 +59,7 @@ enum class HandOver : std::uint8_t {
 struct AcquireRequest {
   Token token{};
   Millis ttl{0};
-  bool want_time_left = false;    // if another client has the lock, report how long its key lives
+  bool want_time_left = false;    // if another client has the lock, report its key's TTL
   Fencing proposal = kNoFencing;  // if set, also raise the lock's fencing counter
   Millis max_ttl{0};
 
@@ -116,7 +116,7 @@ struct RaiseRequest {
 // the queue.
 struct EnterRequest {
   Token token{};
-  Millis ttl{0};  // how long the key lives once it is handed to us
+  Millis ttl{0};  // the key's TTL once it is handed to us
   Waiter waiter = kNobody;
   Round heartbeat{};  // the round of this request; hand-over messages name it
   Millis stay{0};     // how long the queue entry lasts without another heartbeat
@@ -159,59 +159,20 @@ struct LookRequest {
   friend constexpr bool operator==(const LookRequest&, const LookRequest&) = default;
 };
 
-// The strings that a ValueRequest points to. They must exist until each node has given its final reply.
-struct ValueTexts {
-  std::string body{};  // the body of the record (value.h)
-  std::string note{};  // the holder's note; empty: the stored one stays
-};
-
-// Reads or changes a lock together with the agent's record for it (value.h). The reply is `granted` only for a
-// write that the node has stored, and for a release that has deleted the key. If the node answers `held` or
-// `missing`, a text comes with the reply and describes what the node has: `Found` in value.h.
-struct ValueRequest {
-  enum class Step : std::uint8_t {
-    read,     // reads the token's record; if the token is {}, the record of whoever has the lock
-    promise,  // reads, and refuses smaller epochs than that of `version` from now on
-    write,    // stores the record and sets the key's TTL, unless the record refuses `version`
-    release,  // deletes the key, unless the record refuses `version`
-    // Marks the name as a counter (Found::is_counter) for `ttl`, and reads. With `shortens` and no `ttl`, removes the marker.
-    mark_counter,
-    // Lists the long locks (value.h) whose renewal is overdue. The text of the reply has their keys in hexadecimal
-    // digits, one per line.
-    overdue,
-    index  // reads a page of the index of long locks (long_index.h); the request's key is the prefix of the locks
-  };
-  // Whether the node adds the lock to its list of renewed locks, or removes it from that list. Unless this is `none`,
-  // the node also updates its index: that has the lock after a write with a `rest`, and otherwise does not.
-  enum class Listing : std::uint8_t { none, add, remove };
-
+// A request of the client's guest (lock/client/interface/guest.h), such as the agent. The client orders it with the other
+// requests for its token, but only the guest's own code understands the payload: on Redis, that is a
+// redis::GuestCodec. Whatever the payload points to must exist until the node has given its final reply.
+struct GuestRequest {
   Token token{};
-  Step step = Step::read;
-  Listing listing = Listing::none;
-  HandOver hand_over = HandOver::ours;  // release: `ours` or `nobody`
-  bool shortens = false;                // write, mark_counter: the TTL may become shorter
-  bool sets_key = false;                // write: a missing key is set
-  // For a write that no majority has confirmed yet: a node that settles refuses to lengthen the key's TTL.
-  bool unconfirmed = false;
-  bool tombstone = false;  // release: the record stays, and refuses earlier writes
-  bool announces = false;  // index: the node notes that an agent is running, and drops expired entries
-  Version version{};
-  IndexRange range{};  // index
-  Millis ttl{0};
-  Millis rest{
-      0};  // write: the part of `ttl` that lies after the record's `key_end`; 0 unless the lock is long
-  Millis sets_until{0};           // write: no key is set after this time of the node's clock; 0: no limit
-  Fencing proposal = kNoFencing;  // release: as in RemoveRequest
-  Millis max_ttl{0};
-  const ValueTexts* texts = nullptr;  // for write and release
+  bool is_vote = false;
+  bool is_cleanup = false;
+  std::array<std::byte, 78> payload{};
 
-  // True if the request is about all long locks, and so is no vote.
-  [[nodiscard]] constexpr bool is_listing() const { return step == Step::overdue || step == Step::index; }
-  friend constexpr bool operator==(const ValueRequest&, const ValueRequest&) = default;
+  friend constexpr bool operator==(const GuestRequest&, const GuestRequest&) = default;
 };
 
 using Request = std::variant<AcquireRequest, CountRequest, ExtendRequest, RaiseRequest, EnterRequest,
-                             RemoveRequest, KeepRequest, JoinRequest, LookRequest, ValueRequest>;
+                             RemoveRequest, KeepRequest, JoinRequest, LookRequest, GuestRequest>;
 
 // Combines several lambdas into one visitor for `Request`.
 template <class... Fns>
@@ -233,13 +194,13 @@ constexpr bool is_cleanup(const Request& request) {
                  [](const EnterRequest&) { return false; }, [](const RemoveRequest&) { return true; },
                  [](const KeepRequest&) { return true; }, [](const JoinRequest&) { return false; },
                  [](const LookRequest&) { return false; },
-                 [](const ValueRequest& one) { return one.step == ValueRequest::Step::release; }},
+                 [](const GuestRequest& one) { return one.is_cleanup; }},
       request);
 }
-// True for requests that ask for a vote. The client sends the guard's check of the node behind them, which
+// True for requests that ask for a vote. The client sends the guard's check of the node after them, which
 // decides whether the vote counts.
 constexpr bool is_vote(const Request& request) {
-  if (const auto* value = std::get_if<ValueRequest>(&request)) return !value->is_listing();
+  if (const auto* guest = std::get_if<GuestRequest>(&request)) return guest->is_vote;
   return !is_cleanup(request) && !std::holds_alternative<LookRequest>(request);
 }
 

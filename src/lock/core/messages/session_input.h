@@ -28,7 +28,7 @@ struct SessionSetup {
   Millis min_hold{0};                // no other client gets the lock earlier than this after it was granted
   bool watchdog = true;              // extend the lease in the background
   bool queue = false;                // wait in the nodes' queues while another client has the lock
-  bool want_time_left = false;       // ask how long the holder's key lives, even on the first attempt
+  bool want_time_left = false;       // ask for the TTL of the holder's key, even on the first attempt
   bool fenced = false;               // the caller wants a fencing token
   Millis max_ttl{0};                 // the deployment's; for fencing tokens, and to adopt a lease
   Sharing sharing = Sharing::exclusive;

@@ -14,7 +14,7 @@ constexpr Micros kExpiryDelay{1000};
 }  // namespace
 
 void QueueView::record(Node node, Round heartbeat, const Reply& reply, Instant now) {
-  Answer& answer = at(node);
+  NodeReport& answer = at(node);
   if (heartbeat < answer.heartbeat) return;  // a later reply arrived first
   answer.heartbeat = heartbeat;
   if (reply.arrival != kNoArrival) answer.arrival = reply.arrival;
@@ -96,7 +96,7 @@ int QueueView::rank(NodeSet others, Round heartbeat) const {
 Arrival QueueView::arrival(int quorum) const {
   std::array<Arrival, kMaxNodes> named{};
   std::size_t n = 0;
-  for (const Answer& answer : answers_)
+  for (const NodeReport& answer : answers_)
     if (answer.arrival != kNoArrival) named[n++] = answer.arrival;
   if (n < static_cast<std::size_t>(quorum)) return kNoArrival;
   std::sort(named.begin(), named.begin() + static_cast<std::ptrdiff_t>(n));

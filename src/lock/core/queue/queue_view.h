@@ -36,7 +36,7 @@ class QueueView {
   // True if one of the nodes in `others` gave its key to a client that joined the queue before us.
   [[nodiscard]] bool has_earlier_waiter(NodeSet others, Round heartbeat) const;
   // The time at which the keys of at least `wanted` nodes in `others` will have expired. None if too few
-  // nodes reported how long their key lives.
+  // nodes reported their key's TTL.
   [[nodiscard]] std::optional<Instant> free_at(int wanted, NodeSet others, Round heartbeat,
                                                Instant now) const;
   // The number of clients before us in the queue. If the nodes report different numbers, the smallest.
@@ -49,7 +49,7 @@ class QueueView {
   void visit(int nodes, V&& v) {
     NodeSet::first(nodes).each([&](Node node) {
       visit_node(v, node, [&] {
-        Answer& answer = at(node);
+        NodeReport& answer = at(node);
         v(answer.heartbeat);
         v(answer.arrival);
         v(answer.rank);
@@ -65,7 +65,7 @@ class QueueView {
   friend bool operator==(const QueueView&, const QueueView&) = default;
 
  private:
-  struct Answer {
+  struct NodeReport {
     Round heartbeat{};
     Arrival arrival = kNoArrival;
     std::uint16_t rank = 0;
@@ -75,15 +75,17 @@ class QueueView {
     bool counted = false;
     bool timed = false;
     Instant free_at;  // only if `timed`: when the key expires
-    friend bool operator==(const Answer&, const Answer&) = default;
+    friend bool operator==(const NodeReport&, const NodeReport&) = default;
   };
   [[nodiscard]] NodeSet answered_since(NodeSet others, Round since) const;
   // The owner whose live keys on `nodes` reach `quorum` together with the nodes in `assumed`, or 0.
   [[nodiscard]] std::uint64_t majority_owner(int quorum, NodeSet nodes, NodeSet assumed, Instant now) const;
-  Answer& at(Node node) { return answers_[static_cast<std::size_t>(index(node))]; }
-  [[nodiscard]] const Answer& at(Node node) const { return answers_[static_cast<std::size_t>(index(node))]; }
+  NodeReport& at(Node node) { return answers_[static_cast<std::size_t>(index(node))]; }
+  [[nodiscard]] const NodeReport& at(Node node) const {
+    return answers_[static_cast<std::size_t>(index(node))];
+  }
 
-  std::array<Answer, kMaxNodes> answers_{};
+  std::array<NodeReport, kMaxNodes> answers_{};
 };
 
 }  // namespace redlock::core

@@ -23,7 +23,7 @@ constexpr int kMaxProbesAgainstHolder = 4;
 // this much later than the client before it in the queue.
 constexpr Micros kSpread{2000};
 constexpr int kMaxSpread = 500;
-// So many clients at the front of the queue send a heartbeat every second. For those behind them, the time
+// So many clients at the front of the queue send a heartbeat every second. For those after them, the time
 // between heartbeats grows with their position. So the nodes' work hardly grows with the number of clients.
 constexpr int kFront = 8;
 // The shortest time between two heartbeats, for whatever reason they are sent.

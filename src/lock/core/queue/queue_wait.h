@@ -55,7 +55,7 @@ class QueueWait {
 
   struct Setup {
     int nodes = 0;
-    Millis key_ttl{0};             // how long a key lives after it is handed over to us
+    Millis key_ttl{0};             // the TTL of a key after it is handed over to us
     bool fenced = false;           // the caller wants a fencing token
     Millis max_ttl{0};             // of the deployment; needed only with a fencing token
     Arrival arrival = kNoArrival;  // when we first joined the queue, if known from an earlier wait
@@ -67,12 +67,12 @@ class QueueWait {
     friend constexpr bool operator==(const Setup&, const Setup&) = default;
   };
 
-  // How long a key that is handed over lives. So if a waiting client dies, it delays the others by at most this
+  // The TTL of a key that is handed over. So if a waiting client dies, it delays the others by at most this
   // time. It is also the TTL of a queue entry whose next heartbeat is due in a second. With a longer pause between
-  // heartbeats, the entry lives longer by the difference.
+  // heartbeats, the entry lasts longer by the difference.
   static constexpr Millis kEntryTtl{4000};
   static constexpr Micros kHeartbeatEvery{1000000};
-  // The longest time between heartbeats, for a client far back in the queue. Its entry then lives for ten seconds.
+  // The longest time between heartbeats, for a client far back in the queue. Its entry then lasts for ten seconds.
   // That is the limit, because a node deletes a queue that has had no heartbeat for so long.
   static constexpr Micros kHeartbeatSeldom{7000000};
   // The time between heartbeats while fewer than a majority of the nodes can send us hand-over messages. We

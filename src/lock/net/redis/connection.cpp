@@ -56,7 +56,7 @@ Connection::Connection(HostContext& shared, const NodeUrl& url, Events events, S
       login_(shared, url_, [this] { renew_login(); }) {
   if (locator_.has_sentinels()) handshake_.want_master();
   if (shared.allows_cluster_members) handshake_.allow_cluster_member();
-  if (slot == nullptr) pipeline_.skip_migrations();
+  pipeline_.set_tag(slot != nullptr ? slot->tag : redis::Tag());
   uv_timer_init(shared_.loop, &timer_);
   timer_.data = this;
   shared_.lifetime->add();
@@ -185,13 +185,10 @@ void Connection::flush() {
 void Connection::write(std::string& out) {
   if (stream_->busy()) return;
   ++writes_;
-  if (slot_ == nullptr) return stream_->write(out);
-  slot_->tagged.rewrite(out, tagged_);
-  out.clear();
-  stream_->write(tagged_);
+  stream_->write(out);
 }
 
-// ---- TTL ------------------------------------------------------------------------------------------------
+// ---- timers ---------------------------------------------------------------------------------------------
 
 // Makes the timer fire at `at` or earlier. Does nothing if `at` is empty.
 void Connection::arm(std::optional<Micros> at) {

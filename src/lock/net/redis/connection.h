@@ -91,6 +91,8 @@ class Connection {
   void flush();
 
   [[nodiscard]] const NodeUrl& url() const { return url_; }
+  // Commands for raw() must already have this tag on their keys.
+  [[nodiscard]] const redis::Tag& tag() const { return pipeline_.tag(); }
   [[nodiscard]] bool is_up() const { return state_ == State::up; }
   [[nodiscard]] bool is_local() const { return is_up() && stream_->is_local(); }
   [[nodiscard]] std::optional<std::chrono::sys_seconds> certificate_expiry() const {
@@ -139,7 +141,6 @@ class Connection {
   Events events_;
   const NodeUrl url_;
   Slot* slot_;
-  std::string tagged_;  // for a slot: the bytes to write next
   NodeLog log_;
   State state_ = State::idle;
   bool tried_ = false;  // the first attempt to connect has ended

@@ -65,9 +65,10 @@ std::string Handshake::begin() {
   facts_.clear();
   if (guarded_) {
     expected_.push_back(Command::sections);
-    redis::append_joined_info(out);
+    const redis::Tag tag(url_.tag);
+    redis::append_joined_info(out, tag);
     expected_.insert(expected_.end(), redis::kVerificationReplies, Command::guard);
-    out += redis::verification_commands();
+    out += redis::verification_commands(tag);
   }
   return out;
 }
@@ -110,7 +111,7 @@ Handshake::Step Handshake::on_fact(const redis::Value& value) {
   if (!found) return Step::protocol_error;
   verification_ = *found;
   if (!found->missing.empty())
-    add_shortcoming("votes do not count: " + core::missing_in_words(found->missing) + "; " +
+    add_shortcoming("votes do not count: " + core::describe_missing(found->missing) + "; " +
                     std::string(core::kMissingRemedy));
   return Step::ready;
 }

@@ -50,7 +50,7 @@ void Pipeline::push(const client::RequestTag& tag, const core::Request& request,
   ++unsent_;
   if (core::is_vote(request)) note_vote(timeout_cap);
   if (redis::script_of(request) != nullptr) pending.key.assign(key);
-  if (release != nullptr) return batch_.add(*release, key);
+  if (release != nullptr) return batch_.add(*release, key, tag_);
   encode(pending, key);
 }
 
@@ -60,7 +60,7 @@ void Pipeline::encode(Pending& pending, std::string_view key) {
   const redis::Script* script = redis::script_of(pending.request);
   pending.full_script = script != nullptr && !note_script(script);
   pending.begin = out_.size();
-  encoder_.append(pending.request, key, pending.full_script, out_);
+  encoder_.append(pending.request, key, pending.full_script, out_, tag_);
   pending.end = out_.size();
 }
 
@@ -71,8 +71,8 @@ void Pipeline::end_batch() {
   if (first.batch == 1) {
     encode(first, first.key);
   } else {
-    first.full_script = !note_script(&redis::release_batch_script());
-    batch_.append(first.full_script, out_);
+    first.full_script = !note_script(&redis::kReleaseBatchScript);
+    batch_.append(first.full_script, out_, tag_);
   }
   batch_.clear();
 }
@@ -138,7 +138,11 @@ void Pipeline::push_check() {
   ++unsent_;
   const bool whole = on_verified_ && core::elapsed(verified_at_, pending.asked) > core::Guard::kVerifyAgain;
   pending.replies = whole ? redis::kVerificationReplies : redis::check_replies(sections_);
-  out_ += whole ? redis::verification_commands() : redis::check_commands(sections_);
+  if (check_commands_.empty()) {
+    check_commands_ = redis::check_commands(sections_, tag_);
+    verification_commands_ = redis::verification_commands(tag_);
+  }
+  out_ += whole ? verification_commands_ : check_commands_;
   if (whole) verified_at_ = pending.asked;
 }
 
@@ -178,7 +182,7 @@ bool Pipeline::note_script(const redis::Script* script) {
   return false;
 }
 
-// Sends the oldest request again, behind all others, because the server did not know its script or refused its batch. Its
+// Sends the oldest request again, after all others, because the server did not know its script or refused its batch. Its
 // timeout does not change.
 //
 // An acquire consists of a SET and the script for the fencing counter. The server has executed the SET, so
@@ -198,7 +202,7 @@ void Pipeline::send_again(bool full_script) {
   Pending& back = pending_.push_back();
   std::swap(back, again);
   ++unsent_;
-  encoder_.append(back.request, back.key, full_script, out_);
+  encoder_.append(back.request, back.key, full_script, out_, tag_);
 }
 
 // Measures one round trip for each write. Requests that were written together have the same send time, so
@@ -242,7 +246,7 @@ void Pipeline::expire(Micros now) {
   }
 }
 
-// The node answered the requests for votes, but not the guard's check behind them. Without the check the
+// The node answered the requests for votes, but not the guard's check after them. Without the check the
 // votes do not count, so they time out.
 void Pipeline::expire_votes() {
   for (std::size_t i = 0; i < votes_.size(); ++i) {
@@ -281,7 +285,7 @@ void Pipeline::clear() {
   pending_.clear();
   votes_.clear();
   vote_cap_.reset();
-  sections_ = redis::Sections::apart;
+  ask_by(redis::Sections::apart);
   unsent_ = timed_out_ = have_ = 0;
   known_.clear();
   out_ = {};

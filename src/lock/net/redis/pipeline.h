@@ -14,6 +14,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "lock/client/interface/host.h"
@@ -58,8 +59,12 @@ class Pipeline {
   Pipeline(redis::Encoder& encoder, core::Micros min_timeout, OnReply on_reply, OnCheck on_check = {},
            OnVerified on_verified = {});
 
-  // Call this unless the node is a slot of a cluster. Checks are then read faster.
-  void skip_migrations() { check_memory_.may_be_slot = false; }
+  // Call this before the first request. Only the checks of a cluster's slot are searched for migrations.
+  void set_tag(redis::Tag tag) {
+    tag_ = std::move(tag);
+    check_memory_.may_be_slot = !tag_.empty();
+  }
+  [[nodiscard]] const redis::Tag& tag() const { return tag_; }
 
   [[nodiscard]] bool has_room(const core::Request& request) const;
   [[nodiscard]] bool has_room_for_raw() const { return pending_.size() < kBacklog; }
@@ -108,7 +113,10 @@ class Pipeline {
 
   // Sets whether this server can return several sections of INFO in one reply; the guard's checks need two.
   // Call it before the first request; clear() resets it.
-  void ask_by(redis::Sections sections) { sections_ = sections; }
+  void ask_by(redis::Sections sections) {
+    sections_ = sections;
+    check_commands_.clear();
+  }
 
   // Call this when a verification of the node is sent. Once that is longer ago than Guard::kVerifyAgain, the next check
   // is a full verification.
@@ -143,6 +151,7 @@ class Pipeline {
   void pop();
 
   redis::Encoder& encoder_;
+  redis::Tag tag_;
   core::Micros min_timeout_;
   OnReply on_reply_;
   OnCheck on_check_;
@@ -155,6 +164,8 @@ class Pipeline {
   redis::ReleaseBatch batch_;                // the last requests of pending_, which are not in out_ yet
   std::vector<const redis::Script*> known_;  // scripts that the server has cached
   redis::Sections sections_ = redis::Sections::apart;
+  std::string check_commands_;  // encoded for the first check on this connection
+  std::string verification_commands_;
   std::optional<core::Micros> vote_cap_;  // the shortest timeout of the unsent votes; empty if there are none
   std::vector<Vote> votes_;               // votes whose reply has arrived, but not the reply to their check
   std::vector<Vote> counting_;            // the votes whose replies are being delivered

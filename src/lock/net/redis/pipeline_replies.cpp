@@ -85,7 +85,7 @@ void Pipeline::finish_batch(Micros now) {
       pop();
       on_reply_(tag, reply, {});
     } else {
-      send_again(!note_script(&redis::release_script()));
+      send_again(!note_script(&redis::kReleaseScript));
     }
   }
 }

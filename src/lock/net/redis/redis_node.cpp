@@ -36,8 +36,8 @@ RedisNode::RedisNode(HostContext& shared, const NodeUrl& url, Events events, Clu
     : shared_(shared),
       events_(std::move(events)),
       slot_(survey != nullptr ? std::make_unique<Slot>(*survey, url.tag) : nullptr),
-      subscription_(url.label(), subscription_events(shared)),
-      notices_(url.label(), subscription_events(shared)),
+      subscription_(url.label(), redis::Tag(url.tag), subscription_events(shared)),
+      notices_(url.label(), redis::Tag(url.tag), subscription_events(shared)),
       replica_check_(replica_check_events()),
       connection_(shared, url, connection_events(shared, url), slot_.get()) {}
 
@@ -155,7 +155,7 @@ void RedisNode::send(const client::RequestTag& tag, const core::Request& request
 void RedisNode::verify() {
   const core::Instant sent = read_clocks();
   if (!receipt_) connection_.verified_at(sent);
-  raw(std::string(redis::verification_commands()), redis::kVerificationReplies, core::Guard::kVerifyEvery,
+  raw(redis::verification_commands(tag()), redis::kVerificationReplies, core::Guard::kVerifyEvery,
       [this, sent](const RawAnswer& answer) {
         auto found =
             answer.cause == Cause::none ? redis::read_verification(answer.values.data()) : std::nullopt;
@@ -185,7 +185,7 @@ void RedisNode::read_clock() {
 
 void RedisNode::repair(const core::GuardOrder& order) {
   std::string resp;
-  redis::append_repair(resp, order);
+  redis::append_repair(resp, tag(), order);
   raw(resp, 1, core::Guard::kVerifyEvery, [this](const RawAnswer& answer) {
     const auto result =
         answer.cause == Cause::none ? redis::read_repair(answer.values.front()) : std::nullopt;
@@ -195,7 +195,7 @@ void RedisNode::repair(const core::GuardOrder& order) {
 
 void RedisNode::write_voters(const core::Voters::Write& write) {
   std::string resp;
-  redis::append_voters(resp, write);
+  redis::append_voters(resp, tag(), write);
   raw(resp, 1, core::Guard::kVerifyEvery, [this](const RawAnswer& answer) {
     const auto stored =
         answer.cause == Cause::none ? redis::read_voters(answer.values.front()) : std::nullopt;
@@ -205,13 +205,13 @@ void RedisNode::write_voters(const core::Voters::Write& write) {
 
 void RedisNode::trim(std::string_view key, const core::DeploymentSettings& ours) {
   std::string resp;
-  redis::append_trim(resp, key, ours);
+  redis::append_trim(resp, tag(), key, ours);
   raw(resp, 1, core::Guard::kVerifyEvery, [](const RawAnswer&) {});
 }
 
 void RedisNode::note_holder(const core::HolderNote& note) {
   std::string resp;
-  redis::append_holder_note(resp, note);
+  redis::append_holder_note(resp, note, tag());
   raw(resp, 1, core::Guard::kVerifyEvery, [](const RawAnswer&) {});
 }
 
@@ -226,7 +226,7 @@ void RedisNode::announce(std::string_view notice) {
   if (unanswered_notices_ == kMaxUnanswered) return;
   ++unanswered_notices_;
   std::string resp;
-  redis::append_command(resp, {"PUBLISH", notice_channel_, notice});
+  redis::append_command(resp, {tag().publish_command(), tag().key(notice_channel_), notice});
   raw(resp, 1, core::Guard::kVerifyEvery, [this](const RawAnswer&) { --unanswered_notices_; });
 }
 

@@ -23,6 +23,7 @@ class RedisNode final : public NodeLink {
 
   // Null unless the node is a slot of a cluster.
   [[nodiscard]] Slot* slot() { return slot_.get(); }
+  [[nodiscard]] const redis::Tag& tag() const { return connection_.tag(); }
   [[nodiscard]] HostContext& context() { return shared_; }
 
   void start() override { connection_.start(); }
@@ -37,7 +38,7 @@ class RedisNode final : public NodeLink {
   void subscribe(core::Waiter waiter) override { subscription_.want(waiter); }
   void listen(const std::string& channel, const std::function<void(std::string_view)>& heard) override;
   void announce(std::string_view notice) override;
-  // Sends commands, for administration. `done` is called exactly once.
+  // Sends commands, for administration. Their keys must have tag(). `done` is called exactly once.
   void raw(const std::string& resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done) {
     connection_.raw(resp, replies, timeout, std::move(done));
   }

@@ -7,13 +7,13 @@
 #include "lock/core/guard/slot_watch.h"
 #include "lock/net/loop/clocks.h"
 #include "lock/net/redis/cluster_survey.h"
-#include "lock/redis/cluster/tagged.h"
+#include "lock/redis/cluster/tag.h"
 
 namespace redlock::net {
 
 struct Slot {
-  Slot(ClusterSurvey& of, std::string_view tag)
-      : number(core::slot_of(tag)), survey(of), watch(number), tagged(tag) {
+  Slot(ClusterSurvey& of, std::string_view name)
+      : number(core::slot_of(name)), survey(of), watch(number), tag(name) {
     survey.listen([this](const redis::ClusterView& view, core::Instant asked) {
       watch.heard(view.about(number, asked), read_clocks());
     });
@@ -24,7 +24,7 @@ struct Slot {
   const std::uint16_t number;
   ClusterSurvey& survey;
   core::SlotWatch watch;
-  redis::Tagged tagged;
+  const redis::Tag tag;
 };
 
 }  // namespace redlock::net

@@ -7,7 +7,7 @@
 
 #include "lock/core/base/assert.h"
 #include "lock/net/loop/clocks.h"
-#include "lock/redis/cluster/tagged.h"
+#include "lock/redis/cluster/tag.h"
 
 namespace redlock::net {
 namespace {
@@ -58,13 +58,14 @@ void Subscription::ask() {
 }
 
 void Subscription::subscribe() {
-  events_.ask(command({"SUBSCRIBE", channel_}), kAskAgain, [this](const RawAnswer& answer) {
-    if (answer.cause != Cause::none || answer.values.front().type != redis::Value::Type::push)
-      return on_refusal(answer, "SUBSCRIBE is unavailable");
-    asked_ = false;
-    refusal_.clear();
-    set(true);
-  });
+  events_.ask(command({tag_.subscribe_command(), tag_.key(channel_)}), kAskAgain,
+              [this](const RawAnswer& answer) {
+                if (answer.cause != Cause::none || answer.values.front().type != redis::Value::Type::push)
+                  return on_refusal(answer, "SUBSCRIBE is unavailable");
+                asked_ = false;
+                refusal_.clear();
+                set(true);
+              });
 }
 
 // Handles a refused or failed command, and plans the next try. If the connection has ended, on_up() of the

@@ -39,7 +39,8 @@ class Subscription {
   };
 
   // `label` is the node's name in log lines.
-  Subscription(std::string label, Events events) : label_(std::move(label)), events_(std::move(events)) {}
+  Subscription(std::string label, redis::Tag tag, Events events)
+      : label_(std::move(label)), tag_(std::move(tag)), events_(std::move(events)) {}
 
   // Subscribes to the client's channel, now and on later connections. `waiter` is the id by which the nodes'
   // wait queues know the client. It must be the same in every call.
@@ -66,6 +67,7 @@ class Subscription {
   void set(bool subscribed);
 
   std::string label_;
+  redis::Tag tag_;
   Events events_;
   std::string channel_;  // empty until a caller waits
   std::function<void(std::string_view)> notice_;

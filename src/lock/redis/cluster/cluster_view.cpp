@@ -11,16 +11,10 @@ namespace {
 
 constexpr std::size_t kMaxMasters = 1000;  // the most that Redis recommends
 
-std::string_view take_until(std::string_view& text, char end) {
-  const std::string_view first = text.substr(0, text.find(end));
-  text.remove_prefix(std::min(first.size() + 1, text.size()));
-  return first;
-}
-
 NodeUrl::Endpoint read_member_address(std::string_view text) {
-  std::string_view ip_and_ports = take_until(text, ',');
-  const std::string_view ip_and_port = take_until(ip_and_ports, '@');
-  const std::string_view name = take_until(text, ',');
+  std::string_view ip_and_ports = take_field(text, ',');
+  const std::string_view ip_and_port = take_field(ip_and_ports, '@');
+  const std::string_view name = take_field(text, ',');
   const auto colon = ip_and_port.rfind(':');
   const auto port = parse_number<std::uint16_t>(ip_and_port.substr(colon + 1));
   const std::string_view host = name.empty() ? ip_and_port.substr(0, colon) : name;
@@ -31,15 +25,15 @@ NodeUrl::Endpoint read_member_address(std::string_view text) {
 
 bool has_flag(std::string_view flags, std::string_view flag) {
   while (!flags.empty())
-    if (take_until(flags, ',') == flag) return true;
+    if (take_field(flags, ',') == flag) return true;
   return false;
 }
 
 bool read_slots(std::string_view text, ClusterView::Master& master) {
   while (!text.empty()) {
-    std::string_view range = take_until(text, ' ');
+    std::string_view range = take_field(text);
     if (range.starts_with('[')) continue;  // a slot that is moving still belongs to its old owner
-    const auto first = parse_number<std::uint16_t>(take_until(range, '-'));
+    const auto first = parse_number<std::uint16_t>(take_field(range, '-'));
     const auto last = range.empty() ? first : parse_number<std::uint16_t>(range);
     if (!first || !last) return false;
     master.slots.emplace_back(*first, *last);
@@ -52,17 +46,17 @@ bool read_slots(std::string_view text, ClusterView::Master& master) {
 std::optional<ClusterView> read_cluster_view(std::string_view text) {
   ClusterView view;
   while (!text.empty()) {
-    std::string_view line = take_until(text, '\n');
+    std::string_view line = take_field(text, '\n');
     if (line.ends_with('\r')) line.remove_suffix(1);
     ClusterView::Master member;
-    member.id = parse_server_id(take_until(line, ' '));
-    member.address = read_member_address(take_until(line, ' '));
-    const std::string_view flags = take_until(line, ' ');
-    take_until(line, ' ');
-    const bool awaits_pong = take_until(line, ' ') != "0";
-    take_until(line, ' ');
-    member.epoch = parse_number<std::int64_t>(take_until(line, ' ')).value_or(-1);
-    const bool is_connected = take_until(line, ' ') == "connected";
+    member.id = parse_server_id(take_field(line));
+    member.address = read_member_address(take_field(line));
+    const std::string_view flags = take_field(line);
+    take_field(line);
+    const bool awaits_pong = take_field(line) != "0";
+    take_field(line);
+    member.epoch = parse_number<std::int64_t>(take_field(line)).value_or(-1);
+    const bool is_connected = take_field(line) == "connected";
     // The flag alone stays for a while after a master has come back.
     member.is_down = has_flag(flags, "fail") && (awaits_pong || !is_connected);
     if (!member.id.known() || member.epoch < 0 || !read_slots(line, member)) return std::nullopt;

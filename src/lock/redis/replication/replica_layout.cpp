@@ -94,15 +94,8 @@ std::string split_brain_remedy(const ReplicaLayout& layout) {
 }
 
 bool scripts_ignore_replicas(std::string_view redis_version) {
-  std::array<int, 3> version{};
-  for (int& part : version) {
-    const auto digits = redis_version.substr(0, redis_version.find('.'));
-    const auto number = parse_number<int>(digits);
-    if (!number) return false;
-    part = *number;
-    redis_version.remove_prefix(std::min(digits.size() + 1, redis_version.size()));
-  }
-  return version < std::array{6, 2, 7};
+  const auto version = version_numbers(redis_version, -1);
+  return std::ranges::min(version) >= 0 && version < std::array{6, 2, 7};
 }
 
 }  // namespace redlock::redis

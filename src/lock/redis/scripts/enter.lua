@@ -1,141 +1,150 @@
--- Enters the wait queue, or renews an entry. Takes the lock if it is free and we are first in the queue. "We" are
--- the client that sends this script.
+-- Enters the wait queue, or renews our entry. Takes the lock if it is free and we are first in the queue.
 --
--- KEYS[1]   the lock
--- ARGV[1]   token
--- ARGV[2]   how long the key lives if we get the lock, in ms
--- ARGV[3]   our id in the wait queues, 16 hexadecimal digits
--- ARGV[4]   number of this heartbeat (each run of this script is one), and what we want; see shared_lock.lua
--- ARGV[5]   how long the entry stays, in ms; no less than ARGV[2]
--- ARGV[6]   when we arrived, in microseconds; 0: keep the time of our entry, or take the node's time for a new one
--- ARGV[7]   "1": we want a fencing token
--- ARGV[8]   proposal for the fencing token
--- ARGV[9]   max_ttl in ms
--- ARGV[10]  the hand-over message for us: "0": plain; "1": with the guard's check; "2": none, since we poll
--- ARGV[11]  "1": hand a free key, or a free permit, to the first in the queue
+-- Returns {DONE, counter, share} if the key has our token, or we have a share of the lock. It then lasts for at least
+-- TTL, and our entry is removed. The counter is 0 without fencing.
 --
--- Returns {1, counter, share} if the key has our token, or we have a share of the lock. It then lasts for at least
--- ARGV[2], and our entry is removed. The counter is 0 without fencing, and the share is 0 for the whole lock.
---
--- Otherwise our entry is stored, and the script returns {state, PTTL, arrival, rank, after, TIME, holder}:
---   state    0: there is no key, or a permit is free; -1: others have the lock
---   PTTL     when the key expires, or the first of the permits that we wait for
+-- Otherwise our entry is stored, and the script returns {state, left, arrival, rank, after, now_us, holder}:
+--   state    MISSING: there is no key, or a permit is free; HELD: others have the lock
+--   left     when the key expires, or the first of the permits that we wait for
 --   arrival  the arrival time in our entry
 --   rank     how many entries are before ours
 --   after    1 if the key was handed to a client that arrived before us, otherwise 0
---   TIME     the node's clock in microseconds
+--   now_us   the node's clock
 --   holder   the last 13 digits of the holder's token, as a number; 1: the lock is shared; 0: there is no key
---
--- If this node has handed us the key already, it has also created a fencing token for us. This script then creates no
--- second one. It only raises the token to our proposal, if that is larger. This matters if the node was settling at the
--- hand-over, so that its vote did not count. If its vote counts now, the token must be from now, too (rule S5 in
--- docs/internals/protocol.md).
---
--- The first record of the queue names the client that got the key last, and when it arrived. If we are that client and
--- ARGV[6] is not 0, the script stores ARGV[6] there. So all nodes have the same arrival time for us. If each node used
--- its own clock, two clients that share the votes could each seem to have arrived first.
-local owner = redis.call('GET', KEYS[1])
-local place = 'redlock:line:' .. KEYS[1]
-local line = redis.pcall('GET', place) or string.rep('-', 107)
-if type(line) ~= 'string' or #line == 0 or #line % 107 ~= 0 then
-  if owner ~= ARGV[1] then
-    return line.err and line or redis.error_reply('WRONGTYPE the key of the line holds something else')
+local TOKEN = ARGV[1]
+local TTL = ARGV[2]  -- of the key, if we get the lock
+local WAITER = ARGV[3]  -- our id
+local HEARTBEAT = ARGV[4]  -- each run of this script is one
+local ENTRY_TTL = ARGV[5]  -- no less than TTL
+local ARRIVAL = ARGV[6]  -- 0: keep the time of our entry, or take the node's time for a new one
+local FENCED = ARGV[7]  -- "1": we want a fencing token
+local PROPOSAL = ARGV[8]  -- for the fencing token
+local MAX_TTL = ARGV[9]
+local MESSAGE = ARGV[10]  -- the hand-over message that we want
+local TAKE_FREE = ARGV[11]  -- "1": hand a free key, or a free permit, to the first in the queue
+--include lock/redis/scripts/parts/fencing.lua
+--include lock/redis/scripts/parts/later_waiters.lua
+--include lock/redis/scripts/parts/shared_lock.lua
+local HOLDER_DIGITS_FROM = TOKEN_SIZE - 12
+
+local owner = redis.call('GET', LOCK_KEY)
+local queue_key = QUEUE_KEY
+local stored = redis.pcall('GET', queue_key) or EMPTY_QUEUE
+if type(stored) ~= 'string' or #stored == 0 or #stored % RECORD_SIZE ~= 0 then
+  if owner ~= TOKEN then
+    return stored.err and stored or redis.error_reply('WRONGTYPE the key of the line holds something else')
   end
-  line = string.rep('-', 107)
+  stored = EMPTY_QUEUE
 end
+local queue = {key = queue_key, stored = stored, records = stored}
 local time = redis.call('TIME')
-local now = time[1] * 1000000 + time[2]
-local own, proposal, max_ttl = ARGV[3], ARGV[8], ARGV[9]
-local read, given, entering, own_counter, own_share = line, false, true, nil, 0
-local at, old = string.find(line, ' ' .. own .. ' ', 108, true), nil
+local now_us = time[1] * 1000000 + time[2]
+local now = math.floor(now_us / 1000)
+local our_field = ' ' .. WAITER .. ' '
+local at, old_arrival = string.find(stored, our_field, ENTRIES_FROM, true), nil
 if at then
-  at = at - at % 107
-  old = string.sub(line, at + 1, at + 16)
+  at = at - at % RECORD_SIZE
+  old_arrival = string.sub(stored, at + 1, at + ARRIVAL_TO)
 end
+local shares = read_shares(owner, now)
 
---include parts/queue_functions
-
---include parts/later_waiters
-
---include parts/shared_lock
-
-local ms = math.floor(now / 1000)
-local all = read_shares(owner, ms)
-local mine = all and string.find(all, ARGV[1], 1, true)
-if owner == ARGV[1] or mine then
+-- We have the lock already.
+local mine = shares and string.find(shares, TOKEN, 1, true)
+if owner == TOKEN or mine then
   if mine then
-    all = set_end(all, mine, math.max(ends_at(all, mine), ms + ARGV[2]))
-    store_shares(all, ms)
+    shares = set_expiry(shares, mine, math.max(expiry_at(shares, mine), now + TTL))
+    store_shares(shares, now)
   else
-    local left = redis.call('PTTL', KEYS[1])
-    if left >= 0 and left < tonumber(ARGV[2]) then
-      redis.call('PEXPIRE', KEYS[1], ARGV[2])
-    end
+    local left = redis.call('PTTL', LOCK_KEY)
+    if left >= 0 and left < tonumber(TTL) then redis.call('PEXPIRE', LOCK_KEY, TTL) end
   end
-  local noted = string.sub(line, 35, 66) == ARGV[1]
-  local value = ARGV[7] == '1' and count(now, proposal, max_ttl, noted and 0 or 1) or 0
-  if at then cut(at) elseif #line >= 3531 then leave_later(ARGV[1]) end
-  if noted and ARGV[6] ~= '0' then
-    line = string.format('%016.0f %s', ARGV[6], own) .. string.sub(line, 34)
+  -- If this node has handed us the key, it has also created a fencing token for us. We then create no second one, but only
+  -- raise it to our proposal. This matters if the node was settling at the hand-over, so that its vote did not count. If
+  -- its vote counts now, the token must be from now, too (rule S5 in docs/internals/protocol.md).
+  local was_handed = string.sub(stored, TOKEN_FROM, TOKEN_TO) == TOKEN
+  local counter = FENCED == '1' and advance_counter(now_us, PROPOSAL, MAX_TTL, was_handed and 0 or 1) or 0
+  if at then cut_entry(queue, at) elseif #stored >= HALF_FULL_SIZE then leave_later(queue, TOKEN) end
+  -- All nodes must have the same arrival in the first record. If each used its own clock, two clients that share the votes
+  -- could each seem to have arrived first.
+  if was_handed and ARRIVAL ~= '0' then
+    queue.records = string.format('%016.0f %s', ARRIVAL, WAITER) .. string.sub(queue.records, ORDER_TO + 1)
   end
-
---include parts/store_queue
-
-  return {1, value, mine and share_at(all, mine) or 0}
+  --include lock/redis/scripts/parts/leave_queue.lua
+  store_queue(queue)
+  return {DONE, counter, mine and share_at(shares, mine) or WHOLE_LOCK}
 end
-local was_later = not at and redis.pcall('GET', 'redlock:waiter2:' .. ARGV[1])
-if type(was_later) == 'string' then old = string.sub(was_later, 1, 16) else was_later = false end
-local arrival = tonumber(ARGV[6])
-if arrival == 0 then arrival = tonumber(old or now) end
-local entry = string.format('%016.0f %s %s %010.0f %010.0f %013.0f %s %s\n', arrival, own, ARGV[1], ARGV[4],
-  ARGV[2], math.floor(now / 1000) + ARGV[5], ARGV[7], ARGV[10])
-local came = string.sub(entry, 1, 33)
-if at and old == string.sub(entry, 1, 16) then
-  line = string.sub(line, 1, at) .. entry .. string.sub(line, at + 108)
-elseif was_later and old == string.sub(entry, 1, 16) then
-  redis.call('PSETEX', 'redlock:waiter2:' .. ARGV[1], ARGV[5], entry)
+
+-- Store our entry. It keeps its place unless its arrival changes.
+local was_later = not at and redis.pcall('GET', LATER_ENTRY_PREFIX .. TOKEN)
+if type(was_later) == 'string' then old_arrival = string.sub(was_later, 1, ARRIVAL_TO) else was_later = false end
+local arrival = tonumber(ARRIVAL)
+if arrival == 0 then arrival = tonumber(old_arrival or now_us) end
+local entry = string.format(RECORD_FORMAT, arrival, WAITER, TOKEN, HEARTBEAT, TTL, now + ENTRY_TTL, FENCED, MESSAGE)
+local order = string.sub(entry, 1, ORDER_TO)
+if at and old_arrival == string.sub(entry, 1, ARRIVAL_TO) then
+  queue.records = string.sub(stored, 1, at) .. entry .. string.sub(stored, at + RECORD_SIZE + 1)
+elseif was_later and old_arrival == string.sub(entry, 1, ARRIVAL_TO) then
+  redis.call('PSETEX', LATER_ENTRY_PREFIX .. TOKEN, ENTRY_TTL, entry)
 else
-  if at then cut(at) end
-  if was_later then leave_later(ARGV[1]) end
-  at = #line
-  while at > 107 and string.sub(line, at - 106, at - 74) > came do at = at - 107 end
-  if at == #line and #line >= 3531 then read_later() end
-  if at == #line and (#line == 6955 or later and later ~= '' and came > string.sub(later, 1, 33)) then
-    add_later(entry, math.floor(now / 1000))
+  if at then cut_entry(queue, at) end
+  if was_later then leave_later(queue, TOKEN) end
+  local records = queue.records
+  at = #records
+  while at > RECORD_SIZE and string.sub(records, at - RECORD_SIZE + 1, at - RECORD_SIZE + ORDER_TO) > order do
+    at = at - RECORD_SIZE
+  end
+  local is_last = at == #records
+  if is_last and at >= HALF_FULL_SIZE then read_later(queue) end
+  local later = queue.later
+  if is_last and (at == FULL_SIZE or later and later.lines ~= '' and order > string.sub(later.lines, 1, ORDER_TO)) then
+    add_later(queue, entry, now)
   else
-    line = at == #line and line .. entry or string.sub(line, 1, at) .. entry .. string.sub(line, at + 1)
-    if #line > 6955 then
-      add_later(string.sub(line, 6956), math.floor(now / 1000))
-      line = string.sub(line, 1, 6955)
+    records = is_last and records .. entry or string.sub(records, 1, at) .. entry .. string.sub(records, at + 1)
+    if #records > FULL_SIZE then
+      add_later(queue, string.sub(records, FULL_SIZE + 1), now)
+      records = string.sub(records, 1, FULL_SIZE)
     end
+    queue.records = records
   end
 end
-local sharing = sharing_of(ARGV[4])
-local joins = all and (sharing == 65535 or sharing > 0 and ARGV[11] == '1')
-if joins or not owner and ARGV[11] == '1' then
 
---include parts/hand_over
+-- Hand out what is free.
+local sharing = sharing_of(HEARTBEAT)
+local own_counter, own_share
+local may_join = shares and (sharing == READER or sharing > 0 and TAKE_FREE == '1')
+if may_join or not owner and TAKE_FREE == '1' then
+  --include lock/redis/scripts/parts/hand_over.lua
+  local _
+  owner, shares, _, own_counter, own_share = hand_over(queue, owner, shares, WAITER, true, now_us, PROPOSAL, MAX_TTL)
 end
-if #line < 3531 and (was_later or #read >= 3531) then move_up() end
-local rank = string.find(line, ' ' .. own .. ' ', 108, true)
+
+-- Find our rank, and store the queue with a new TTL.
+if #queue.records < HALF_FULL_SIZE and (was_later or #stored >= HALF_FULL_SIZE) then move_up(queue) end
+local records = queue.records
+local rank = string.find(records, our_field, ENTRIES_FROM, true)
 if rank then
-  rank = math.floor(rank / 107) - 1
+  rank = math.floor(rank / RECORD_SIZE) - 1
 else
-  read_later()
-  drop_ended(now)
-  rank = math.floor((string.find(later, ' ' .. own .. ' ', 1, true) or #later) / 67) + #line / 107 - 1
-  redis.pcall('PEXPIRE', behind, '10000')
+  local later = read_later(queue)
+  drop_expired(later, now_us)
+  rank = math.floor((string.find(later.lines, our_field, 1, true) or #later.lines) / LINE_SIZE) + #records / RECORD_SIZE - 1
+  redis.pcall('PEXPIRE', later.key, QUEUE_TTL)
 end
-store_later()
-if line ~= read or redis.call('PEXPIRE', place, '10000') == 0 then redis.call('PSETEX', place, '10000', line) end
-if own_counter then return {1, own_counter, own_share} end
+store_later(queue.later)
+if records ~= stored or redis.call('PEXPIRE', queue_key, QUEUE_TTL) == 0 then
+  redis.call('PSETEX', queue_key, QUEUE_TTL, records)
+end
+if own_counter then return {DONE, own_counter, own_share} end
+
+-- Describe what we wait for.
 local after, holder = 0, 0
 if owner then
-  local last = string.sub(line, 35, 66)
-  local has_it = last == owner or all and string.find(owner, last, 9, true)
-  if has_it and string.sub(line, 1, 33) < came then after = 1 end
-  holder = #owner == 32 and string.find(owner, '^%x+$') and tonumber(string.sub(owner, 20), 16) or 1
+  local last_handed = string.sub(records, TOKEN_FROM, TOKEN_TO)
+  local still_holds = last_handed == owner or shares and string.find(owner, last_handed, SHARES_FROM, true)
+  if still_holds and string.sub(records, 1, ORDER_TO) < order then after = 1 end
+  holder = #owner == TOKEN_SIZE and string.find(owner, '^%x+$') and tonumber(string.sub(owner, HOLDER_DIGITS_FROM), 16) or 1
 end
-local left = all and sharing > 0 and sharing < 65535 and first_free(all, ms, max_ttl) or redis.call('PTTL', KEYS[1])
-local permit = all and sharing > 0 and sharing < 65535 and free_share(all, sharing, ARGV[1])
-return {owner and not permit and -1 or 0, left, arrival, rank, after, now, holder}
+local wants_permit = shares and sharing > 0 and sharing < READER
+local left = wants_permit and time_to_first_expiry(shares, now, MAX_TTL) or redis.call('PTTL', LOCK_KEY)
+local permit = wants_permit and free_share(shares, sharing, TOKEN)
+return {owner and not permit and HELD or MISSING, left, arrival, rank, after, now_us, holder}

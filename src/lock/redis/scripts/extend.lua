@@ -1,38 +1,35 @@
--- Extends a lock: raises the life of its key, or sets a missing key again.
---
--- KEYS[1]  the lock
--- ARGV[1]  token
--- ARGV[2]  ttl in ms
--- ARGV[3]  "1": set the key again if it is missing
--- ARGV[4]  the longest life in ms that any key may have; 0: no limit
+-- Extends a lock: raises the TTL of its key, or sets a missing key again.
 --
 -- Returns
---   1       the key has our token and lives for at least ttl
---   0       there is no key
---   -2 - t  another token has the key, which expires in t ms
---   -1      another token has the key, which never expires
+--   DONE     the key has our token and lasts for at least TTL
+--   MISSING  there is no key
+--   -2 - t   another token has the key, which expires in t ms; this is HELD if the key never expires
 --
--- The script never shortens the key's life (rule S3 in docs/internals/protocol.md), since a delayed extension must not cancel a
--- later one. There is one exception. If a node's clock was set back, a key may live longer than any client asked for.
--- Its life is then cut to ARGV[4]. A key without an expiry stays without one.
+-- The script never shortens the key's TTL (rule S3 in docs/internals/protocol.md), since a delayed extension must not cancel a
+-- later one. There is one exception. If a node's clock was set back, a key may last longer than any client asked for.
+-- Its TTL is then cut to TTL_LIMIT. A key without an expiry stays without one.
 --
--- Times are passed on as the text from ARGV, since Lua's tostring rounds numbers.
-local owner = redis.call('GET', KEYS[1])
-if owner == ARGV[1] then
-  local left = redis.call('PTTL', KEYS[1])
-  local longest = tonumber(ARGV[4])
-  if left >= 0 and left < tonumber(ARGV[2]) then
-    redis.call('PEXPIRE', KEYS[1], ARGV[2])
-  elseif longest > 0 and left > longest then
-    redis.call('PEXPIRE', KEYS[1], ARGV[4])
+-- Times are passed on as the text of the arguments, since Lua's tostring rounds numbers.
+local TOKEN = ARGV[1]
+local TTL = ARGV[2]
+local RESTORE = ARGV[3]  -- "1": set the key again if it is missing
+local TTL_LIMIT = ARGV[4]  -- 0: none
+--include lock/redis/scripts/parts/keys.lua
+
+local owner = redis.call('GET', LOCK_KEY)
+if owner == TOKEN then
+  local left = redis.call('PTTL', LOCK_KEY)
+  local limit = tonumber(TTL_LIMIT)
+  if left >= 0 and left < tonumber(TTL) then
+    redis.call('PEXPIRE', LOCK_KEY, TTL)
+  elseif limit > 0 and left > limit then
+    redis.call('PEXPIRE', LOCK_KEY, TTL_LIMIT)
   end
-  return 1
+  return DONE
 end
-if owner then
-  return -2 - redis.call('PTTL', KEYS[1])
+if owner then return -2 - redis.call('PTTL', LOCK_KEY) end
+if RESTORE == '1' then
+  redis.call('SET', LOCK_KEY, TOKEN, 'NX', 'PX', TTL)
+  return DONE
 end
-if ARGV[3] == '1' then
-  redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2])
-  return 1
-end
-return 0
+return MISSING

@@ -1,43 +1,42 @@
 -- Extends a lock that has a fencing token. Does what extend.lua does, and also raises the lock's counter and renews
 -- its TTL.
 --
--- KEYS[1]       the lock
--- KEYS[2]       its counter
--- ARGV[1..4]    as in extend.lua
--- ARGV[5]       the fencing token
--- ARGV[6]       max_ttl in ms
---
 -- Returns what extend.lua returns, even if the counter could not be raised. The script extends the key first. So a
 -- lease can be extended even if the server's memory is full: PEXPIRE still works then, and the counter is usually high
 -- enough already.
-local owner = redis.call('GET', KEYS[1])
-if owner and owner ~= ARGV[1] then
-  return -2 - redis.call('PTTL', KEYS[1])
-end
-local stored = redis.pcall('GET', KEYS[2]) or '0'
-local number = type(stored) == 'string' and #stored <= 16 and string.find(stored, '^%d+$')
+local COUNTER_KEY = KEYS[2]
+local TOKEN = ARGV[1]
+local TTL = ARGV[2]
+local RESTORE = ARGV[3]
+local TTL_LIMIT = ARGV[4]
+local FENCING_TOKEN = ARGV[5]
+local MAX_TTL = ARGV[6]
+
+local owner = redis.call('GET', LOCK_KEY)
+if owner and owner ~= TOKEN then return -2 - redis.call('PTTL', LOCK_KEY) end
+local stored = redis.pcall('GET', COUNTER_KEY) or '0'
+local is_counter = type(stored) == 'string' and #stored <= MAX_COUNTER_DIGITS and string.find(stored, DIGITS)
 local time = redis.call('TIME')
-local now = tonumber(time[1]) * 1000000 + tonumber(time[2])
-local wanted = tonumber(ARGV[5])
+local now_us = time[1] * 1000000 + time[2]
 if owner then
-  local left = redis.call('PTTL', KEYS[1])
-  local longest = tonumber(ARGV[4])
-  if left >= 0 and left < tonumber(ARGV[2]) then
-    redis.call('PEXPIRE', KEYS[1], ARGV[2])
-  elseif longest > 0 and left > longest then
-    redis.call('PEXPIRE', KEYS[1], ARGV[4])
+  local left = redis.call('PTTL', LOCK_KEY)
+  local limit = tonumber(TTL_LIMIT)
+  if left >= 0 and left < tonumber(TTL) then
+    redis.call('PEXPIRE', LOCK_KEY, TTL)
+  elseif limit > 0 and left > limit then
+    redis.call('PEXPIRE', LOCK_KEY, TTL_LIMIT)
   end
-elseif ARGV[3] == '1' then
-  redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2])
+elseif RESTORE == '1' then
+  redis.call('SET', LOCK_KEY, TOKEN, 'NX', 'PX', TTL)
 else
-  return 0
+  return MISSING
 end
 
---include parts/counter_ttl
-
-if number and tonumber(stored) >= wanted then
-  redis.call('PEXPIRE', KEYS[2], counter_ttl(stored, now, ARGV[6]))
-elseif number and wanted <= now + tonumber(ARGV[6]) * 500 then
-  redis.call('SET', KEYS[2], ARGV[5], 'PX', counter_ttl(wanted, now, ARGV[6]))
+--include lock/redis/scripts/parts/fencing.lua
+local wanted = tonumber(FENCING_TOKEN)
+if is_counter and tonumber(stored) >= wanted then
+  redis.call('PEXPIRE', COUNTER_KEY, counter_ttl(stored, now_us, MAX_TTL))
+elseif is_counter and wanted <= now_us + MAX_TTL * TOKEN_SLACK then
+  redis.call('SET', COUNTER_KEY, FENCING_TOKEN, 'PX', counter_ttl(wanted, now_us, MAX_TTL))
 end
-return 1
+return DONE

@@ -1,45 +1,30 @@
 -- Releases a lock before its minimum hold (the option min_hold) is over. The key stays for the rest of that time, so
--- that nobody gets the lock.
+-- that nobody gets the lock. If the token has an entry in the queue, the entry is removed in any case.
 --
--- KEYS[1]  the lock
--- ARGV[1]  token
--- ARGV[2]  the rest of the minimum hold, in ms
---
--- Returns
---   1   the key has our token, or the token has a share of the lock. It now lasts for exactly ARGV[2], which may be
---       more or less than before
---   0   there is no key
---   -1  the key has another token
---
--- If the token has an entry in the queue, the entry is removed in any case.
-local owner = redis.call('GET', KEYS[1])
-local ours, answer = owner == ARGV[1], owner and -1 or 0
-if owner and not ours and string.sub(owner, 1, 8) == 'shared1\n' then
+-- Returns DONE if the key has our token, or the token has a share of the lock. It now lasts for exactly REST, which may be
+-- more or less than before. Otherwise returns MISSING or HELD.
+local TOKEN = ARGV[1]
+local REST = ARGV[2]  -- of the minimum hold
+
+local owner = redis.call('GET', LOCK_KEY)
+local is_ours, result = owner == TOKEN, owner and HELD or MISSING
+if owner and not is_ours and string.sub(owner, 1, SHARED_HEADER_SIZE) == SHARED_HEADER then
+  --include lock/redis/scripts/parts/shared_lock.lua
   local time = redis.call('TIME')
-  local ms = time[1] * 1000 + math.floor(time[2] / 1000)
-
---include parts/shared_lock
-
-  local all = read_shares(owner, ms)
-  local at = string.find(all, ARGV[1], 1, true)
-  if at then
-    store_shares(set_end(all, at, ms + ARGV[2]), ms)
-    answer = 1
+  local now = time[1] * 1000 + math.floor(time[2] / 1000)
+  local shares = read_shares(owner, now)
+  local mine = string.find(shares, TOKEN, 1, true)
+  if mine then
+    store_shares(set_expiry(shares, mine, now + REST), now)
+    result = DONE
   end
 end
-local place = 'redlock:line:' .. KEYS[1]
-local line = redis.pcall('GET', place)
-if type(line) ~= 'string' or #line < 214 or #line % 107 ~= 0 then
-  return ours and redis.call('PEXPIRE', KEYS[1], ARGV[2]) or answer
+local queue_key = QUEUE_KEY
+local stored = redis.pcall('GET', queue_key)
+if type(stored) == 'string' and #stored >= ONE_ENTRY_SIZE and #stored % RECORD_SIZE == 0 then
+  --include lock/redis/scripts/parts/leave_queue.lua
+  local queue = {key = queue_key, stored = stored, records = stored}
+  leave_queue(queue, TOKEN)
+  store_queue(queue)
 end
-local read = line
-
---include parts/queue_functions
-
---include parts/later_waiters
-
---include parts/leave_queue
-
---include parts/store_queue
-
-return ours and redis.call('PEXPIRE', KEYS[1], ARGV[2]) or answer
+return is_ours and redis.call('PEXPIRE', LOCK_KEY, REST) or result

@@ -1,66 +1,56 @@
--- Releases a lock and hands it to the first client in the wait queue.
+-- Releases a lock and hands it to the first client in the wait queue. If the token has an entry in the queue, the entry is
+-- removed in any case.
 --
--- KEYS[1]  the lock
--- ARGV[1]  token
--- ARGV[2]  the id of the client that must not get the lock, normally the one that releases it
--- ARGV[3]  proposed fencing token for the client that gets the lock
--- ARGV[4]  max_ttl in ms
--- ARGV[5]  when to hand over the lock: "1": if the key was ours or is free; "2": if it was ours; "0": never
---
--- Returns
---   1   the key had our token, or the token had a share of the lock
---   0   there is no key
---   -1  the key has another token
---
--- If the token has an entry in the queue, the entry is removed in any case.
---
+-- Returns DONE if the key had our token, or the token had a share of the lock. Otherwise returns MISSING or HELD.
+local TOKEN = ARGV[1]
+local WAITER = ARGV[2]  -- the id of the client that must not get the lock, normally ours
+local PROPOSAL = ARGV[3]  -- the proposed fencing token for the client that gets the lock
+local MAX_TTL = ARGV[4]
+local HAND_OVER = ARGV[5]  -- NEVER, IF_OURS_OR_FREE, or "2": if the key was ours
+
 -- If there is no key, the node may have restarted and lost the key of another holder, which will set it again. Handing
 -- over the lock would then be wrong. Only a client that had a majority knows that there is no other holder. So only
--- such a client sets ARGV[5] to "1".
---
--- While others hold shares of the lock, the removed entry may have blocked clients behind it. The script then gives
--- these clients the shares that are free.
-local owner = redis.call('GET', KEYS[1])
-local ours, answer = owner == ARGV[1], owner and -1 or 0
-local place = 'redlock:line:' .. KEYS[1]
-local line = redis.pcall('GET', place)
-local shared = owner and not ours and string.sub(owner, 1, 8) == 'shared1\n'
-if type(line) ~= 'string' or #line < 214 or #line % 107 ~= 0 then
-  if not shared then return ours and redis.call('DEL', KEYS[1]) or answer end
-  line = string.rep('-', 107)
+-- such a client sends IF_OURS_OR_FREE.
+local NEVER = '0'
+local IF_OURS_OR_FREE = '1'
+
+local owner = redis.call('GET', LOCK_KEY)
+local is_ours, refusal = owner == TOKEN, owner and HELD or MISSING
+local queue_key = QUEUE_KEY
+local stored = redis.pcall('GET', queue_key)
+local is_shared = owner and not is_ours and string.sub(owner, 1, SHARED_HEADER_SIZE) == SHARED_HEADER
+if type(stored) ~= 'string' or #stored < ONE_ENTRY_SIZE or #stored % RECORD_SIZE ~= 0 then
+  if not is_shared then return is_ours and redis.call('DEL', LOCK_KEY) or refusal end
+  stored = EMPTY_QUEUE
 end
-local own, proposal, max_ttl = ARGV[2], ARGV[3], ARGV[4]
-local read, given, entering, all, own_counter, own_share = line, false, false, nil, nil, 0
 
---include parts/queue_functions
-
---include parts/later_waiters
-
---include parts/shared_lock
-
-if shared then
+--include lock/redis/scripts/parts/leave_queue.lua
+--include lock/redis/scripts/parts/shared_lock.lua
+local queue = {key = queue_key, stored = stored, records = stored}
+local shares, is_given
+if is_shared then
   local time = redis.call('TIME')
-  local ms = time[1] * 1000 + math.floor(time[2] / 1000)
-  all = read_shares(owner, ms)
-  local mine = string.find(all, ARGV[1], 1, true)
+  local now = time[1] * 1000 + math.floor(time[2] / 1000)
+  shares = read_shares(owner, now)
+  local mine = string.find(shares, TOKEN, 1, true)
   if mine then
-    ours = true
-    all = cut_share(all, mine)
-    if all ~= '' then
-      store_shares(all, ms)
-    end
+    is_ours = true
+    shares = cut_share(shares, mine)
+    if shares ~= '' then store_shares(shares, now) end
   end
 end
+leave_queue(queue, TOKEN)
 
---include parts/leave_queue
-local others = all and all ~= ''
-if ours and ARGV[5] ~= '0' or not owner and ARGV[5] == '1' or not ours and others then
+-- While others hold shares, our entry may have blocked the clients after it. These then get the shares that are free.
+local has_others = shares and shares ~= ''
+if is_ours and HAND_OVER ~= NEVER or not owner and HAND_OVER == IF_OURS_OR_FREE or not is_ours and has_others then
   local time = redis.pcall('TIME')
-  local now = not time.err and time[1] * 1000000 + time[2]
-
---include parts/hand_over
+  if not time.err then
+    --include lock/redis/scripts/parts/hand_over.lua
+    owner, shares, is_given = hand_over(queue, owner, shares, WAITER, false, time[1] * 1000000 + time[2], PROPOSAL, MAX_TTL)
+  end
 end
---include parts/store_queue
+store_queue(queue)
 
-if not ours then return answer end
-return owner and not given and not others and redis.call('DEL', KEYS[1]) or 1
+if not is_ours then return refusal end
+return owner and not is_given and not has_others and redis.call('DEL', LOCK_KEY) or DONE

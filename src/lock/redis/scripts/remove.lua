@@ -1,30 +1,22 @@
 -- Removes the key of a failed attempt, without a hand-over.
 --
--- KEYS[1]  the lock
--- ARGV[1]  token
---
--- Returns 1: the key had our token, or the token had a share, and it is removed. 0: there is no key. -1: other clients
--- have the lock.
-local owner = redis.call('GET', KEYS[1])
-if owner == ARGV[1] then
-  return redis.call('DEL', KEYS[1])
-end
-if not owner then
-  return 0
-end
-if string.sub(owner, 1, 8) == 'shared1\n' then
+-- Returns DONE if the key had our token, or the token had a share. Otherwise returns MISSING or HELD.
+local TOKEN = ARGV[1]
+
+local owner = redis.call('GET', LOCK_KEY)
+if owner == TOKEN then return redis.call('DEL', LOCK_KEY) end
+if not owner then return MISSING end
+if string.sub(owner, 1, SHARED_HEADER_SIZE) == SHARED_HEADER then
+  --include lock/redis/scripts/parts/shared_lock.lua
   local time = redis.call('TIME')
-  local ms = time[1] * 1000 + math.floor(time[2] / 1000)
-
---include parts/shared_lock
-
-  local all = read_shares(owner, ms)
-  local at = string.find(all, ARGV[1], 1, true)
-  if at then
-    all = cut_share(all, at)
-    if all == '' then return redis.call('DEL', KEYS[1]) end
-    store_shares(all, ms)
-    return 1
+  local now = time[1] * 1000 + math.floor(time[2] / 1000)
+  local shares = read_shares(owner, now)
+  local mine = string.find(shares, TOKEN, 1, true)
+  if mine then
+    shares = cut_share(shares, mine)
+    if shares == '' then return redis.call('DEL', LOCK_KEY) end
+    store_shares(shares, now)
+    return DONE
   end
 end
-return -1
+return HELD

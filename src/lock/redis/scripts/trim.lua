@@ -1,8 +1,4 @@
--- Shortens a lease that outlives max_ttl, as it does after the node's clock was set back.
---
--- KEYS[1]  the lock
--- ARGV[1]  the longest life in ms
--- ARGV[2]  our deployment settings, as they appear in the mark
+-- Shortens a lease that outlasts max_ttl, as it does after the node's clock was set back.
 --
 -- Returns 1 if it was cut, else 0.
 --
@@ -10,24 +6,25 @@
 -- mark must have our settings. The key must be a shared lock, or a token with a holder's note or an agent's record,
 -- since the tokens of other libraries can look like ours. A long lock of the agent is never cut: in its record, the
 -- first number of the body is not 0.
-if redis.call('PTTL', KEYS[1]) <= tonumber(ARGV[1]) then return 0 end
-local mark = redis.call('GET', 'redlock:guard') or ''
-if string.match(mark, '^redlock1 %x+ %x+ (.+) %d+$') ~= ARGV[2] then return 0 end
-local owner = redis.pcall('GET', KEYS[1])
+local TTL_LIMIT = ARGV[1]
+local SETTINGS = ARGV[2]  -- our deployment settings, as they appear in the mark
+
+if redis.call('PTTL', LOCK_KEY) <= tonumber(TTL_LIMIT) then return 0 end
+local mark = redis.call('GET', GUARD_KEY) or ''
+if string.match(mark, '^redlock1 %x+ %x+ (.+) %d+$') ~= SETTINGS then return 0 end
+local owner = redis.pcall('GET', LOCK_KEY)
 if type(owner) ~= 'string' then return 0 end
-if string.sub(owner, 1, 8) == 'shared1\n' then
+if string.sub(owner, 1, SHARED_HEADER_SIZE) == SHARED_HEADER then
+  --include lock/redis/scripts/parts/shared_lock.lua
   local time = redis.call('TIME')
-  local ms = time[1] * 1000 + math.floor(time[2] / 1000)
-
---include parts/shared_lock
-
-  local all = read_shares(owner, ms)
-  for at = 1, #all, 53 do all = set_end(all, at, math.min(ends_at(all, at), ms + ARGV[1])) end
-  store_shares(all, ms)
+  local now = time[1] * 1000 + math.floor(time[2] / 1000)
+  local shares = read_shares(owner, now)
+  for at = 1, #shares, SHARE_SIZE do shares = set_expiry(shares, at, math.min(expiry_at(shares, at), now + TTL_LIMIT)) end
+  store_shares(shares, now)
   return 1
 end
-if #owner ~= 32 then return 0 end
-local record = redis.call('GET', 'redlock:value1:' .. owner)
-if record and string.find(record, '^. [1-9]', 84) then return 0 end
-if not record and redis.call('PTTL', 'redlock:holder:' .. owner) == -2 then return 0 end
-return redis.call('PEXPIRE', KEYS[1], ARGV[1])
+if #owner ~= TOKEN_SIZE then return 0 end
+local record = redis.call('GET', AGENT_RECORD_PREFIX .. owner)
+if record and string.find(record, '^. [1-9]', AGENT_BODY_FROM) then return 0 end
+if not record and redis.call('PTTL', NOTE_PREFIX .. owner) == NO_SUCH_KEY then return 0 end
+return redis.call('PEXPIRE', LOCK_KEY, TTL_LIMIT)

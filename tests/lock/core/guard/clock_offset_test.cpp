@@ -66,7 +66,7 @@ TEST(ClockWatch, AFastNodeThatAnswersFirstDoesNotStopTheClient) {  // I3
   watch.add(node_at(0), {later, later, 1080ms}, later);
   EXPECT_TRUE(watch.investigate(NodeSet::first(1), later).faulty.empty());
   EXPECT_TRUE(watch.distrusted_until(node_at(0), later));
-  EXPECT_FALSE(watch.own_fault_at());
+  EXPECT_FALSE(watch.own_error_at());
 }
 
 TEST(ClockWatch, ASingleNodeSettlesOnlyIfItMayHaveDroppedKeys) {

@@ -278,7 +278,7 @@ TEST(ClockInquiries, WithoutAWitnessTheNumberOfNodesAndTheKindOfChangeDecide) {
     const NodeSet reachable = NodeSet::first(count);
     const ClockFindings found = clocks.conclude(reachable);
     EXPECT_EQ(found.own, row.own);
-    EXPECT_EQ(clocks.watch.own_fault_at(), row.is_our_fault ? std::optional(clocks.now) : std::nullopt);
+    EXPECT_EQ(clocks.watch.own_error_at(), row.is_our_fault ? std::optional(clocks.now) : std::nullopt);
     EXPECT_EQ(found.faulty, row.they_settle ? reachable : NodeSet());
     EXPECT_EQ(clocks.distrusted(), reachable - found.faulty);
   }
@@ -367,7 +367,7 @@ TEST(ClockInquiries, AnExplainedStepIsNoEvidenceAgainstUs) {  // I3
   EXPECT_EQ(clocks.watch.investigate(clocks.all, clocks.now).faulty, nodes({0}));
   clocks.sample(2, 70ms);
   EXPECT_EQ(clocks.conclude(nodes({2})).own, Skew::behind);
-  EXPECT_FALSE(clocks.watch.own_fault_at());
+  EXPECT_FALSE(clocks.watch.own_error_at());
 }
 
 }  // namespace

@@ -46,12 +46,12 @@ TEST(InfoLines, OnlyTheMissingOnesAreNamed) {
     missing.add(static_cast<InfoLine>(i));
     const std::array names{"role",   "master_replid", "evicted_keys",
                            "run_id", "maxmemory",     "maxmemory_policy"};
-    EXPECT_NE(missing_in_words(missing).find(std::string(" no ") + names.at(i) + ","), std::string::npos)
+    EXPECT_NE(describe_missing(missing).find(std::string(" no ") + names.at(i) + ","), std::string::npos)
         << i;
   }
   InfoLines two;
   for (const InfoLine line : {InfoLine::run_id, InfoLine::role}) two.add(line);
-  EXPECT_NE(missing_in_words(two).find(" no role or run_id,"), std::string::npos);
+  EXPECT_NE(describe_missing(two).find(" no role or run_id,"), std::string::npos);
 }
 
 TEST(Evictions, AResetCountIsHarmlessOnlyOnANodeThatNeverEvicts) {

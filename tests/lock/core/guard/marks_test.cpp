@@ -2,7 +2,7 @@
 // (settings_change.h). Tags such as `// I4` name rules of docs/internals/protocol.md.
 #include "lock/core/guard/marks.h"
 
-#include "lock/core/guard/settings_change.h"
+#include "admin/rules/settings_change.h"
 #include "tests/lock/core/guard/guard_driver.h"
 
 namespace redlock::core::test {

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "lock/core/guard/replacement.h"
+#include "admin/rules/replacement.h"
 #include "lock/core/guard/voters.h"
 
 namespace redlock::core {

@@ -5,6 +5,7 @@
 
 #include <set>
 
+#include "tests/lock/core/printing.h"
 #include "tests/lock/core/shorthand.h"
 
 namespace redlock::core {

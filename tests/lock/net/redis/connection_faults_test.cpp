@@ -341,7 +341,7 @@ TEST(ConnectionFaults, NeitherExtensionNorEntryIsResentAfterItsRelease) {
   const core::Request entry = core::EnterRequest{.token = token, .ttl = core::Millis{30000}};
   for (const core::Request& request : {extension, entry}) {
     const bool enters = request == entry;
-    const redis::Script& script = enters ? redis::enter_script() : redis::extend_script();
+    const redis::Script& script = enters ? redis::kEnterScript : redis::kExtendScript;
     std::atomic<int> asked{0};
     FakeServer server(after_handshake([&](int, const Words& words) -> Act {
       if (words[1] != script.sha1() && words[1] != script.text()) return {.bytes = ":1\r\n"};

@@ -191,9 +191,9 @@ TEST(Memory, RepeatingARequestAllocatesNothing) {
   std::string out;
   out.reserve(1 << 20);
   const core::RemoveRequest request{.token = {1, 2}};
-  encoder.append(request, "lock:stock:42", false, out);
+  encoder.append(request, "lock:stock:42", false, out, {});
   const auto before = allocations.load();
-  for (int node = 1; node < 1000; ++node) encoder.append(request, "lock:stock:42", false, out);
+  for (int node = 1; node < 1000; ++node) encoder.append(request, "lock:stock:42", false, out, {});
   EXPECT_EQ(allocations - before, 0U);
 }
 

@@ -21,7 +21,7 @@ class ServerGuard : public testing::Test {
   }
   RepairResult repair(const core::GuardOrder& what, bool reconfigure = false) {
     std::string resp;
-    append_repair(resp, what, reconfigure);
+    append_repair(resp, {}, what, reconfigure);
     return *read_repair(wire.raw(resp));
   }
   std::string mark() { return wire.command({"GET", kGuardKey}).text; }
@@ -147,7 +147,7 @@ TEST_F(ServerGuard, AClientStoresItsListOnlyUnderAFittingMark) {  // I4
   const std::string list =
       core::format_voters({{1, 2}, 0, core::Deployment("default"), {1, 0, 0, {{{"a b"}}, {{"c", "d"}}}}});
   std::string resp;
-  append_voters(resp, {"", list});
+  append_voters(resp, {}, {"", list});
   EXPECT_EQ(wire.raw(resp).text, "") << "the node was emptied";
   repair(order);
   EXPECT_EQ(wire.raw(resp).text, "") << "the mark is for five nodes";
@@ -172,7 +172,7 @@ class ServerTrim : public ServerGuard {
   // Trims the key. Returns whether it now expires within max_ttl.
   bool cuts() {
     std::string resp;
-    append_trim(resp, "lock:x", order.mark.settings);
+    append_trim(resp, {}, "lock:x", order.mark.settings);
     EXPECT_EQ(wire.raw(resp).type, Value::Type::integer);
     const core::Millis left{wire.command({"PTTL", "lock:x"}).integer};
     return left > 0ms && left <= settle_time(100s, 0ms);

@@ -181,7 +181,7 @@ TEST_F(ServerHandOver, KeysMayHoldAnyBytes) {
 
 TEST_F(ServerHandOver, TheMessageHasTheGuardsCheckIfTheWaiterAskedForIt) {
   const core::Mark mark{{1, 2}, {3, 4}, 0, {5, 100s, core::Deployment("default")}};
-  const auto values = wire_.exchange(std::string(check_commands(Sections::apart)), kCheckReplies);
+  const auto values = wire_.exchange(check_commands(Sections::apart, {}), kCheckReplies);
   auto expected = *read_check(values.data(), Sections::apart);
   EXPECT_TRUE(expected.master);
   EXPECT_EQ(expected.mark_state, core::MarkState::missing);

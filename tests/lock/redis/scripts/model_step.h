@@ -10,6 +10,7 @@
 #include "lock/core/guard/guard.h"
 #include "lock/core/messages/action.h"
 #include "lock/redis/codec.h"
+#include "tests/lock/core/printing.h"
 
 namespace redlock::sim {
 

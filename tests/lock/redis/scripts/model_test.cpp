@@ -47,8 +47,7 @@ class ModelAndServer : public testing::Test, protected StepDrawer {
  protected:
   ModelAndServer() : StepDrawer(seed()) {
     RecordProperty("seed", std::to_string(seed()));
-    const auto values =
-        wire_.exchange(std::string(redis::verification_commands()), redis::kVerificationReplies);
+    const auto values = wire_.exchange(redis::verification_commands({}), redis::kVerificationReplies);
     const auto found = redis::read_verification(values.data());
     identity_.run_id = run_id_ = found->server;
     identity_.history = found->reading.history;
@@ -69,14 +68,14 @@ class ModelAndServer : public testing::Test, protected StepDrawer {
         // The scripts of the wait queue are long, so their text is sent only once. The server caches it.
         return encoder_.append(
             step.request, step.key,
-            !step.reads_clock() || !std::exchange(cached_[redis::script_of(step.request)], true), out);
+            !step.reads_clock() || !std::exchange(cached_[redis::script_of(step.request)], true), out, {});
       case Step::Kind::verify:
-        out += redis::verification_commands();
+        out += redis::verification_commands({});
         return;
       case Step::Kind::repair:
-        return redis::append_repair(out, step.order);
+        return redis::append_repair(out, {}, step.order);
       case Step::Kind::trim:
-        return redis::append_trim(out, step.key, step.settings);
+        return redis::append_trim(out, {}, step.key, step.settings);
       case Step::Kind::flush:
         return redis::append_command(out, {"FLUSHALL"});
     }

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "lock/net/redis/pipeline.h"
-#include "lock/redis/cluster/tagged.h"
+#include "lock/redis/cluster/tag.h"
 #include "tests/lock/redis/scripts/queue_fixture.h"
 
 namespace redlock::redis {
@@ -24,7 +24,7 @@ class ServerBatch : public QueueFixture {
   void take(unsigned lock) { push(lock, core::AcquireRequest{.token = token(lock), .ttl = kLongTtl}); }
   void give_back(unsigned lock) { push(lock, release(token(lock), kC)); }
   std::string stored(const std::string& name) {
-    return wire_.command({"GET", (slot_ ? "{t}" : "") + name}).text;
+    return wire_.command({"GET", pipeline_.tag().key(name)}).text;
   }
 
   // Sends everything, repetitions too, and returns the number of commands.
@@ -32,9 +32,7 @@ class ServerBatch : public QueueFixture {
     int commands = 0;
     while (pipeline_.size() > 0) {
       pipeline_.sent(1us);
-      std::string bytes = std::exchange(pipeline_.out(), {});
-      if (slot_) slot_->rewrite(std::exchange(bytes, {}), bytes);
-      wire_.exchange(bytes, 0);
+      wire_.exchange(std::exchange(pipeline_.out(), {}), 0);
       for (; pipeline_.awaits_answers(); ++commands) {
         pipeline_.slot() = wire_.read();
         EXPECT_TRUE(pipeline_.accept(2us)) << pipeline_.problem();
@@ -80,7 +78,6 @@ class ServerBatch : public QueueFixture {
 
   using Replies = std::map<unsigned, ReplyKind>;
   Replies replies_;  // the latest for each lock
-  std::optional<Tagged> slot_;
   Encoder encoder_;
   net::Pipeline pipeline_{encoder_, 10s,
                           [this](const client::RequestTag& tag, const core::Reply& reply, std::string_view) {
@@ -96,7 +93,7 @@ TEST_F(ServerBatch, HasTheEffectOfSingleReleases) {  // S4, L5
 TEST_F(ServerBatch, HasTheSameEffectInAClusterSlot) {
   const auto expected = release_random_locks(1, false);
   pipeline_.clear();
-  slot_.emplace("t");
+  pipeline_.set_tag(Tag("t"));
   EXPECT_EQ(release_random_locks(1, true), expected);
 }
 

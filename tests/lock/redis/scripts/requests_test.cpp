@@ -6,6 +6,7 @@
 
 #include "lock/redis/codec.h"
 #include "lock/redis/scripts.h"
+#include "tests/lock/redis/scripts/named_scripts.h"
 #include "tests/lock/redis/scripts/values.h"
 #include "tests/lock/redis/scripts/wire.h"
 #include "tests/support/redis_server.h"
@@ -218,11 +219,11 @@ TEST_F(ServerRequests, ScriptsAreSentByHashAndAfterNoscriptByText) {
 }
 
 TEST_F(ServerRequests, HashesAreThoseThatTheServerComputes) {
-  for (const auto* script : {&extend_script(), &remove_script(), &release_script(), &keep_script(),
-                             &enter_script(), &count_script(), &raise_script(), &extend_fenced_script(),
-                             &join_script(), &extend_share_script(), &look_script()}) {
-    EXPECT_EQ(wire_.command({"SCRIPT", "LOAD", script->text()}).text, script->sha1());
-    EXPECT_EQ(script->text().find("--"), std::string_view::npos) << "comments are for us alone";
+  for (const auto& [name, standalone] : named_scripts()) {
+    for (const Script* script : {standalone, &standalone->for_node(Tag("t"))}) {
+      EXPECT_EQ(wire_.command({"SCRIPT", "LOAD", script->text()}).text, script->sha1()) << name;
+      EXPECT_EQ(script->text().find("-- "), std::string_view::npos) << "comments are for us alone";
+    }
   }
 }
 

@@ -18,11 +18,11 @@ class ServerSettling : public QueueFixture {
   }
   core::RepairResult settle() {
     std::string resp;
-    append_repair(resp, order_);
+    append_repair(resp, {}, order_);
     return read_repair(wire_.raw(resp)).value();
   }
   core::Verification verify() {
-    std::vector<Value> values{wire_.raw(std::string(verification_commands()))};
+    std::vector<Value> values{wire_.raw(verification_commands({}))};
     while (values.size() < kVerificationReplies) values.push_back(wire_.read());
     return read_verification(values.data()).value();
   }

@@ -4,8 +4,8 @@
 
 #include <string>
 
+#include "admin/access/take_over.h"
 #include "lock/redis/scripts.h"
-#include "lock/redis/take_over.h"
 #include "tests/lock/redis/scripts/values.h"
 #include "tests/lock/redis/scripts/wire.h"
 #include "tests/support/redis_server.h"
@@ -29,7 +29,7 @@ class ServerTakeOver : public testing::Test {
 
   TakenOver take(Millis ttl, std::vector<std::string> owners = {"theirs"}) {
     std::string resp;
-    append_take_over(resp, "k", {kOurs, ttl, std::move(owners)});
+    append_take_over(resp, {}, "k", {kOurs, ttl, std::move(owners)});
     return read_take_over(wire_.command(words_of(resp)));
   }
   // Splits an encoded command into its arguments, as Wire::command() needs them.
@@ -158,7 +158,7 @@ TEST_F(ServerTakeOver, UnexpectedRepliesAreProtocolErrors) {
 }
 
 TEST_F(ServerTakeOver, TheHashIsTheOneThatTheServerComputes) {
-  EXPECT_EQ(wire_.command({"SCRIPT", "LOAD", take_over_script().text()}).text, take_over_script().sha1());
+  EXPECT_EQ(wire_.command({"SCRIPT", "LOAD", kTakeOverScript.text()}).text, kTakeOverScript.sha1());
 }
 
 }  // namespace

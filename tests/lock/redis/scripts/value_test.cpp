@@ -3,9 +3,11 @@
 #include <map>
 #include <random>
 
+#include "agent/storage/core/long_index.h"
+#include "agent/storage/core/value_request.h"
+#include "agent/storage/redis/value_codec.h"
 #include "databases/record/values.h"
 #include "lock/core/base/hex.h"
-#include "lock/core/lease/long_index.h"
 #include "tests/lock/redis/scripts/queue_fixture.h"
 
 namespace redlock::redis {
@@ -14,6 +16,8 @@ namespace {
 class ServerValues : public QueueFixture {
  protected:
   using Ask = core::ValueRequest;
+
+  ServerValues() { install_value_codec(); }
 
   Ask draw() {
     constexpr std::array kSteps{Ask::Step::read, Ask::Step::promise, Ask::Step::write, Ask::Step::write,

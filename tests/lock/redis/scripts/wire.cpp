@@ -69,7 +69,7 @@ Value Wire::raw(const std::string& resp) {
 
 Interpreted Wire::ask_as(const core::Request& request, const std::string& key, bool full_script) {
   std::string bytes;
-  encoder_.append(request, key, full_script, bytes);
+  encoder_.append(request, key, full_script, bytes, {});
   write(bytes);
   std::vector<Value> values;
   for (int i = 0; i < replies_expected(request); ++i) values.push_back(read());

@@ -25,9 +25,10 @@ void Process::send(core::Node node, client::RequestTag tag, const core::Request&
   Outstanding o;
   o.tag = tag;
   o.request = request;
-  if (auto* value = std::get_if<core::ValueRequest>(&o.request)) {
+  if (auto value = core::value_request(request)) {
     o.texts = std::make_shared<const core::ValueTexts>(*value->texts);
     value->texts = o.texts.get();
+    o.request = *value;
   }
   o.key = std::string(key);
   o.cap = timeout_cap;

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "lock/core/guard/settings_change.h"
+#include "admin/rules/settings_change.h"
 #include "lock/core/vote/validity.h"
 
 namespace redlock::sim {

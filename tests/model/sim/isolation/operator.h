@@ -1,5 +1,5 @@
 // The person who runs `redlock init --heal`, `init --reconfigure` and `break`; node_changes.h plays `replace`. The decisions
-// of `init` are the real ones, from lock/core/guard/settings_change.h. Time passes between the steps, and a command that meets a
+// of `init` are the real ones, from admin/rules/settings_change.h. Time passes between the steps, and a command that meets a
 // node that is down stops halfway, as the real one does.
 #pragma once
 

@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 
+#include "agent/storage/core/value_request.h"
 #include "lock/core/guard/guard.h"
 #include "lock/core/guard/voters.h"
 #include "lock/core/messages/request.h"

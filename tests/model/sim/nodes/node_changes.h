@@ -1,5 +1,5 @@
 // Clients with different lists of nodes, and nodes that are replaced while locks are in use (rule S11). Plays the
-// person who runs `redlock replace`: takes the steps of lock/core/guard/replacement.h, and may stop after any of them. Also
+// person who runs `redlock replace`: takes the steps of admin/rules/replacement.h, and may stop after any of them. Also
 // gives each new process its list: the present nodes, those of an earlier time, or a list with a wrong server.
 #pragma once
 
@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "lock/core/guard/replacement.h"
-#include "lock/core/lease/node_change.h"
+#include "admin/rules/node_change.h"
+#include "admin/rules/replacement.h"
 #include "tests/model/sim/nodes/server.h"
 #include "tests/model/sim/world/world.h"
 

@@ -118,7 +118,7 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
         answer.reply = refusal();
       } else if (demoted() && !writable_replica_) {
         answer.reply = {core::ReplyKind::failed, Cause::read_only};
-      } else if (const auto* value = std::get_if<core::ValueRequest>(&flight.request)) {
+      } else if (const auto value = core::value_request(flight.request)) {
         const auto tell = [this](core::Waiter waiter, const RedisModel::Message& message) {
           return publish(waiter, message);
         };

@@ -3,7 +3,7 @@
 // cannot see these records.
 #include <utility>
 
-#include "lock/core/guard/replacement.h"
+#include "admin/rules/replacement.h"
 #include "tests/model/sim/nodes/server.h"
 
 namespace redlock::sim {

@@ -1,106 +1,138 @@
 -- Hands a lock to the first clients in the wait queue whose entries have not expired: the whole lock to one client, or
 -- shares to as many as fit. Nobody overtakes the first client that must wait.
 --
--- Needs queue_functions.lua, later_waiters.lua, shared_lock.lua and these variables:
+-- All commands are called by pcall: the script may have written already, so an error must not stop it.
+--include lock/redis/scripts/parts/fencing.lua
+--include lock/redis/scripts/parts/later_waiters.lua
+--include lock/redis/scripts/parts/shared_lock.lua
+local SUBSCRIBE_TIME_US = 2000000
+
+-- Returns the replies to the guard's check, as this node would send them to a client.
+local function guard_check()
+  local function resp(value)
+    if not value then return '$-1\r\n' end
+    if type(value) == 'string' then return string.format('$%d\r\n', #value) .. value .. '\r\n' end
+    if value.err then return '-' .. value.err .. '\r\n' end
+    local out = string.format('*%d\r\n', #value)
+    for i = 1, #value do out = out .. resp(value[i]) end
+    return out
+  end
+  local out = resp(redis.pcall('MGET', GUARD_KEY, SETTLING_KEY)) .. resp(redis.pcall('TIME'))
+  local info = redis.pcall('INFO', CHECKED_SECTIONS)
+  if type(info) == 'string' and string.find(info, 'evicted_keys:', 1, true) then
+    -- For the receipts of repair.lua.
+    local errors = redis.pcall('INFO', 'errorstats')
+    for receipt in string.gmatch(type(errors) == 'string' and errors or '', 'errorstat_REDLOCK_WATCH_.-\n') do
+      info = info .. receipt
+    end
+    return out .. resp(info)
+  end
+  return out .. resp(redis.pcall('INFO', 'replication')) .. resp(redis.pcall('INFO', 'stats'))
+end
+
+-- Sends the hand-over message (hand_over_message.h), followed by `check`. Returns the number of subscribers, or an error.
+--
+-- The message is not replicated. Otherwise a replica would send it to its own subscribers, which the master does not count.
+-- If the master has no subscriber, it deletes the key again. A client that is subscribed at the replica would then believe
+-- that it got the lock.
+local function publish(waiter, token, heartbeat, counter, share, check)
+  local name = LOCK_NAME
+  local head = string.format('*%d\r\n$8\r\nredlock1\r\n$32\r\n%s\r\n$10\r\n%s\r\n$16\r\n%016.0f\r\n$%d\r\n',
+    share == WHOLE_LOCK and 5 or 6, token, heartbeat, counter, #name)
+  local tail = share == WHOLE_LOCK and '' or string.format('$5\r\n%05.0f\r\n', share)
+  local muted = pcall(redis.set_repl, redis.REPL_NONE)
+  local listeners = redis.pcall(PUBLISH_COMMAND, QUEUE_PREFIX .. waiter, head .. name .. '\r\n' .. tail .. check)
+  if muted then redis.set_repl(redis.REPL_ALL) end
+  return listeners
+end
+
 --   owner              the key's value, or false
---   line               the queue
---   all                the shares that other clients hold; nil or empty if there are none
---   own, entering      the id of the client that sends the script; whether this client may get the lock, too
---   now                the node's clock in microseconds
+--   shares             those of other clients; nil or empty if there are none
+--   sender             our id
+--   sender_waits       whether we may get the lock, too. We get no message
 --   proposal, max_ttl  for the fencing token, as in count.lua
 --
--- Afterwards `owner` and `line` are up to date. The caller must still store the queue. `given` is the id of the last
--- client that got something. If the client that sends the script got something, `own_counter` is its fencing token, and
--- `own_share` its share.
---
--- An entry is removed if its token has a share on this node already. In this case the client won the lock on other
--- nodes, and its extension has set the share here.
---
--- The key lives until the entry would have expired, but no longer than its client asked for. The client learns of the
--- hand-over by a message on its channel. It gets no message if it sends the script itself, or if it polls. If nobody is
--- subscribed to the channel, the key is deleted again and the next entry gets it. The entry without a subscriber stays
--- in the queue for two seconds after its arrival, since its client may still be subscribing. Then it is removed: many
--- processes may have ended at once. A client that lives enters again, with the same arrival.
---
--- All commands are called by pcall: the script may have written already, so an error must not stop it. If SET fails
--- because memory is full, the script deletes the key first. After a deletion, Redis lets it write.
---
--- The script keeps Redis from replicating PUBLISH. Otherwise a replica would send the message to its own subscribers,
--- which the master does not count. If the master has no subscriber, it deletes the key again. A client that is
--- subscribed at the replica would then believe that it got the lock.
---
--- A node that settles, or has no mark yet, gives nothing to a client with the guard. The vote would not count, and the
--- key may be missing only because the node has lost it: its holder must be able to set it again. The entry of a client
--- that polls does not show whether it has the guard, so only settling bars it.
---
--- The key is set before the message is sent, since a message cannot be taken back.
-local at, checked = 107, nil
-while now and (at < #line or move_up()) do
-  local first = string.sub(line, at + 1, at + 107)
-  local waiter, token, heartbeat, life, ends, fenced, wants =
-    string.match(first, '^%d+ (%x+) (%x+) (%d+) (%d+) (%d+) ([01]) ([012])\n$')
-  local ms = math.floor(now / 1000)
-  local left = waiter and math.min(tonumber(life), ends - ms) or 0
-  if left < 1 or all and string.find(all, token, 1, true) then
-    cut(at)
-  else
-    local sharing, others = sharing_of(heartbeat), all and all ~= ''
-    local share = sharing > 0 and free_share(all or '', sharing, token)
-    if sharing == 0 then share = 0 end
-    if not share or sharing == 0 and others then break end
-    if entering or waiter ~= own then
-      if wants ~= '0' and not checked then
-        local guard = redis.pcall('MGET', 'redlock:guard', 'redlock:settling')
-        if not guard.err and (guard[2] or wants == '1' and not guard[1]) then break end
-      end
-      local before, value, shares = owner, token, all
-      left = string.format('%.0f', left)
-      if sharing > 0 then
-        shares = add_share(all or '', token, ms + left, share)
-        value, left = key_of(shares, ms)
-      end
-      local set = redis.pcall('SET', KEYS[1], value, 'PX', left)
-      if set.err and owner and not others and redis.pcall('DEL', KEYS[1]) == 1 then
-        owner = false
-        set = redis.pcall('SET', KEYS[1], value, 'PX', left)
-      end
-      if set.err then break end
-      local counted = fenced == '1' and count(now, proposal, max_ttl, 1) or 0
-      local heard = 1
-      if waiter ~= own and wants ~= '2' then
-        local notice = string.format('*%d\r\n$8\r\nredlock1\r\n$32\r\n%s\r\n$10\r\n%s\r\n$16\r\n%016.0f\r\n$%d\r\n',
-          sharing > 0 and 6 or 5, token, heartbeat, counted, #KEYS[1]) .. KEYS[1] .. '\r\n'
-        if sharing > 0 then notice = notice .. string.format('$5\r\n%05.0f\r\n', share) end
-        if wants == '1' then
-          checked = checked or check()
-          notice = notice .. checked
+-- Returns the new `owner` and `shares`, and whether anybody got something. If we did, also returns our fencing token and our
+-- share. The caller must still store the queue.
+local function hand_over(queue, owner, shares, sender, sender_waits, now_us, proposal, max_ttl)
+  local at, now = RECORD_SIZE, math.floor(now_us / 1000)
+  local check, is_given, own_counter, own_share
+  while at < #queue.records or move_up(queue) do
+    local entry = string.sub(queue.records, at + 1, at + RECORD_SIZE)
+    local waiter, token, heartbeat, ttl, expiry, fenced, message = string.match(entry, RECORD_PATTERN)
+    -- The key lasts until the entry would have expired, but no longer than its client asked for.
+    ttl = waiter and math.min(tonumber(ttl), expiry - now) or 0
+    -- If the token has a share already, its client won the lock on other nodes, and its extension has set the share here.
+    if ttl < 1 or shares and string.find(shares, token, 1, true) then
+      cut_entry(queue, at)
+    else
+      local sharing, has_others = sharing_of(heartbeat), shares and shares ~= ''
+      local share = sharing == WHOLE_LOCK and WHOLE_LOCK or free_share(shares or '', sharing, token)
+      if not share or share == WHOLE_LOCK and has_others then break end
+      if sender_waits or waiter ~= sender then
+        -- A node that settles, or has no mark yet, gives nothing to a client with the guard. The vote would not count, and
+        -- the key may be missing only because the node has lost it: its holder must be able to set it again. The entry of
+        -- a client that polls does not show whether it has the guard, so only settling bars it.
+        if message ~= PLAIN_MESSAGE and not check then
+          local guard = redis.pcall('MGET', GUARD_KEY, SETTLING_KEY)
+          local mark, settling = guard[1], guard[2]
+          if not guard.err and (settling or message == MESSAGE_WITH_CHECK and not mark) then break end
         end
-        local muted = pcall(redis.set_repl, redis.REPL_NONE)
-        heard = redis.pcall('PUBLISH', 'redlock:line:' .. waiter, notice)
-        if muted then redis.set_repl(redis.REPL_ALL) end
-      end
-      if type(heard) == 'number' and heard > 0 then
-        owner, given, all = value, waiter, shares
-        if waiter == own then own_counter, own_share = counted, share end
-        if fenced == '1' and counted == 0 then first = nobody end
-        line = first .. string.sub(line, 108, at) .. string.sub(line, at + 108)
-        if sharing == 0 then break end
-        at = at - 107
-      else
-        if others then
-          value, left = key_of(all, ms)
-          redis.pcall('SET', KEYS[1], value, 'PX', left)
+
+        -- The key is set before the message is sent, since a message cannot be taken back.
+        local old_owner, value, new_shares = owner, token, shares
+        ttl = string.format('%.0f', ttl)
+        if share ~= WHOLE_LOCK then
+          new_shares = add_share(shares or '', token, now + ttl, share)
+          value, ttl = shared_key(new_shares, now)
+        end
+        local set = redis.pcall('SET', LOCK_KEY, value, 'PX', ttl)
+        -- If memory is full, Redis lets a script write after a deletion.
+        if set.err and owner and not has_others and redis.pcall('DEL', LOCK_KEY) == 1 then
+          owner = false
+          set = redis.pcall('SET', LOCK_KEY, value, 'PX', ttl)
+        end
+        if set.err then break end
+        local counter = fenced == '1' and advance_counter(now_us, proposal, max_ttl, 1) or 0
+        local listeners = 1
+        if waiter ~= sender and message ~= NO_MESSAGE then
+          local attached = ''
+          if message == MESSAGE_WITH_CHECK then
+            check = check or guard_check()
+            attached = check
+          end
+          listeners = publish(waiter, token, heartbeat, counter, share, attached)
+        end
+
+        if type(listeners) == 'number' and listeners > 0 then
+          -- The entry becomes the queue's first record, unless it would claim a fencing token that was not created.
+          owner, shares, is_given = value, new_shares, true
+          if waiter == sender then own_counter, own_share = counter, share end
+          if fenced == '1' and counter == 0 then entry = EMPTY_QUEUE end
+          local records = queue.records
+          queue.records = entry .. string.sub(records, ENTRIES_FROM, at) .. string.sub(records, at + RECORD_SIZE + 1)
+          if share == WHOLE_LOCK then break end
+          at = at - RECORD_SIZE
         else
-          redis.pcall('DEL', KEYS[1])
-        end
-        owner = others and before
-        if type(heard) ~= 'number' then break end
-        if now - string.sub(first, 1, 16) > 2000000 then
-          cut(at)
-          at = at - 107
+          -- Nobody listens, so the next entry gets the key. This one stays for a while after its arrival, since its client
+          -- may still be subscribing. Then it is removed: many processes may have exited at once. A client that is still
+          -- running enters again, with the same arrival.
+          if has_others then
+            value, ttl = shared_key(shares, now)
+            redis.pcall('SET', LOCK_KEY, value, 'PX', ttl)
+          else
+            redis.pcall('DEL', LOCK_KEY)
+          end
+          owner = has_others and old_owner
+          if type(listeners) ~= 'number' then break end
+          if now_us - string.sub(entry, 1, ARRIVAL_TO) > SUBSCRIBE_TIME_US then
+            cut_entry(queue, at)
+            at = at - RECORD_SIZE
+          end
         end
       end
+      at = at + RECORD_SIZE
     end
-    at = at + 107
   end
+  return owner, shares, is_given, own_counter, own_share
 end

@@ -1,85 +1,95 @@
 -- The later waiters: those for whom the queue's own key has no room. Clients of older versions cut that key back to 64
--- entries. So the entries behind these have a key each, and one key has a list of them. It has the first 66 bytes of each
--- entry, and a line feed. The next ones move up when fewer than 32 entries are left in the queue's own key. So most
--- requests do not read the list, which may be long.
+-- entries. So the entries after these have a key each, and one key has a list of them, with a line for each:
+--
+--   arrival waiter token\n
+--
+-- The next ones move up when the queue's own key is less than half full. So most requests do not read the list, which may be
+-- long. A client that gets no entry here either asks again some seconds later.
 --
 -- An older client would not remove its entry from here. So its entry is never here: the id of a client that may be here
 -- begins with 0000. An older client whose entry has no room any more enters again after a second.
---
--- Needs `line`, the queue. Defines
---   later           the list; nil until it is read
---   read_later()    reads the list
---   add_later(entry, ms)  adds an entry, unless it is an older client's or there are 1024; `ms` is the node's clock
---   leave_later(token)    removes the entry of this token
---   move_up()       moves entries into the queue, and returns whether any came. Those of clients that have ended are
---                   dropped: their own keys have expired
---   drop_ended(now)  removes clients that have ended from a part of the list; `now` decides from which
---   store_later()   stores the list if it has changed
-local behind, later, later_read, foreign = 'redlock:queue2:' .. KEYS[1], nil, nil, false
-local function read_later()
-  if later then return end
-  later = redis.pcall('GET', behind) or ''
-  foreign = type(later) ~= 'string' or #later % 67 ~= 0
-  if foreign then later = '' end
-  later_read = later
+--include lock/redis/scripts/parts/queue.lua
+local FULL_LIST_SIZE = 1024 * LINE_SIZE
+local LATER_ID_MARK = '0000'
+local LATER_ID_MARK_TO = WAITER_FROM + 3
+local PROBES_PER_RUN = 8
+
+-- Returns queue.later: the list's `key`, its `stored` text, its current `lines`, and whether the key `is_foreign`.
+local function read_later(queue)
+  if queue.later then return queue.later end
+  local key = LATER_KEY
+  local lines = redis.pcall('GET', key) or ''
+  local is_foreign = type(lines) ~= 'string' or #lines % LINE_SIZE ~= 0
+  if is_foreign then lines = '' end
+  queue.later = {key = key, stored = lines, lines = lines, is_foreign = is_foreign}
+  return queue.later
 end
-local function cut_later(at)
-  later = string.sub(later, 1, at) .. string.sub(later, at + 68)
+
+local function cut_line(later, at)
+  later.lines = string.sub(later.lines, 1, at) .. string.sub(later.lines, at + LINE_SIZE + 1)
 end
-local function add_later(entry, ms)
-  read_later()
-  local came, at = string.sub(entry, 1, 33), #later
-  local former = string.find(later, string.sub(entry, 17, 34), 1, true)
-  if former then
-    cut_later(former - former % 67)
-    at = #later
-  end
-  if foreign or #later >= 68608 or string.sub(entry, 18, 21) ~= '0000' then return end
-  if came < string.sub(later, 1, 33) then at = 0 end
-  while at > 0 and string.sub(later, at - 66, at - 34) > came do at = at - 67 end
-  redis.call('PSETEX', 'redlock:waiter2:' .. string.sub(entry, 35, 66),
-    string.format('%.0f', math.max(string.sub(entry, 90, 102) - ms, 1)), entry)
-  later = string.sub(later, 1, at) .. string.sub(entry, 1, 66) .. '\n' .. string.sub(later, at + 1)
+
+-- Adds an entry, unless it is an older client's or the list is full.
+local function add_later(queue, entry, now)
+  local later = read_later(queue)
+  local former = string.find(later.lines, string.sub(entry, WAITER_FROM - 1, WAITER_TO + 1), 1, true)
+  if former then cut_line(later, former - former % LINE_SIZE) end
+  local lines = later.lines
+  if later.is_foreign or #lines >= FULL_LIST_SIZE then return end
+  if string.sub(entry, WAITER_FROM, LATER_ID_MARK_TO) ~= LATER_ID_MARK then return end
+  local order, at = string.sub(entry, 1, ORDER_TO), #lines
+  if order < string.sub(lines, 1, ORDER_TO) then at = 0 end
+  while at > 0 and string.sub(lines, at - LINE_SIZE + 1, at - LINE_SIZE + ORDER_TO) > order do at = at - LINE_SIZE end
+  local ttl = math.max(string.sub(entry, EXPIRY_FROM, EXPIRY_TO) - now, 1)
+  redis.call('PSETEX', LATER_ENTRY_PREFIX .. string.sub(entry, TOKEN_FROM, TOKEN_TO), string.format('%.0f', ttl), entry)
+  later.lines = string.sub(lines, 1, at) .. string.sub(entry, 1, TOKEN_TO) .. '\n' .. string.sub(lines, at + 1)
 end
-local function leave_later(token)
-  if redis.pcall('DEL', 'redlock:waiter2:' .. token) ~= 1 then return end
-  read_later()
-  local at = string.find(later, ' ' .. token .. '\n', 1, true)
-  if at then cut_later(at - at % 67) end
+
+local function leave_later(queue, token)
+  if redis.pcall('DEL', LATER_ENTRY_PREFIX .. token) ~= 1 then return end
+  local later = read_later(queue)
+  local found = string.find(later.lines, ' ' .. token .. '\n', 1, true)
+  if found then cut_line(later, found - found % LINE_SIZE) end
 end
-local function move_up()
-  read_later()
-  local room, came, keys, at = (6955 - #line) / 107, {}, {}, 0
-  while #came < room and at < #later do
-    local key = 'redlock:waiter2:' .. string.sub(later, at + 35, at + 66)
+
+-- Moves entries into the queue, and returns whether any came. Those whose own keys have expired are dropped.
+local function move_up(queue)
+  local later = read_later(queue)
+  local lines, room, entries, keys, at = later.lines, (FULL_SIZE - #queue.records) / RECORD_SIZE, {}, {}, 0
+  while #entries < room and at < #lines do
+    local key = LATER_ENTRY_PREFIX .. string.sub(lines, at + TOKEN_FROM, at + TOKEN_TO)
     local entry = redis.pcall('GET', key)
-    if type(entry) == 'string' and #entry == 107 then
-      came[#came + 1] = entry
+    if type(entry) == 'string' and #entry == RECORD_SIZE then
+      entries[#entries + 1] = entry
       keys[#keys + 1] = key
     end
-    at = at + 67
+    at = at + LINE_SIZE
   end
-  later = string.sub(later, at + 1)
-  if #came == 0 then return false end
+  later.lines = string.sub(lines, at + 1)
+  if #entries == 0 then return false end
   redis.pcall('DEL', unpack(keys))
-  line = line .. table.concat(came)
+  queue.records = queue.records .. table.concat(entries)
   return true
 end
-local function drop_ended(now)
-  local at = #later > 0 and now % (#later / 67) * 67 or 0
-  for _ = 1, 8 do
-    if at >= #later then return end
-    if redis.pcall('GET', 'redlock:waiter2:' .. string.sub(later, at + 35, at + 66)) then
-      at = at + 67
+
+-- Removes the lines of expired entries from a part of the list. The clock chooses the part.
+local function drop_expired(later, now_us)
+  local at = #later.lines > 0 and now_us % (#later.lines / LINE_SIZE) * LINE_SIZE or 0
+  for _ = 1, PROBES_PER_RUN do
+    if at >= #later.lines then return end
+    if redis.pcall('GET', LATER_ENTRY_PREFIX .. string.sub(later.lines, at + TOKEN_FROM, at + TOKEN_TO)) then
+      at = at + LINE_SIZE
     else
-      cut_later(at)
+      cut_line(later, at)
     end
   end
 end
-local function store_later()
-  if not later or later == later_read then return end
-  if later == '' or redis.pcall('PSETEX', behind, '10000', later).err then
-    redis.pcall('DEL', behind)
-    if later ~= '' then redis.pcall('PSETEX', behind, '10000', later) end
+
+-- Stores queue.later if it has changed.
+local function store_later(later)
+  if not later or later.lines == later.stored then return end
+  if later.lines == '' or redis.pcall('PSETEX', later.key, QUEUE_TTL, later.lines).err then
+    redis.pcall('DEL', later.key)
+    if later.lines ~= '' then redis.pcall('PSETEX', later.key, QUEUE_TTL, later.lines) end
   end
 end

@@ -1,84 +1,111 @@
--- Functions for a lock that several clients hold at the same time: as readers, or with a permit each.
+-- A lock that several clients hold at the same time: as readers, or with a permit each.
 --
--- The key of such a lock has the value "shared1\n", and then a record of 53 bytes for each holder:
+-- The key of such a lock has SHARED_HEADER, and then a record for each holder:
 --
---   token ends share\n
+--   token expiry share\n
 --
--- Numbers are padded with zeros. A record is valid until the node's clock, in ms, is past `ends`. `share` is 65535 for
--- a reader, otherwise the number of the permit, from 1. The key expires with its last record. Clients of versions
--- without shared locks see a key with another token.
+-- Numbers are padded with zeros. A record is valid until the node's clock is past `expiry`. `share` is READER, or the
+-- number of the permit, from 1. The key expires with its last record. Clients of versions without shared locks see a key
+-- with another token, and wait for it as usual.
 --
--- In these functions `all` is the text of all valid records, `at` is where one of them begins, and `ms` is the node's
--- clock. They read as few fields as they can, since there may be hundreds of holders.
---
---   sharing_of(heartbeat)  what a waiting client wants: 0: the whole lock; 65535: a reader's share; otherwise a permit,
---                          and this is how many permits there are. It is a part of the heartbeat's number, since the
---                          queue's records have no other room for it
---   read_shares(value, ms)  `all` from the key's value; nil if that is no shared lock
---   free_share(all, sharing, token)  the share that one more client can get, or nil
---   add_share(all, token, ends, share), set_end(all, at, ends), cut_share(all, at)  `all` after the change
---   ends_at(all, at)  when the share ends; share_at(all, at)  which one it is
---   last_end(all)  when the last share ends
---   first_free(all, ms, max_ttl)  in how many ms the first permit ends. But if the key outlives max_ttl, this is its life:
---                          it has dead permits from before the clock was set back, which the client then cuts
---   key_of(all, ms)  the key's value, and how long the key lives
---   store_shares(all, ms)  stores `all` in the key, which must exist. If memory is full, SET fails, but not after the
---                          script has written something. So PEXPIRE comes first, and holders can always extend and
---                          release their shares
+-- Below, `shares` is the text of all valid records, and `at` is the first byte of one of them. The functions read as few
+-- fields as they can, since there may be hundreds of holders.
+--include lock/redis/scripts/parts/keys.lua
+local SHARED_HEADER = 'shared1\n'
+local SHARED_HEADER_SIZE = 8
+local SHARES_FROM = SHARED_HEADER_SIZE + 1
+local SHARE_SIZE = 53
+local SHARE_EXPIRY_FROM = 33  -- these four are added to `at`
+local SHARE_EXPIRY_TO = 45
+local SHARE_NUMBER_FROM = 47
+local SHARE_NUMBER_TO = 51
+
+-- A share, or what a client wants (its `sharing`). Any other number is a permit, or how many permits there are.
+local WHOLE_LOCK = 0
+local ANY_SHARE = 65534  -- whichever the token has
+local READER = 65535
+
+-- The queue's records have no other room for the sharing, so it is part of the heartbeat's number (hand_over_message.cpp).
+local FIRST_READER_HEARTBEAT = 5000000000
+local FIRST_PERMIT_HEARTBEAT = 6000000000
+local HEARTBEATS_PER_LIMIT = 4000000
+
 local function sharing_of(heartbeat)
   heartbeat = tonumber(heartbeat)
-  if heartbeat < 5000000000 then return 0 end
-  if heartbeat < 6000000000 then return 65535 end
-  return math.floor((heartbeat - 6000000000) / 4000000)
+  if heartbeat < FIRST_READER_HEARTBEAT then return WHOLE_LOCK end
+  if heartbeat < FIRST_PERMIT_HEARTBEAT then return READER end
+  return math.floor((heartbeat - FIRST_PERMIT_HEARTBEAT) / HEARTBEATS_PER_LIMIT)
 end
-local function ends_at(all, at) return tonumber(string.sub(all, at + 33, at + 45)) end
-local function share_at(all, at) return tonumber(string.sub(all, at + 47, at + 51)) end
-local function cut_share(all, at) return string.sub(all, 1, at - 1) .. string.sub(all, at + 53) end
-local function set_end(all, at, ends)
-  return string.sub(all, 1, at + 32) .. string.format('%013.0f', ends) .. string.sub(all, at + 46)
+
+local function expiry_at(shares, at)
+  return tonumber(string.sub(shares, at + SHARE_EXPIRY_FROM, at + SHARE_EXPIRY_TO))
 end
-local function add_share(all, token, ends, share)
-  return all .. string.format('%s %013.0f %05.0f\n', token, ends, share)
+
+local function share_at(shares, at)
+  return tonumber(string.sub(shares, at + SHARE_NUMBER_FROM, at + SHARE_NUMBER_TO))
 end
-local function read_shares(value, ms)
-  if not value or string.sub(value, 1, 8) ~= 'shared1\n' then return nil end
-  local all, now = string.sub(value, 9), string.format('%013.0f', ms)
-  for at = #all - 52, 1, -53 do
-    if string.sub(all, at + 33, at + 45) < now then all = cut_share(all, at) end
+
+-- These three return the changed `shares`.
+local function cut_share(shares, at)
+  return string.sub(shares, 1, at - 1) .. string.sub(shares, at + SHARE_SIZE)
+end
+
+local function set_expiry(shares, at, expiry)
+  local digits = string.format('%013.0f', expiry)
+  return string.sub(shares, 1, at + SHARE_EXPIRY_FROM - 1) .. digits .. string.sub(shares, at + SHARE_EXPIRY_TO + 1)
+end
+
+local function add_share(shares, token, expiry, share)
+  return shares .. string.format('%s %013.0f %05.0f\n', token, expiry, share)
+end
+
+-- Returns the `shares` in the key's value, or nil if that is no shared lock.
+local function read_shares(value, now)
+  if not value or string.sub(value, 1, SHARED_HEADER_SIZE) ~= SHARED_HEADER then return nil end
+  local shares, now_text = string.sub(value, SHARES_FROM), string.format('%013.0f', now)
+  for at = #shares - SHARE_SIZE + 1, 1, -SHARE_SIZE do
+    if string.sub(shares, at + SHARE_EXPIRY_FROM, at + SHARE_EXPIRY_TO) < now_text then shares = cut_share(shares, at) end
   end
-  return all
+  return shares
 end
-local function last_end(all)
-  local last = ''
-  for at = 34, #all, 53 do
-    local ends = string.sub(all, at, at + 12)
-    if ends > last then last = ends end
-  end
-  return tonumber(last) or 0
-end
-local function first_free(all, ms, max_ttl)
-  local left = redis.call('PTTL', KEYS[1])
-  if left > math.ceil(max_ttl * 1.01) + 2 then return left end
-  for at = 1, #all, 53 do left = math.min(left, ends_at(all, at) - ms) end
+
+-- Returns the time until the first permit expires. But if the key outlasts max_ttl, returns its TTL: it has dead permits
+-- from before the clock was set back, which the client then trims.
+local function time_to_first_expiry(shares, now, max_ttl)
+  local left = redis.call('PTTL', LOCK_KEY)
+  if left > math.ceil(max_ttl * DRIFT_FACTOR) + DRIFT_MARGIN then return left end
+  for at = 1, #shares, SHARE_SIZE do left = math.min(left, expiry_at(shares, at) - now) end
   return left
 end
-local function key_of(all, ms)
-  return 'shared1\n' .. all, string.format('%.0f', math.max(last_end(all) - ms, 1))
+
+-- Returns the key's value and its TTL.
+local function shared_key(shares, now)
+  local last = ''
+  for at = 1, #shares, SHARE_SIZE do
+    local expiry = string.sub(shares, at + SHARE_EXPIRY_FROM, at + SHARE_EXPIRY_TO)
+    if expiry > last then last = expiry end
+  end
+  return SHARED_HEADER .. shares, string.format('%.0f', math.max((tonumber(last) or 0) - now, 1))
 end
-local function store_shares(all, ms)
-  local text, life = key_of(all, ms)
-  redis.call('PEXPIRE', KEYS[1], life)
-  redis.call('SET', KEYS[1], text, 'PX', life)
+
+-- The key must exist. If memory is full, SET fails, but not after the script has written something. So PEXPIRE comes first,
+-- and holders can always extend and release their shares.
+local function store_shares(shares, now)
+  local value, ttl = shared_key(shares, now)
+  redis.call('PEXPIRE', LOCK_KEY, ttl)
+  redis.call('SET', LOCK_KEY, value, 'PX', ttl)
 end
--- Returns the permit that a new holder gets. The search for a free permit begins at a number that depends on the token,
--- so each client prefers the same permit on all nodes. If each node gave the lowest free permit, clients that ask at
--- the same moment would get different permits on different nodes. Nobody would then have a majority for one permit.
-local function free_share(all, sharing, token)
-  local readers = all ~= '' and share_at(all, 1) == 65535
-  if sharing == 65535 then return (all == '' or readers) and 65535 or nil end
-  if readers or #all >= sharing * 53 then return nil end
-  local taken, free = {}, tonumber(string.sub(token, 25), 16) % sharing + 1
-  for at = 1, #all, 53 do taken[share_at(all, at)] = true end
+
+-- Returns the share that one more client can get, or nil. The search for a free permit begins at a number that depends on
+-- the token, so each client prefers the same permit on all nodes. If each node gave the lowest free permit, clients that ask
+-- at the same moment would get different permits on different nodes. Nobody would then have a majority for one permit.
+local PREFERENCE_FROM = TOKEN_SIZE - 7
+local function free_share(shares, sharing, token)
+  local has_readers = shares ~= '' and share_at(shares, 1) == READER
+  if sharing == READER then return (shares == '' or has_readers) and READER or nil end
+  if has_readers or #shares >= sharing * SHARE_SIZE then return nil end
+  local taken, free = {}, tonumber(string.sub(token, PREFERENCE_FROM), 16) % sharing + 1
+  for at = 1, #shares, SHARE_SIZE do taken[share_at(shares, at)] = true end
   while taken[free] do free = free % sharing + 1 end
   return free
 end
