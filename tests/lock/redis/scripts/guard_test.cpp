@@ -2,6 +2,7 @@
 // of a key that would live too long.
 #include <gtest/gtest.h>
 
+#include "agent/storage/core/value.h"
 #include "lock/redis/guard_wire.h"
 #include "tests/lock/redis/scripts/wire.h"
 #include "tests/support/redis_server.h"
