@@ -12,6 +12,7 @@
 #include "agent/server/base/digest.h"
 #include "agent/server/base/settling_watch.h"
 #include "agent/server/connection.h"
+#include "agent/storage/redis/value_codec.h"
 #include "lock/core/base/hex.h"
 #include "lock/net/link/node_link.h"
 #include "redlock/duration.h"
@@ -140,6 +141,7 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
               journal_,
               KeyPolicy(options.keys, journal_)} {
   operations_.publish = [this](const keeper::Message& message) { channels_.publish(message); };
+  redis::install_value_codec();
   keeper_.leases.released_for_another = std::bind_front(&Channels::announce_release, &channels_);
   operations_.signalled = [this](const std::string& name) { channels_.signal(name); };
   // The channel is among those that the documented users may use. Deployments with other prefixes have other ones.

@@ -70,7 +70,7 @@ class Client {
   // Call this if a lock remains on the nodes for `time` although this client has no lease for it. Until then, the
   // guard keeps verifying the nodes as if the client were in use.
   void stay_in_use(core::Millis time);
-  // Call this right after acquire(). The call's tokens then begin with these bits, by which others can recognize them.
+  // Call this right after acquire(). Unless `prefix` is 0, it replaces the first 32 bits of the call's tokens.
   void set_token_prefix(CallId call, std::uint32_t prefix) { sessions_.set_token_prefix(call, prefix); }
   // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.
   // Returns its votes, or nothing if the lease is lost.

@@ -128,7 +128,7 @@ TEST(GuardWire, NamesTheMissingLinesOfInfo) {
     expected.add(static_cast<core::InfoLine>(i));
     EXPECT_EQ(found.missing, expected) << core::kInfoLines[i];
     EXPECT_EQ(found.reading.failed, Cause::unverified) << core::kInfoLines[i];
-    EXPECT_THAT(core::missing_in_words(found.missing),
+    EXPECT_THAT(core::describe_missing(found.missing),
                 HasSubstr(" no " + std::string(core::kInfoLines[i]) + ","));
   }
   auto zeros = healthy();

@@ -48,11 +48,11 @@ TEST(InfoLines, OnlyTheMissingOnesAreNamed) {
     missing.add(static_cast<InfoLine>(i));
     const std::array names{"role",   "master_replid", "evicted_keys",
                            "run_id", "maxmemory",     "maxmemory_policy"};
-    EXPECT_THAT(missing_in_words(missing), HasSubstr(std::string(" no ") + names.at(i) + ",")) << i;
+    EXPECT_THAT(describe_missing(missing), HasSubstr(std::string(" no ") + names.at(i) + ",")) << i;
   }
   InfoLines two;
   for (const InfoLine line : {InfoLine::run_id, InfoLine::role}) two.add(line);
-  EXPECT_THAT(missing_in_words(two), HasSubstr(" no role or run_id,"));
+  EXPECT_THAT(describe_missing(two), HasSubstr(" no role or run_id,"));
 }
 
 TEST(Evictions, AResetCountIsHarmlessOnlyOnANodeThatNeverEvicts) {
