@@ -1,7 +1,7 @@
-# The program `redlock`. It takes locks through the public headers, like any user of the library. It links the library
+# The CLI, `redlock`. It acquires locks through the public headers, like any user of the library. It links the library
 # statically, even if the shared one is built, so that it can be installed as a single file.
 #
-# All sources but main.cpp are a library, so that tests can call functions without starting the program.
+# All sources but main.cpp are a library, so that tests can call functions without starting the CLI.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *.cpp)
 list(FILTER sources EXCLUDE REGEX "^(main.cpp$|agent/|exporter/|pages/)")
 if(redlock_with_prometheus)
@@ -11,21 +11,21 @@ else()
   set(exporter exporter/left_out.cpp)
 endif()
 if(redlock_with_agent AND redlock_with_prometheus)
-  set(agent agent/agent.cpp agent/own_node.cpp agent/metrics.cpp)
+  set(agent agent/agent.cpp agent/metrics.cpp)
 elseif(redlock_with_agent)
-  set(agent agent/agent.cpp agent/own_node.cpp agent/no_metrics.cpp)
+  set(agent agent/agent.cpp agent/no_metrics.cpp)
 else()
   set(agent agent/left_out.cpp)
 endif()
 add_library(redlock_cli STATIC ${sources} ${exporter} ${agent})
 target_compile_options(redlock_cli PRIVATE ${redlock_cold_code_options})
-# Split the unity build into several groups, so that a change recompiles only one. The sources that include CLI11 form
+# Split the unity build into several groups, so that a change recompiles only one. The source that includes CLI11 forms
 # one group, and those that include the JSON library another, because these headers are slow to compile.
 set_target_properties(redlock_cli PROPERTIES UNITY_BUILD_MODE GROUP)
 set(index 0)
 foreach(source IN LISTS sources exporter agent)
-  file(STRINGS "${source}" heavy REGEX "^#include (\"cli/.*(grammar|json_values).h|<nlohmann/)" LIMIT_COUNT 1)
-  if(heavy MATCHES "grammar|json")
+  file(STRINGS "${source}" heavy REGEX "^#include (<CLI/|<nlohmann/|\"cli/output/json.h)" LIMIT_COUNT 1)
+  if(heavy MATCHES "CLI|json")
     set(unit ${CMAKE_MATCH_0})
   else()
     math(EXPR unit "${index} / 24")

@@ -48,11 +48,11 @@ TEST(ParseName, EverythingElseIsRefused) {
   }
 }
 
-TEST(ParseExitCode, ZeroTo255) {
-  EXPECT_EQ(parse_exit_code("-c", "0"), 0);
-  EXPECT_EQ(parse_exit_code("-c", "255"), 255);
+TEST(ParseNumber, OnlyDecimalIntegersInTheRange) {
+  EXPECT_EQ(parse_number("0", 0, 255), 0);
+  EXPECT_EQ(parse_number("255", 0, 255), 255);
   for (const char* text : {"", "256", "-1", "1x", " 1", "99999999999999999999"})
-    EXPECT_FALSE(parse_exit_code("-c", text)) << text;
+    EXPECT_FALSE(parse_number(text, 0, 255)) << text;
 }
 
 TEST(TimeText, RoundsDown) {

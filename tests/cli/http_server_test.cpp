@@ -20,13 +20,13 @@ Descriptor send_request(const ListenAddress& server) {
 }
 
 TEST(HttpServer, SendsALargeAnswerWhileAnotherClientDoesNotRead) {
-  http::Answer large{200, {}};
+  http::Response large{200, {}};
   for (int i = 0; i < 2000000; ++i) large.line += std::to_string(i);
   ListenAddress address{"127.0.0.1"};
   const auto server = HttpServer::start(address, "--listen", [&](const http::Request&) { return large; });
   ASSERT_TRUE(server);
   const Descriptor stalled = send_request(address), reader = send_request(address);
-  const std::string wanted = http::format_answer(large, false);
+  const std::string wanted = http::format_response(large, false);
   std::string received(wanted.size(), ' ');
   EXPECT_EQ(::recv(reader.number(), received.data(), received.size(), MSG_WAITALL), std::ssize(wanted));
   EXPECT_TRUE(received == wanted);

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "cli/display/table.h"
-#include "cli/locks/list_locks.h"
-#include "cli/locks/list_text.h"
+#include "cli/list/list_locks.h"
+#include "cli/list/list_text.h"
 
 namespace redlock::cli {
 namespace {

@@ -75,15 +75,15 @@ TEST(MaskPasswords, EachUrlOfAText) {
 }
 
 TEST(ScrubArguments, OursAndNotTheCommands) {
-  std::string words[] = {
+  std::string arguments[] = {
       "redlock://u:keep@name", "--nodes", "redis://u:pw@h,redis://:secret@i", "run", "n", "--",
       "redis://u:pw@h"};
   std::vector<char*> argv;
-  for (std::string& word : words) argv.push_back(word.data());
+  for (std::string& argument : arguments) argv.push_back(argument.data());
   scrub_arguments(static_cast<int>(argv.size()), argv.data());
-  EXPECT_EQ(words[0], "redlock://u:keep@name");
-  EXPECT_EQ(words[2], "redis://u:**@h,redis://:******@i");
-  EXPECT_EQ(words[6], "redis://u:pw@h");
+  EXPECT_EQ(arguments[0], "redlock://u:keep@name");
+  EXPECT_EQ(arguments[2], "redis://u:**@h,redis://:******@i");
+  EXPECT_EQ(arguments[6], "redis://u:pw@h");
 }
 
 TEST(CommandEnvironment, HasTheLockAndNoPassword) {

@@ -1,5 +1,5 @@
 // The keys of `redlock top`, as terminals send them.
-#include "cli/locks/top_keys.h"
+#include "cli/top/top_keys.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The table of `redlock top`: which rows are on the screen, and how later results change them.
-#include "cli/locks/top_rows.h"
+#include "cli/top/top_rows.h"
 
 #include <gtest/gtest.h>
 
@@ -30,7 +30,7 @@ class TopRowsTest : public testing::Test {
     for (const LockName& name : rows.shown()) names.push_back(name.str());
     return names;
   }
-  bool says(const std::string& words) { return paint().find(words) != std::string::npos; }
+  bool says(const std::string& text) { return paint().find(text) != std::string::npos; }
 
   LockRows rows{{.order = ListOrder::name, .waited_for = true}};
 };

@@ -1,22 +1,25 @@
-// `redlock agent`: serves locks to clients of Redis until a signal ends it.
+#include "cli/agent/agent.h"
+
 #include <fmt/format.h>
 #include <uv.h>
 
 #include <chrono>
+#include <cstdlib>
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <system_error>
 #include <utility>
 
 #include "agent/server/server.h"
 #include "cli/agent/metrics.h"
-#include "cli/agent/own_node.h"
 #include "cli/health/latest.h"
 #include "cli/health/majority.h"
-#include "cli/output/commands.h"
+#include "cli/settings/databases.h"
 #include "cli/system/service_manager.h"
-#include "cli/take/waiting.h"
+#include "redlock/guard_admin.h"
 
 namespace redlock::cli {
 
@@ -25,8 +28,38 @@ namespace {
 // /alive fails if the event loop has not reported its readiness for this long.
 constexpr std::chrono::seconds kMaxLoopStall{10};
 
-// Runs the loop until a signal asks the program to end.
-int run_until_signal(uv_loop_t& loop, Signals& signals) {
+// The node of --dev: an SQLite file that is deleted at the end.
+class DevNode {
+ public:
+  DevNode() = default;
+  DevNode(const DevNode&) = delete;
+  DevNode& operator=(const DevNode&) = delete;
+  ~DevNode() {
+    std::error_code ignored;
+    if (!directory_.empty()) std::filesystem::remove_all(directory_, ignored);
+  }
+
+  // Creates the file, and makes it the only node in `client`. Returns an error of one line.
+  std::optional<std::string> create(ClientOptions& client) {
+    std::string directory = std::filesystem::temp_directory_path() / "redlock-dev-XXXXXX";
+    if (mkdtemp(directory.data()) == nullptr) return "cannot create the temporary directory " + directory;
+    directory_ = directory;
+    client.nodes = {"sqlite:" + directory + "/locks.db"};
+    NodeUrl sqlite;
+    sqlite.transport = NodeUrl::Transport::sqlite;
+    if (auto error = left_out_database({sqlite})) return error;
+    // A new node has no locks to forget, so it can vote at once.
+    const auto made = admin::init(client);
+    if (!made) return made.error().message();
+    return made->done ? std::nullopt : std::optional(made->nodes.front().text);
+  }
+
+ private:
+  std::filesystem::path directory_;
+};
+
+// Runs the loop until a signal asks the CLI to terminate.
+int run_loop_until_signal(uv_loop_t& loop, Signals& signals) {
   struct Wait {
     Signals& signals;
     std::optional<int> signal{};
@@ -47,16 +80,14 @@ int run_until_signal(uv_loop_t& loop, Signals& signals) {
 
 }  // namespace
 
-int agent(const ClientOptions& given, const AgentArguments& arguments, Signals& signals, Output& output) {
+int serve_agent(const ClientOptions& given, const AgentArguments& arguments, Signals& signals,
+                Output& output) {
   if (!arguments.also.empty() && agent::is_cluster_member(given, arguments.also))
     return output.fail(usage(fmt::format("--also: {}", AgentArguments::kAlsoIsCluster)));
   ClientOptions client = given;
-  std::optional<OwnNode> own;
-  if (arguments.dev) {
-    auto made = OwnNode::make(client);
-    if (!made) return output.fail(internal(made.error()));
-    own.emplace(std::move(*made));
-  }
+  DevNode dev_node;
+  if (arguments.dev)
+    if (const auto error = dev_node.create(client)) return output.fail(internal("--dev: " + *error));
   agent::ServerOptions options;
   LatestHealth latest(kMaxLoopStall, "the agent's event loop");
   std::unique_ptr<HttpServer> health;
@@ -101,16 +132,14 @@ int agent(const ClientOptions& given, const AgentArguments& arguments, Signals& 
     output.note("clients of Redis can connect to " + address.text());
   if (metrics) output.note(fmt::format("metrics are at http://{}/metrics", metrics_address.text()));
   tell_service_manager("READY=1");
-  const int signal = run_until_signal(loop, signals);
+  const int signal = run_loop_until_signal(loop, signals);
   health.reset();
   tell_service_manager("STOPPING=1");
   (*server)->close();
   uv_run(&loop, UV_RUN_DEFAULT);
   server->reset();
   uv_loop_close(&loop);
-  // A signal is the normal way to stop a service, so exit with 0. After ^C, return 128 + the signal instead, for
-  // which main.cpp ends the program by that signal.
-  return signals.typed(signal) ? kSignalBase + signal : number(Exit::ok);
+  return service_exit_code(signals, signal);
 }
 
 }  // namespace redlock::cli

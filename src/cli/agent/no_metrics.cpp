@@ -1,4 +1,4 @@
-// `redlock agent --metrics` of a program that was built without prometheus-cpp.
+// `redlock agent --metrics` in a build without prometheus-cpp.
 #include "cli/agent/metrics.h"
 
 namespace redlock::cli {

@@ -1,30 +1,13 @@
 #include "cli/display/holder.h"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <ctime>
-#include <filesystem>
-#include <fstream>
 
 #include "cli/display/lock_table.h"
 #include "cli/system/text.h"
 
 namespace redlock::cli {
-
-HolderIdentity identity_of_command(const std::vector<std::string>& command) {
-  return {.program = std::filesystem::path(command.front()).filename().string()};
-}
-
-HolderIdentity identity_of_parent() {
-  const auto parent = ::getppid();
-  std::ifstream file(fmt::format("/proc/{}/comm", parent));
-  std::string name;
-  std::getline(file, name);
-  if (name.empty()) return {};  // a parent in another container cannot be seen from here
-  return {.program = name, .process_id = parent};
-}
 
 std::string holder_text(const admin::HolderInfo& info) {
   return fmt::format("{} on {}, pid {}", visible(info.program), visible(info.host), info.process_id);
@@ -35,11 +18,8 @@ std::optional<std::string> who_holds(const admin::Inspection& lock) {
   for (const admin::Holder& holder : lock.holders)
     if (holder.info && (!info || holder.info->since < info->since)) info = holder.info;
   if (!info) return std::nullopt;
-  const std::time_t since = std::chrono::system_clock::to_time_t(info->since);
-  std::tm local{};
-  ::localtime_r(&since, &local);
-  std::string text = fmt::format("{}, since {:02}:{:02}:{:02} ({} ago)", holder_text(*info), local.tm_hour,
-                                 local.tm_min, local.tm_sec, time_text(age(*info)));
+  const std::string since = time_of_day(std::chrono::system_clock::to_time_t(info->since));
+  std::string text = fmt::format("{}, since {} ({} ago)", holder_text(*info), since, time_text(age(*info)));
   if (!info->note.empty()) text += fmt::format(", for '{}'", visible(info->note));
   if (lock.holders.size() > 1) text += fmt::format(", and {} more", lock.holders.size() - 1);
   return text;

@@ -1,22 +1,13 @@
-// Describes the holder of a lock: as text for tables and messages, and as the identity that this program stores on
-// the nodes for others to see.
+// Describes the holder of a lock, for tables and messages.
 #pragma once
 
 #include <chrono>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "redlock/admin.h"
-#include "redlock/options.h"
 
 namespace redlock::cli {
-
-// Returns the identity that `run` shows to others: the name of its command, without arguments, since those may
-// contain secrets.
-HolderIdentity identity_of_command(const std::vector<std::string>& command);
-// Returns the identity for a lock that outlives this process: that of the script or shell that started it.
-HolderIdentity identity_of_parent();
 
 // Returns "report.sh on app7, pid 4711".
 std::string holder_text(const admin::HolderInfo& info);

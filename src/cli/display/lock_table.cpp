@@ -9,6 +9,7 @@
 #include <array>
 
 #include "cli/display/holder.h"
+#include "cli/display/table.h"
 #include "cli/system/text.h"
 #include "redlock/name.h"
 
@@ -21,21 +22,8 @@ using admin::KeyState;
 using admin::NodeKey;
 using admin::Verdict;
 
-constexpr std::string_view kRed = "\033[31m", kGreen = "\033[32m", kYellow = "\033[33m", kEnd = "\033[0m";
-
-std::string_view color(KeyState state) {
-  switch (state) {
-    case KeyState::free:
-      return kGreen;
-    case KeyState::held:
-      return kYellow;
-    case KeyState::no_expiry:
-    case KeyState::wrong_type:
-    case KeyState::unreachable:
-    case KeyState::refused:
-      return kRed;
-  }
-  return kRed;
+Paint paint(KeyState state) {
+  return state == KeyState::free ? Paint::green : state == KeyState::held ? Paint::yellow : Paint::red;
 }
 
 std::string state_text(const NodeKey& key) {
@@ -46,11 +34,11 @@ std::string state_text(const NodeKey& key) {
 
 // A token has 32 characters. A key that is no lock may hold a text of any length, so it is cut.
 std::string owner_text(const NodeKey& key) {
-  constexpr std::size_t kWidest = 40;
+  constexpr std::size_t kMaxWidth = 40;
   if (key.state == KeyState::wrong_type) return fmt::format("({})", printable(key.type));
   if (!key.holders.empty()) return holders_text(key.holders);
   std::string text = printable(key.owner);
-  if (text.size() > kWidest) text.replace(kWidest - 3, std::string::npos, "...");
+  if (text.size() > kMaxWidth) text.replace(kMaxWidth - 3, std::string::npos, "...");
   return text;
 }
 
@@ -84,7 +72,7 @@ std::string shared_text(const std::vector<admin::Holder>& holders) {
 
 std::string verdict_text(const Inspection& lock) {
   const std::size_t nodes = lock.nodes.size();
-  const auto count = [&](auto&& fits) { return std::count_if(lock.nodes.begin(), lock.nodes.end(), fits); };
+  const auto count = [&](auto&& fits) { return std::ranges::count_if(lock.nodes, fits); };
   switch (lock.verdict) {
     case Verdict::free:
       return fmt::format("free: {} of {} nodes have no key",
@@ -116,10 +104,10 @@ std::string grid(const std::vector<Row>& rows, const std::vector<KeyState>& stat
   std::string text;
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const Row& row = rows[i];
-    const bool paint = colored && i > 0;
-    std::string line = fmt::format("  {:<{}}  {}{:<{}}{}  {:<{}}  {:<{}}  {}", row[0], width[0],
-                                   paint ? color(states[i - 1]) : "", row[1], width[1], paint ? kEnd : "",
-                                   row[2], width[2], row[3], width[3], row[4]);
+    const std::string state = fmt::format("{:<{}}", row[1], width[1]);
+    std::string line = fmt::format("  {:<{}}  {}  {:<{}}  {:<{}}  {}", row[0], width[0],
+                                   i == 0 ? state : painted(state, paint(states[i - 1]), colored), row[2],
+                                   width[2], row[3], width[3], row[4]);
     line.erase(line.find_last_not_of(' ') + 1);
     text += line + "\n";
   }
@@ -138,8 +126,8 @@ std::string one_table(const Inspection& lock, bool colored) {
   if (lock.waiting > 0U)
     text += fmt::format("  {} client{} for it\n", *lock.waiting,
                         lock.waiting == 1U ? " is waiting" : "s are waiting");
-  for (const std::string& fault : lock.faults)
-    text += fmt::format("  {}problem:{} {}\n", colored ? kRed : "", colored ? kEnd : "", fault);
+  for (const std::string& problem : lock.faults)
+    text += fmt::format("  {} {}\n", painted("problem:", Paint::red, colored), problem);
   return text;
 }
 

@@ -20,7 +20,7 @@ class Screen {
   // Whether standard output is a terminal that can show full-screen frames.
   [[nodiscard]] static bool is_possible();
 
-  // Does nothing while this program runs in the background: the terminal then belongs to another program.
+  // Does nothing while this process runs in the background: the terminal then belongs to another program.
   void enter();
   void leave();
   // Whether keys can be read now.

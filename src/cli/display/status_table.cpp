@@ -6,12 +6,10 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cstdint>
 #include <cstdlib>
 #include <utility>
 
 #include "cli/display/lock_table.h"
-#include "cli/display/mismatch.h"
 #include "cli/display/table.h"
 
 namespace redlock::cli {
@@ -81,9 +79,9 @@ std::string error_text(const NodeStatus& node) {
   if (const auto missing = node.missing_long_locks; missing > 0)
     return fmt::format("{} long {} missing", missing, missing == 1 ? "lock is" : "locks are");
   if (!node.text.empty() || node.cause == Cause::none) return node.text;
-  std::string words(to_string(node.cause));
-  std::replace(words.begin(), words.end(), '_', ' ');
-  return words;
+  std::string cause(to_string(node.cause));
+  std::replace(cause.begin(), cause.end(), '_', ' ');
+  return cause;
 }
 
 std::string or_dash(const std::string& text) {
@@ -110,11 +108,11 @@ std::string summary(const admin::Status& status, bool colored) {
     return fmt::format("{}: {}; no locks are granted while nodes have different settings; run: {}", not_ready,
                        counts, *command);
   const auto any = [&](GuardState state) {
-    return std::any_of(status.nodes.begin(), status.nodes.end(),
-                       [&](const NodeStatus& node) { return node.state == state && !joins(node, status); });
+    return std::ranges::any_of(
+        status.nodes, [&](const NodeStatus& node) { return node.state == state && !joins(node, status); });
   };
-  const bool loading = std::any_of(status.nodes.begin(), status.nodes.end(),
-                                   [](const NodeStatus& node) { return node.cause == Cause::loading; });
+  const bool loading =
+      std::ranges::any_of(status.nodes, [](const NodeStatus& node) { return node.cause == Cause::loading; });
   const char* hint = any(GuardState::same_server) ? "; list each server only once"
                      : refused && any(GuardState::mismatched)
                          ? "; settings mismatch: configure this client to match the settings stored on the "
@@ -127,13 +125,6 @@ std::string summary(const admin::Status& status, bool colored) {
                      : any(GuardState::changed) ? "; quarantine starts on next use"
                                                 : "";
   return fmt::format("{}: {}{}", not_ready, counts, hint);
-}
-
-std::string summary_lines(const admin::Status& status, std::size_t width, bool colored) {
-  std::string text;
-  for (const std::string& line : wrapped(summary(status, colored), width > 20 ? width - 2 : SIZE_MAX))
-    text += "  " + line + "\n";
-  return text;
 }
 
 }  // namespace
@@ -154,7 +145,7 @@ std::string short_status(const admin::Status& status, std::size_t width, bool co
   std::size_t widest = 0;
   for (const NodeStatus& node : status.nodes) widest = std::max(widest, columns_of(cell(node, false)));
   const std::size_t in_a_line = std::max<std::size_t>(width / (widest + kGap), 1);
-  std::string text = summary_lines(status, width, colored);
+  std::string text = indented(summary(status, colored), width);
   if (nodes == NodeLines::hidden) return text;
   for (std::size_t i = 0; i < status.nodes.size(); ++i) {
     const bool last = (i + 1) % in_a_line == 0 || i + 1 == status.nodes.size();
@@ -184,16 +175,33 @@ std::string status_table(const admin::StatusWithMasters& found, std::size_t widt
   if (std::ranges::any_of(found.masters, [](const std::string& master) { return !master.empty(); })) {
     constexpr std::size_t kMinAddressWidth = 28;  // two addresses and GUARD fit 80 columns
     constexpr std::size_t kRole = 2;              // replaced, since a slot is always on a master
-    columns.front().least = kMinAddressWidth;
-    columns[kRole] = {.title = "MASTER", .least = kMinAddressWidth, .loses_end = true};
+    columns.front().min_width = kMinAddressWidth;
+    columns[kRole] = {.title = "MASTER", .min_width = kMinAddressWidth, .loses_end = true};
     for (std::size_t i = 0; i < rows.size(); ++i) rows[i][kRole] = {or_dash(found.masters[i])};
   }
-  const std::string verdict_text = summary_lines(status, width, colored);
+  const std::string verdict_text = indented(summary(status, colored), width);
   std::string text = format_table(columns, std::move(rows), width, colored);
   std::vector<std::pair<std::string, std::string>> said;
   for (const NodeStatus& node : status.nodes) said.emplace_back(node.node, error_text(node));
   text += grouped(said, width);
   return verdict == VerdictAt::start ? verdict_text + "\n" + text : text + verdict_text;
+}
+
+std::optional<std::string> command_to_heal(const admin::Status& status) {
+  std::string options;
+  int ours = 0;
+  for (const admin::NodeStatus& node : status.nodes) {
+    // A shell would take the brackets of an IPv6 address, or a question mark, for a pattern.
+    const char* const quote = node.node.find_first_of("[? ") == std::string::npos ? "" : "'";
+    // Our list of nodes is wrong, so healing would not help.
+    if (node.state == GuardState::mismatched && node.cause == Cause::not_listed) return std::nullopt;
+    if (node.state == GuardState::mismatched) options += " --heal " + (quote + node.node) + quote;
+    if (node.state == GuardState::ready || node.state == GuardState::settling ||
+        node.state == GuardState::changed)
+      ++ours;
+  }
+  if (options.empty() || ours < status.quorum) return std::nullopt;
+  return "redlock init" + options;
 }
 
 }  // namespace redlock::cli

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <optional>
 #include <string>
 
 #include "redlock/guard_admin.h"
@@ -24,5 +25,8 @@ std::string short_status(const admin::Status& status, std::size_t width, bool co
 
 // Returns a time in at most two units: "8s", "12m 5s", "3d 4h".
 std::string long_time(std::chrono::seconds time);
+
+// If a majority of the nodes has our settings and others do not: returns the command that heals those.
+std::optional<std::string> command_to_heal(const admin::Status& status);
 
 }  // namespace redlock::cli

@@ -6,7 +6,8 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <iterator>
+
+#include "cli/system/text.h"
 
 namespace redlock::cli {
 
@@ -62,7 +63,8 @@ std::vector<std::size_t> cut_to_fit(const std::vector<Column>& columns, std::vec
   while (sum(wide) > width) {
     std::size_t* widest = nullptr;
     for (std::size_t i = 0; i < columns.size(); ++i)
-      if (columns[i].least > 0 && wide[i] > columns[i].least && (widest == nullptr || wide[i] > *widest))
+      if (columns[i].min_width > 0 && wide[i] > columns[i].min_width &&
+          (widest == nullptr || wide[i] > *widest))
         widest = &wide[i];
     if (widest == nullptr) break;
     --*widest;
@@ -98,24 +100,24 @@ std::string format_table(std::vector<Column> columns, std::vector<std::vector<Ce
   auto wide = widths(columns, rows);
   while (width != 0 && sum(wide) > width) {
     auto cut = cut_to_fit(columns, wide, width);
-    const auto least = std::max_element(columns.begin(), columns.end(),
-                                        [](const Column& a, const Column& b) { return a.rank < b.rank; });
-    if (sum(cut) <= width || least->rank == 0) {
+    const auto last = std::max_element(columns.begin(), columns.end(),
+                                       [](const Column& a, const Column& b) { return a.rank < b.rank; });
+    if (sum(cut) <= width || last->rank == 0) {
       wide = std::move(cut);
       break;
     }
-    const auto at = least - columns.begin();
-    columns.erase(least);
+    const auto at = last - columns.begin();
+    columns.erase(last);
     wide.erase(wide.begin() + at);
     for (auto& row : rows) row.erase(row.begin() + at);
   }
   for (auto& row : rows)
     for (std::size_t i = 0; i < columns.size(); ++i)
-      if (columns[i].least > 0) row[i].text = shortened(row[i].text, wide[i], columns[i].loses_end);
-  const auto line = [&](auto&& cell) {
+      if (columns[i].min_width > 0) row[i].text = shortened(row[i].text, wide[i], columns[i].loses_end);
+  const auto line = [&](const std::vector<Cell>& cells) {
     std::string text(kIndent, ' ');
     for (std::size_t i = 0; i < columns.size(); ++i) {
-      const Cell& here = cell(i);
+      const Cell& here = cells[i];
       const std::string fill(wide[i] - columns_of(here.text), ' ');
       const std::string shown = painted(here.text, here.paint, colored);
       text += columns[i].right ? fill + shown : shown + fill;
@@ -125,20 +127,15 @@ std::string format_table(std::vector<Column> columns, std::vector<std::vector<Ce
     return text + "\n";
   };
   std::vector<Cell> titles;
-  std::transform(columns.begin(), columns.end(), std::back_inserter(titles), [](const Column& column) {
-    return Cell{std::string(column.title), Paint::none};
-  });
-  std::string text = line([&](std::size_t i) -> const Cell& { return titles[i]; });
-  for (const auto& row : rows) text += line([&](std::size_t i) -> const Cell& { return row[i]; });
+  for (const Column& column : columns) titles.push_back({std::string(column.title)});
+  std::string text = line(titles);
+  for (const auto& row : rows) text += line(row);
   return text;
 }
 
 std::vector<std::string> wrapped(std::string_view text, std::size_t width) {
   std::vector<std::string> lines(1);
-  while (!text.empty()) {
-    const auto end = std::min(text.find(' '), text.size());
-    const std::string_view word = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
+  for (const std::string_view word : split(text, ' ')) {
     std::string& line = lines.back();
     if (line.empty() || columns_of(line) + 1 + columns_of(word) <= width)
       (line += line.empty() ? "" : " ") += word;
@@ -148,17 +145,23 @@ std::vector<std::string> wrapped(std::string_view text, std::size_t width) {
   return lines;
 }
 
+std::string indented(std::string_view text, std::size_t width) {
+  std::string lines;
+  for (const std::string& line : wrapped(text, width > 20 ? width - kIndent : SIZE_MAX))
+    lines += std::string(kIndent, ' ') + line + "\n";
+  return lines;
+}
+
 std::string grouped(const std::vector<std::pair<std::string, std::string>>& said, std::size_t width) {
   std::string text;
   std::vector<std::string_view> told;
-  for (const auto& [label, words] : said) {
-    if (words.empty() || std::find(told.begin(), told.end(), words) != told.end()) continue;
-    told.push_back(words);
+  for (const auto& [label, message] : said) {
+    if (message.empty() || std::find(told.begin(), told.end(), message) != told.end()) continue;
+    told.push_back(message);
     std::string names;
     for (const auto& [other, same] : said)
-      if (same == words) (names += names.empty() ? "" : ", ") += other;
-    for (const std::string& line : wrapped(names + ": " + words, width > 20 ? width - kIndent : SIZE_MAX))
-      text += std::string(kIndent, ' ') + line + "\n";
+      if (same == message) (names += names.empty() ? "" : ", ") += other;
+    text += indented(names + ": " + message, width);
   }
   return text;
 }

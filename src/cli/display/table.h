@@ -22,7 +22,7 @@ struct Column {
   int rank = 0;  // on a narrow terminal the column with the highest rank is left out first; 0: never
   bool right = false;
   // On a narrow terminal, long cells lose their middle until the column has this width. 0: they stay whole.
-  std::size_t least = 0;
+  std::size_t min_width = 0;
   bool loses_end = false;  // long cells lose their end instead of their middle
 };
 
@@ -31,15 +31,18 @@ std::size_t columns_of(std::string_view text);
 
 std::string painted(std::string_view text, Paint paint, bool colored);
 
-// Returns the table, indented by two blanks. `width` is that of the terminal; 0 means no limit.
+// Returns the table, indented by two spaces. `width` is that of the terminal; 0 means no limit.
 std::string format_table(std::vector<Column> columns, std::vector<std::vector<Cell>> rows, std::size_t width,
                          bool colored);
 
-// Breaks `text` between words into lines of at most `width` columns. A longer word gets a line of its own.
+// Breaks `text` at spaces into lines of at most `width` columns. A longer word gets a line of its own.
 // Returns at least one line.
 std::vector<std::string> wrapped(std::string_view text, std::size_t width);
 
-// Returns paragraphs such as "A, B: text", indented by two blanks. `said` has the label and the text of each
+// Returns the text wrapped for a terminal of this width, and indented by two spaces.
+std::string indented(std::string_view text, std::size_t width);
+
+// Returns paragraphs such as "A, B: text", indented by two spaces. `said` has the label and the text of each
 // node. Nodes with the same text share one paragraph; nodes without text get none.
 std::string grouped(const std::vector<std::pair<std::string, std::string>>& said, std::size_t width);
 

@@ -9,7 +9,6 @@
 #include <cerrno>
 #include <cstdlib>
 #include <exception>
-#include <system_error>
 #include <thread>
 
 #include "cli/system/descriptor.h"
@@ -38,28 +37,27 @@ class Loop {
 
  private:
   void look() {
-    const Descriptor done(::eventfd(0, EFD_CLOEXEC));
-    if (!done.valid()) throw std::system_error(errno, std::generic_category(), "eventfd");
-    std::exception_ptr fault;
+    const Descriptor done = opened(::eventfd(0, EFD_CLOEXEC), "eventfd");
+    std::exception_ptr error;
     std::jthread worker([&] {
       try {
         watched_.look();
       } catch (...) {
-        fault = std::current_exception();
+        error = std::current_exception();
       }
       ::eventfd_write(done.number(), 1);
     });
     // The thread may wait for silent nodes for seconds, and cannot be interrupted. It only reads from them, so
-    // the program can end without it.
+    // the CLI can end without it.
     if (const auto code = wait(done.number(), std::nullopt)) {
       screen_.leave();
       std::_Exit(*code);
     }
     worker.join();
-    if (fault) std::rethrow_exception(fault);
+    if (error) std::rethrow_exception(error);
   }
 
-  // Waits until the descriptor is readable or the time has come. Returns an exit code if the program must end.
+  // Waits until the descriptor is readable or the time has come. Returns an exit code if the CLI must end.
   std::optional<int> wait(int descriptor, std::optional<Clock::time_point> until) {
     while (true) {
       const auto left = std::chrono::ceil<milliseconds>(until.value_or(Clock::now()) - Clock::now());
@@ -70,7 +68,7 @@ class Loop {
                                        {screen_.has_keys() ? STDIN_FILENO : -1, POLLIN, 0}}};
       ::poll(events.data(), events.size(),
              until ? static_cast<int>(std::min<long long>(left.count(), 60000)) : -1);
-      if (const auto code = hear()) return code;
+      if (const auto code = handle_signals()) return code;
       if (events[2].revents != 0)
         if (const auto code = read_keys()) return code;
       if ((events[1].revents & POLLIN) != 0) return std::nullopt;
@@ -84,7 +82,7 @@ class Loop {
     return watched_.type({bytes.data(), static_cast<std::size_t>(size)});
   }
 
-  std::optional<int> hear() {
+  std::optional<int> handle_signals() {
     while (const auto signal = signals_.next()) {
       switch (meaning(*signal)) {
         case SignalMeaning::end:

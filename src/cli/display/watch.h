@@ -1,5 +1,5 @@
 // The refresh loop of `redlock status --watch` and `redlock top`. It fetches data from the nodes and displays it at a
-// fixed interval, until a key or a signal ends the program.
+// fixed interval, until a key or a signal ends the CLI.
 #pragma once
 
 #include <chrono>
@@ -11,7 +11,7 @@
 
 namespace redlock::cli {
 
-// A view that watch() refreshes. show() and type() return an exit code to end the program, or nothing to continue.
+// A view that watch() refreshes. show() and type() return an exit code to end the CLI, or nothing to continue.
 class Watched {
  public:
   Watched() = default;
@@ -30,7 +30,7 @@ class Watched {
   virtual std::optional<int> type(std::string_view) { return std::nullopt; }
 };
 
-// Calls look() and then show() once per `interval`, and returns the program's exit code. For plain output without a
+// Calls look() and then show() once per `interval`, and returns the CLI's exit code. For plain output without a
 // terminal, pass a `screen` on which enter() was not called.
 int watch(Watched& watched, Screen& screen, std::chrono::milliseconds interval, Signals& signals);
 

@@ -11,10 +11,10 @@ expected<std::unique_ptr<HttpServer>, std::string> expose(
     std::function<std::vector<::prometheus::MetricFamily>()> collect) {
   return HttpServer::start(address, option, [collect = std::move(collect)](const http::Request& request) {
     if (request.path != "/metrics")
-      return http::Answer{request.refusal != 0 ? request.refusal : 404, "send GET /metrics"};
+      return http::Response{request.refusal != 0 ? request.refusal : 404, "send GET /metrics"};
     std::string body = ::prometheus::TextSerializer().Serialize(collect());
     if (body.ends_with('\n')) body.pop_back();
-    return http::Answer{200, std::move(body)};
+    return http::Response{200, std::move(body)};
   });
 }
 

@@ -1,9 +1,9 @@
-// `redlock exporter` of a program that was built without prometheus-cpp.
-#include "cli/output/commands.h"
+// `redlock exporter` in a build without prometheus-cpp.
+#include "cli/exporter/exporter.h"
 
 namespace redlock::cli {
 
-int exporter(const ClientOptions&, const ExporterArguments&, Signals&, Output& output) {
+int serve_exporter(const ClientOptions&, const ExporterArguments&, Signals&, Output& output) {
   return output.fail(
       internal("exporter: not included in this build; install prometheus-cpp-dev and rebuild redlock"));
 }

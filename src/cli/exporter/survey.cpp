@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/locks/list_locks.h"
+#include "cli/list/list_locks.h"
 #include "redlock/name.h"
 #include "redlock/prometheus.h"
 

@@ -39,7 +39,7 @@ struct Survey {
 
 class Surveyor {
  public:
-  // `warn` is called once whenever the user turns out to lack a right for counting locks.
+  // `warn` is called once whenever the user turns out to lack a permission for counting locks.
   Surveyor(ClientOptions client, std::function<void(const std::string&)> warn);
   Surveyor(const Surveyor&) = delete;
   Surveyor& operator=(const Surveyor&) = delete;
@@ -60,7 +60,7 @@ class Surveyor {
 
   const ClientOptions client_;
   const std::function<void(const std::string&)> warn_;
-  bool denied_ = false;                                // the latest count of locks failed for lack of rights
+  bool denied_ = false;  // the latest count of locks failed for lack of permissions
   std::chrono::steady_clock::time_point locks_due_{};  // until then, surveys skip counting the locks
   std::mutex mutex_;                                   // protects the members below
   std::condition_variable_any changed_;

@@ -5,13 +5,13 @@
 namespace redlock::cli::http {
 namespace {
 
-// Returns the position behind the empty line that ends the header, or npos. A line may end without \r.
+// Returns the position after the empty line that ends the header, or npos. A line may end without \r.
 std::size_t end_of_header(std::string_view bytes) {
-  const auto behind = [&](std::string_view end) {
+  const auto after = [&](std::string_view end) {
     const auto at = bytes.find(end);
     return at == std::string_view::npos ? at : at + end.size();
   };
-  return std::min(behind("\n\r\n"), behind("\n\n"));
+  return std::min(after("\n\r\n"), after("\n\n"));
 }
 
 std::string_view first_line(std::string_view bytes) {
@@ -49,18 +49,18 @@ std::optional<Request> parse_request(std::string_view bytes) {
   return Request{0, method == "HEAD", std::string(target.substr(0, target.find('?')))};
 }
 
-std::string format_answer(const Answer& answer, bool head) {
-  return "HTTP/1.1 " + std::to_string(answer.status) + " " + std::string(reason_of(answer.status)) +
+std::string format_response(const Response& response, bool head) {
+  return "HTTP/1.1 " + std::to_string(response.status) + " " + std::string(reason_of(response.status)) +
          "\r\nContent-Type: text/plain; charset=utf-8\r\nCache-Control: no-store\r\nAllow: GET, HEAD, OPTIONS"
          "\r\nConnection: close\r\nContent-Length: " +
-         std::to_string(answer.line.size() + 1) + "\r\n\r\n" + (head ? "" : answer.line + "\n");
+         std::to_string(response.line.size() + 1) + "\r\n\r\n" + (head ? "" : response.line + "\n");
 }
 
 std::string format_request(std::string_view host, std::string_view path) {
   return "GET " + std::string(path) + " HTTP/1.0\r\nHost: " + std::string(host) + "\r\n\r\n";
 }
 
-std::optional<Answer> parse_answer(std::string_view bytes) {
+std::optional<Response> parse_response(std::string_view bytes) {
   constexpr std::size_t kStatusAt = std::string_view("HTTP/1.1 ").size();
   constexpr std::size_t kMaxLine = 500;
   const std::size_t body = end_of_header(bytes);
@@ -70,7 +70,7 @@ std::optional<Answer> parse_answer(std::string_view bytes) {
   const std::string_view status = line.substr(kStatusAt, line.find(' ', kStatusAt) - kStatusAt);
   if (status.size() != 3 || status.find_first_not_of("0123456789") != std::string_view::npos)
     return std::nullopt;
-  return Answer{std::stoi(std::string(status)), std::string(first_line(bytes.substr(body, kMaxLine)))};
+  return Response{std::stoi(std::string(status)), std::string(first_line(bytes.substr(body, kMaxLine)))};
 }
 
 }  // namespace redlock::cli::http

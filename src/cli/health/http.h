@@ -1,4 +1,4 @@
-// The little HTTP that health checks and metrics need: one request without a body, and an answer in plain text.
+// The little HTTP that health checks and metrics need: one request without a body, and a response in plain text.
 #pragma once
 
 #include <cstddef>
@@ -17,18 +17,18 @@ struct Request {
   std::string path{};  // without its query
 };
 
-struct Answer {
+struct Response {
   int status = 0;
-  std::string line;  // the body without its final line break; parse_answer() keeps only the first line
+  std::string line;  // the body without its final line break; parse_response() keeps only the first line
 };
 
 // Returns nothing while more bytes are needed.
 std::optional<Request> parse_request(std::string_view bytes);
-std::string format_answer(const Answer& answer, bool head);
+std::string format_response(const Response& response, bool head);
 
-// `host` and `path` must have no blanks or control characters.
+// `host` and `path` must have no spaces or control characters.
 std::string format_request(std::string_view host, std::string_view path);
 // Returns nothing if the bytes do not begin with a whole header of HTTP. The line may have any other bytes.
-std::optional<Answer> parse_answer(std::string_view bytes);
+std::optional<Response> parse_response(std::string_view bytes);
 
 }  // namespace redlock::cli::http

@@ -9,7 +9,6 @@
 #include <cerrno>
 #include <chrono>
 #include <deque>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -40,7 +39,7 @@ bool advance(Caller& caller, const HttpServer::Handler& handler) {
     caller.received.append(bytes.data(), static_cast<std::size_t>(got));
     const auto request = http::parse_request(caller.received);
     if (!request) return true;
-    caller.unsent = http::format_answer(handler(*request), request->head);
+    caller.unsent = http::format_response(handler(*request), request->head);
   }
   const ssize_t sent =
       ::send(caller.socket.number(), caller.unsent.data(), caller.unsent.size(), MSG_NOSIGNAL);
@@ -69,10 +68,10 @@ expected<std::unique_ptr<HttpServer>, std::string> HttpServer::start(ListenAddre
 }
 
 HttpServer::HttpServer(Descriptor listener, Handler handler)
-    : listener_(std::move(listener)), end_(::eventfd(0, EFD_CLOEXEC)), handler_(std::move(handler)) {
-  if (!end_.valid()) throw std::system_error(errno, std::generic_category(), "eventfd");
-  thread_ = std::thread([this] { serve(); });
-}
+    : listener_(std::move(listener)),
+      end_(opened(::eventfd(0, EFD_CLOEXEC), "eventfd")),
+      handler_(std::move(handler)),
+      thread_([this] { serve(); }) {}
 
 HttpServer::~HttpServer() {
   ::eventfd_write(end_.number(), 1);

@@ -17,7 +17,7 @@ namespace redlock::cli {
 class HttpServer {
  public:
   // Runs on the server's thread, so other requests to this server wait for it.
-  using Handler = std::function<http::Answer(const http::Request&)>;
+  using Handler = std::function<http::Response(const http::Request&)>;
 
   // Sets the port of `address` if it was 0. The error names `option` as the way to choose another address.
   static expected<std::unique_ptr<HttpServer>, std::string> start(ListenAddress& address,

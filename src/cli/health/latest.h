@@ -43,7 +43,7 @@ class LatestHealth {
 };
 
 // How long a thread may take to ask all nodes and to pause, if each of its requests waits for a silent node.
-inline std::chrono::milliseconds longest_round(const ClientOptions& client) {
+inline std::chrono::milliseconds max_round_time(const ClientOptions& client) {
   return std::chrono::seconds{10} + 10 * client.connect_timeout;
 }
 

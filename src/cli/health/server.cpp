@@ -7,7 +7,7 @@
 namespace redlock::cli {
 namespace {
 
-http::Answer answer_to(const http::Request& request, const HealthChecks& checks) {
+http::Response answer_to(const http::Request& request, const HealthChecks& checks) {
   if (request.refusal != 0) return {request.refusal, "this is a health check endpoint; send GET /ready"};
   const std::function<Health()>* const check = request.path == "/ready"    ? &checks.ready
                                                : request.path == "/alive"  ? &checks.alive

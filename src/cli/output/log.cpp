@@ -4,12 +4,15 @@
 #include <unistd.h>
 
 #include <ctime>
+#include <memory>
 #include <string>
 #include <string_view>
 
-#include "cli/output/log_json.h"
+#include "cli/output/json.h"
 #include "cli/settings/secrets.h"
 #include "cli/system/standard_error.h"
+#include "cli/system/text.h"
+#include "redlock/observer.h"
 
 namespace redlock::cli {
 
@@ -34,13 +37,32 @@ LevelStyle style_of(LogLevel level) {
   return {"error", "\033[31m\033[1m"};
 }
 
-std::string time_of_day() {
+std::string log_time() {
   timespec now{};
   ::clock_gettime(CLOCK_REALTIME, &now);
-  std::tm local{};
-  ::localtime_r(&now.tv_sec, &local);
-  return fmt::format("{:02}:{:02}:{:02}.{:03}", local.tm_hour, local.tm_min, local.tm_sec,
-                     now.tv_nsec / 1000000);
+  return fmt::format("{}.{:03}", time_of_day(now.tv_sec), now.tv_nsec / 1000000);
+}
+
+Json log_entry(LogLevel at, std::chrono::system_clock::time_point when, std::string_view message) {
+  const auto time = std::chrono::duration_cast<std::chrono::milliseconds>(when.time_since_epoch());
+  return {{"time", utc_time(time)}, {"level", style_of(at).name}, {"message", std::string(message)}};
+}
+
+// In JSON, a line about a lock has the facts as fields of their own.
+Json log_entry(LogLevel at, const LockEvent& event) {
+  Json json = log_entry(at, event.at, to_string(event));
+  json["event"] = std::string(to_string(event.kind));
+  json["lock"] = event.name;
+  if (!event.token.empty()) json["token"] = event.token;
+  if (!event.request_id.empty()) json["request_id"] = event.request_id;
+  if (!event.note.empty()) json["note"] = event.note;
+  json["waited_ms"] = in_milliseconds(event.waited);
+  if (!event.token.empty()) json["held_ms"] = in_milliseconds(event.held);
+  if (event.kind == LockEventKind::acquired || event.kind == LockEventKind::extended)
+    json["validity_ms"] = in_milliseconds(event.valid_for);
+  if (event.released) json["result"] = identifier(to_string(*event.released));
+  if (event.error) json["error"] = identifier(to_string(*event.error));
+  return json;
 }
 
 struct Log {
@@ -56,15 +78,34 @@ struct Log {
     queue_error(beginning(at) + mask_passwords(line) + "\n");
   }
 
+  void write_json(LogLevel at, const Json& entry) const {
+    std::string text = line(entry);
+    text.pop_back();  // write() adds the newline again, after masking passwords
+    write(at, text);
+  }
+
   [[nodiscard]] std::string beginning(LogLevel at) const {
     if (json) return {};
     const auto [name, color] = style_of(at);
     const char* const on = colored ? color : "";
     const char* const off = colored ? "\033[m" : "";
-    if (verbosity > 0) return fmt::format("{} {}{:<7}{} ", time_of_day(), on, name, off);
+    if (verbosity > 0) return fmt::format("{} {}{:<7}{} ", log_time(), on, name, off);
     // On a terminal, the line begins with codes that erase the progress line; see progress.h.
     return fmt::format("{}{}redlock:{} ", ::isatty(STDERR_FILENO) == 1 ? "\r\033[K" : "", on, off);
   }
+};
+
+class LogObserver final : public Observer {
+ public:
+  explicit LogObserver(Log log) : log_(log) {}
+  void on_lock(const LockEvent& event) override {
+    if (event.kind == LockEventKind::requested) return;  // no log needs it
+    if (const LogLevel at = log_level(event); log_.wants(at)) log_.write_json(at, log_entry(at, event));
+  }
+  [[nodiscard]] bool logs_locks() const override { return true; }
+
+ private:
+  Log log_;
 };
 
 }  // namespace
@@ -73,12 +114,11 @@ void set_log(ClientOptions& client, int verbosity, bool json, const Output& outp
   if (verbosity == 0 && output.quiet) return;
   const Log log{verbosity, json, output.colored(STDERR_FILENO)};
   client.log = [log](LogLevel at, std::string_view line) {
-    if (log.wants(at)) log.write(at, log.json ? log_json(at, line) : std::string(line));
+    if (!log.wants(at)) return;
+    log.json ? log.write_json(at, log_entry(at, std::chrono::system_clock::now(), line))
+             : log.write(at, line);
   };
-  if (json && verbosity > 0)
-    client.observer = observe_for_log([log](LogLevel at, const LockEvent& event) {
-      if (log.wants(at)) log.write(at, log_json(at, event));
-    });
+  if (json && verbosity > 0) client.observer = std::make_shared<LogObserver>(log);
 }
 
 }  // namespace redlock::cli

@@ -1,4 +1,4 @@
-// The log of the program. The library logs on the thread that extends leases, which must never block. So log lines
+// The log of the CLI. The library logs on the thread that extends leases, which must never block. So log lines
 // are only queued, and another thread writes them (cli/system/standard_error.h).
 #pragma once
 

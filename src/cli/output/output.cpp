@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 #include <poll.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -15,9 +14,11 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "cli/display/table.h"
 #include "cli/output/json.h"
 #include "cli/password/password_command.h"
 #include "cli/settings/secrets.h"
+#include "cli/system/descriptor.h"
 #include "cli/system/standard_error.h"
 #include "lock/config/check.h"
 #include "lock/os/thread.h"
@@ -26,27 +27,24 @@ namespace redlock::cli {
 
 namespace {
 
-// Whether a signal has asked the program to end. Commands that hold or wait for something block these signals.
+// Whether a signal has asked the CLI to terminate. Commands that hold or wait for something block these signals.
 bool end_is_pending() {
   sigset_t pending;
   ::sigpending(&pending);
   constexpr std::array kEnding{SIGHUP, SIGINT, SIGQUIT, SIGTERM};
-  return std::any_of(kEnding.begin(), kEnding.end(),
-                     [&](int signal) { return ::sigismember(&pending, signal) == 1; });
+  return std::ranges::any_of(kEnding, [&](int signal) { return ::sigismember(&pending, signal) == 1; });
 }
 
-// Returns errno, or 0 if all was written. It waits for a full pipe until the program is asked to end.
+// Returns errno, or 0 if all was written. It waits for a full pipe until the CLI is asked to terminate.
 int write_out(std::string_view text) {
-  struct stat file {};
-  const bool is_pipe =
-      ::fstat(STDOUT_FILENO, &file) == 0 && (S_ISFIFO(file.st_mode) || S_ISSOCK(file.st_mode));
+  const bool piped = is_pipe(STDOUT_FILENO);
   while (!text.empty()) {
     pollfd event{STDOUT_FILENO, POLLOUT, 0};
-    while (is_pipe && ::poll(&event, 1, 100) <= 0)
+    while (piped && ::poll(&event, 1, 100) <= 0)
       if (end_is_pending()) return EINTR;
     const ssize_t written = ::write(STDOUT_FILENO, text.data(),
-                                    is_pipe ? std::min<std::size_t>(text.size(), PIPE_BUF) : text.size());
-    if (written < 0 && errno != EINTR && (errno != EAGAIN || !is_pipe)) return errno;
+                                    piped ? std::min<std::size_t>(text.size(), PIPE_BUF) : text.size());
+    if (written < 0 && errno != EINTR && (errno != EAGAIN || !piped)) return errno;
     if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
   }
   return 0;
@@ -65,7 +63,7 @@ bool lacks_threads(const Error& error) {
 // Whether a majority of the nodes could be used if the problem `cause` were solved on all nodes that have it.
 bool lacks_only(const std::vector<NodeReport>& nodes, Cause cause) {
   const auto count = [&](auto&& fits) {
-    return static_cast<std::size_t>(std::count_if(nodes.begin(), nodes.end(), fits));
+    return static_cast<std::size_t>(std::ranges::count_if(nodes, fits));
   };
   const auto repaired = count([cause](const NodeReport& node) { return node.cause == cause; });
   const auto usable = count([](const NodeReport& node) {
@@ -77,8 +75,7 @@ bool lacks_only(const std::vector<NodeReport>& nodes, Cause cause) {
 // Whether there are nodes with this problem, and all of them are databases.
 bool is_of_databases(const std::vector<NodeUrl>& urls, const std::vector<NodeReport>& nodes, Cause cause) {
   const auto has_it = [cause](const NodeReport& node) { return node.cause == cause; };
-  return std::any_of(nodes.begin(), nodes.end(), has_it) &&
-         std::all_of(nodes.begin(), nodes.end(), [&](const NodeReport& node) {
+  return std::ranges::any_of(nodes, has_it) && std::ranges::all_of(nodes, [&](const NodeReport& node) {
            const auto url = std::ranges::find(urls, node.node, &NodeUrl::label);
            return !has_it(node) || (url != urls.end() && url->is_database());
          });
@@ -115,8 +112,8 @@ std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
   if (blames_password_command(error))
     return "run the password command manually to see what went wrong; redlock never prints the command's "
            "output";
-  const bool foreign = std::any_of(error.nodes.begin(), error.nodes.end(),
-                                   [](const NodeReport& node) { return node.cause == Cause::mismatch; });
+  const bool foreign =
+      std::ranges::any_of(error.nodes, [](const NodeReport& node) { return node.cause == Cause::mismatch; });
   switch (error.code) {
     case ErrorCode::invalid:
       return foreign
@@ -132,8 +129,8 @@ std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
       return error.detail.empty() ? "wait for the lock (--wait), or find the holder with 'redlock inspect'"
                                   : "";
     case ErrorCode::settling:
-      if (std::any_of(error.nodes.begin(), error.nodes.end(),
-                      [](const NodeReport& node) { return node.cause == Cause::own_clock; }))
+      if (std::ranges::any_of(error.nodes,
+                              [](const NodeReport& node) { return node.cause == Cause::own_clock; }))
         return "check this machine's clock source";
       return "wait until the quarantine ends (see 'redlock status'); new nodes are not quarantined if you "
              "run 'redlock init' before first use";
@@ -157,8 +154,16 @@ std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
 
 }  // namespace
 
+Failure failure(ErrorCode code, std::string message, std::vector<NodeReport> nodes) {
+  return {number(exit_code(code)), std::string(to_string(code)), std::move(message), std::move(nodes)};
+}
+
+Failure cancelled(int exit, std::string message) {
+  return {exit, std::string(to_string(ErrorCode::cancelled)), std::move(message), {}};
+}
+
 Failure usage(std::string message) {
-  return {number(Exit::usage), std::string(to_string(ErrorCode::invalid)), std::move(message), {}};
+  return failure(ErrorCode::invalid, std::move(message));
 }
 
 Failure internal(std::string message) {
@@ -167,18 +172,18 @@ Failure internal(std::string message) {
 
 Failure failure(const ClientOptions& client, const Error& error, std::string_view name) {
   std::string message = name.empty() ? error.message() : fmt::format("'{}': {}", name, error.message());
-  if (lacks_threads(error))
-    return {number(Exit::internal), std::string(to_string(ErrorCode::overloaded)), message, error.nodes};
+  if (lacks_threads(error)) return failure(ErrorCode::overloaded, message, error.nodes);
   if (const auto what_to_do = remedy(options::valid_urls(client.nodes), error); !what_to_do.empty())
     message += fmt::format("; {}", what_to_do);
-  return {number(exit_code(error.code)), std::string(to_string(error.code)), message, error.nodes};
+  return failure(error.code, message, error.nodes);
 }
 
 int Output::fail(const Failure& failure) {
   const std::string message = mask_passwords(failure.message);
-  const bool red = colored(STDERR_FILENO);
-  write_error(fmt::format("{}redlock:{} {}\n", red ? "\033[31m" : "", red ? "\033[0m" : "", message));
-  if (json && stdout_is_ours_) write_out(error_json(failure, message));
+  write_error(fmt::format("{} {}\n", painted("redlock:", Paint::red, colored(STDERR_FILENO)), message));
+  if (json && stdout_is_ours_)
+    write_out(
+        line({{"error", {{"code", failure.code}, {"message", message}, {"nodes", reports(failure.nodes)}}}}));
   return failure.exit;
 }
 

@@ -1,4 +1,4 @@
-// Prints everything that the program itself says. Results go to standard output, errors to standard error as
+// Prints everything that the CLI itself says. Results go to standard output, errors to standard error as
 // one line. With --json the error is printed to standard output as well, always in this form:
 //   {"error": {"code": "contended", "message": "...", "nodes": [{"node", "vote", "ms", "error"}, ...]}}
 #pragma once
@@ -24,8 +24,17 @@ struct Failure {
 
 Failure usage(std::string message);
 Failure internal(std::string message);
+// Returns a failure with the usual exit code for `code`.
+Failure failure(ErrorCode code, std::string message, std::vector<NodeReport> nodes = {});
+// For work that was given up after a signal, or at the user's request.
+Failure cancelled(int exit, std::string message);
 // Describes an error of the library. `name` is that of the lock, if the call was about one.
 Failure failure(const ClientOptions& client, const Error& error, std::string_view name = {});
+
+// Whether a node has refused the credentials, or the user lacks a permission.
+constexpr bool is_denied(Cause cause) {
+  return cause == Cause::authentication || cause == Cause::permission;
+}
 
 class Output {
  public:
@@ -45,6 +54,10 @@ class Output {
   static void prompt(std::string_view text);
   // Prints all of `text`. If that fails, prints the error and returns false.
   [[nodiscard]] bool print(std::string_view text);
+  // Prints a command's result. Returns the exit code: `code`, unless printing fails.
+  [[nodiscard]] int finish(std::string_view text, Exit code = Exit::ok) {
+    return number(print(text) ? code : Exit::internal);
+  }
 
   [[nodiscard]] bool colored(int descriptor) const;
 

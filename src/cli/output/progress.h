@@ -1,4 +1,4 @@
-// Shows progress in one line that is overwritten each time. It only writes to a terminal that this program
+// Shows progress in one line that is overwritten each time. It only writes to a terminal that this process
 // has in the foreground.
 #pragma once
 

@@ -42,8 +42,8 @@ std::string read(const std::string& path) {
 }
 
 // Brings the page up to date. With `check`, changes nothing and returns false if the page is out of date.
-bool update(const std::string& folder, const Page& page, bool check) {
-  const std::string path = fmt::format("{}/{}", folder, page.path);
+bool update(const std::string& directory, const Page& page, bool check) {
+  const std::string path = fmt::format("{}/{}", directory, page.path);
   try {
     const std::string before = read(path);
     const std::string after = page.updated(before);
@@ -57,12 +57,12 @@ bool update(const std::string& folder, const Page& page, bool check) {
   }
 }
 
-int pages(const std::string& folder, bool check) {
+int pages(const std::string& directory, bool check) {
   int outdated = 0;
   for (const Page& page : kPages) {
-    if (update(folder, page, check)) continue;
+    if (update(directory, page, check)) continue;
     fmt::print(stderr, "{0}/{1} does not match src/cli/settings/options_table.h; run: redlock_pages {0}\n",
-               folder, page.path);
+               directory, page.path);
     ++outdated;
   }
   return outdated == 0 ? 0 : 1;

@@ -2,30 +2,19 @@
 // have plain texts, and this file adds the macros of mdoc(7). The rest of the manual is written by hand.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <string>
-#include <vector>
 
 #include "cli/pages/pages.h"
-#include "cli/settings/commands_table.h"
+#include "cli/parse/command.h"
 #include "cli/settings/option_text.h"
 #include "cli/settings/options_table.h"
+#include "cli/system/text.h"
 
 namespace redlock::cli {
 
 namespace {
 
 constexpr std::size_t kSourceWidth = 80;
-
-std::vector<std::string> words_of(std::string_view text) {
-  std::vector<std::string> words;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(' '), text.size());
-    if (end > 0) words.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return words;
-}
 
 // Returns the mdoc macro for a word of a text; empty if the word is plain text.
 std::string macro_of(std::string_view word, const Option& option) {
@@ -50,17 +39,18 @@ std::string sentences(std::string_view text, const Option& option) {
     if (!line.empty()) source += plain(line) + "\n";
     line.clear();
   };
-  for (const std::string& word : words_of(text)) {
+  for (const std::string_view word : split(text, ' ')) {
+    if (word.empty()) continue;
     const std::size_t end = word.find_last_not_of(".,;:)") + 1;
-    const std::string marks = word.substr(end);
-    if (std::string macro = macro_of(std::string_view(word).substr(0, end), option); !macro.empty()) {
+    const std::string_view marks = word.substr(end);
+    if (std::string macro = macro_of(word.substr(0, end), option); !macro.empty()) {
       end_line();
       for (const char mark : marks) macro += fmt::format(" {}", mark);
       source += macro + "\n";
       continue;
     }
     if (line.size() + 1 + word.size() > kSourceWidth) end_line();
-    line += (line.empty() ? "" : " ") + word;
+    (line += line.empty() ? "" : " ") += word;
     if (marks.ends_with('.')) end_line();
   }
   end_line();
@@ -91,7 +81,7 @@ std::string item(const Option& option) {
 
 std::string synopsis() {
   std::string text;
-  for (const CommandText& command : kCommands) {
+  for (const Command& command : all_commands()) {
     text += fmt::format(".Nm\n.Op Ar options\n.Cm {}\n", command.name);
     for (const Option& option : kOptions) {
       if (option.hidden || !belongs_to(option, command.name)) continue;
@@ -101,7 +91,7 @@ std::string synopsis() {
                             option.value);
       text += "\n";
     }
-    for (std::string word : words_of(command.arguments)) {
+    for (const std::string_view word : split(command.arguments, ' ')) {
       if (word == "--")
         text += ".Fl -\n";
       else if (word == "...")

@@ -43,10 +43,9 @@ constexpr std::array<std::string_view, 11> kForeign{"REDLOCK_BENCH",   "REDLOCK_
 constexpr std::array<std::string_view, 3> kOfServices{"_SERVICE_HOST", "_SERVICE_PORT", "_PORT"};
 
 bool is_foreign(std::string_view name) {
-  return std::any_of(kForeign.begin(), kForeign.end(),
-                     [&](std::string_view prefix) { return name.starts_with(prefix); }) ||
-         std::any_of(kOfServices.begin(), kOfServices.end(),
-                     [&](std::string_view part) { return name.find(part) != std::string_view::npos; }) ||
+  return std::ranges::any_of(kForeign, [&](std::string_view prefix) { return name.starts_with(prefix); }) ||
+         std::ranges::any_of(
+             kOfServices, [&](std::string_view part) { return name.find(part) != std::string_view::npos; }) ||
          std::find(kOfCommands.begin(), kOfCommands.end(), name) != kOfCommands.end();
 }
 
@@ -76,9 +75,8 @@ std::string without_underscores(std::string_view name) {
 
 // Returns the name among `known` that the user probably meant.
 std::optional<std::string> variable_meant(std::string_view name, const std::vector<std::string>& known) {
-  const auto same = std::find_if(known.begin(), known.end(), [&](const std::string& each) {
-    return without_underscores(each) == without_underscores(name);
-  });
+  const auto same = std::ranges::find_if(
+      known, [&](const std::string& each) { return without_underscores(each) == without_underscores(name); });
   if (same != known.end()) return *same;
   return name.starts_with(kOurs) ? nearest(name, known) : std::nullopt;
 }
@@ -106,13 +104,13 @@ std::optional<std::string> warning_about(std::string_view name, std::string_view
   return fmt::format("unknown environment variable {}; did you mean {}?", printable(name), *meant);
 }
 
-// Returns an error that value_fault() in settings.h cannot find, because it depends on other settings or on
+// Returns an error that value_error() in settings.h cannot find, because it depends on other settings or on
 // files.
-std::optional<std::string> fault_in_context(const Settings& settings, const Raw& raw, const Option& setting,
-                                            const Given& given) {
+std::optional<std::string> error_in_context(const Settings& settings, const CommandLine& line,
+                                            const Option& setting, const Given& given) {
   if (setting.kind == Kind::path) {
     // Do not read a pipe: it yields its password only once, and take_password() needs that later. If
-    // REDLOCK_PASSWORD is set, the file is not used, so its faults do not matter.
+    // REDLOCK_PASSWORD is set, the file is not used, so its errors do not matter.
     std::error_code error;
     const bool once =
         std::filesystem::exists(given.text, error) && !std::filesystem::is_regular_file(given.text, error);
@@ -132,13 +130,12 @@ std::optional<std::string> fault_in_context(const Settings& settings, const Raw&
   if (setting.name == "node-timeout") client.min_node_timeout = *duration;
   const auto error = setting.name == "ttl" ? validate(acquire, client) : validate(client);
   if (error) return fmt::format("{}: {}", given.where, error->detail);
-  if (setting.name != "ttl" || raw.command != "run") return std::nullopt;
+  if (setting.name != "ttl" || line.command != "run") return std::nullopt;
   const auto said = [](const std::optional<std::string>& text) {
     const auto duration = parse_duration(text.value_or(""));
     return duration ? std::optional(*duration) : std::nullopt;
   };
-  const auto plan =
-      make_end_plan(*duration, said(raw.options.text("max-hold")), said(raw.options.text("grace")));
+  const auto plan = make_end_plan(*duration, said(line.text("max-hold")), said(line.text("grace")));
   return plan ? std::nullopt : std::optional(fmt::format("{}: {}", given.where, plan.error()));
 }
 
@@ -156,17 +153,17 @@ std::vector<std::string> unknown_variables() {
   return warnings;
 }
 
-std::vector<std::string> ignore_bad_variables(Settings& settings, const Raw& raw) {
+std::vector<std::string> ignore_bad_variables(Settings& settings, const CommandLine& line) {
   std::vector<std::string> warnings;
   for (const Option& option : kOptions) {
     if (!option.bad_variable_warns) continue;
     const auto given = settings.find(option);
     if (!given || given->source != Source::environment) continue;
-    auto fault = value_fault(option, given->where, given->text);
-    if (!fault) fault = fault_in_context(settings, raw, option, *given);
-    if (!fault) continue;
+    auto error = value_error(option, given->where, given->text);
+    if (!error) error = error_in_context(settings, line, option, *given);
+    if (!error) continue;
     settings.ignore_variable(option);
-    warnings.push_back(*fault + " (variable ignored)");
+    warnings.push_back(*error + " (variable ignored)");
   }
   return warnings;
 }

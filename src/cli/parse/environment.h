@@ -15,6 +15,6 @@ std::vector<std::string> unknown_variables();
 
 // Finds the variables that have a bad value and that version 0.1.0 ignores. Makes `settings` ignore them,
 // too, and returns a warning for each.
-std::vector<std::string> ignore_bad_variables(Settings& settings, const Raw& raw);
+std::vector<std::string> ignore_bad_variables(Settings& settings, const CommandLine& line);
 
 }  // namespace redlock::cli

@@ -1,17 +1,15 @@
-// Builds the parser of the command line. The parser, CLI11, stores every value as text, and the program converts it
-// later. CLI11 could convert values, too, but its errors would not say what to write instead. CLI11 also stores a text
-// about the type of each value. Here this text is FILE or a list of the valid words, and the shell completions offer
-// files or these words.
+// The only file that includes CLI11, which takes long to compile. CLI11 stores every value as text, and the commands
+// convert it later. It could convert values, too, but its errors would not say what to write instead.
 #include "cli/parse/grammar.h"
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <utility>
+#include <CLI/CLI.hpp>
 
-#include "cli/settings/commands_table.h"
+#include "cli/parse/help.h"
 #include "cli/settings/option_text.h"
 #include "cli/system/suggest.h"
+#include "cli/system/text.h"
 #include "lock/config/redis_string.h"
 #include "redlock/name.h"
 #include "redlock/version.h"
@@ -27,35 +25,18 @@ std::string spellings(const Option& option) {
   return option.other_name.empty() ? text : text + fmt::format(",--{}", option.other_name);
 }
 
-}  // namespace
-
-Grammar::Grammar() {
-  app.require_subcommand(1);
-  for (const CommandText& command : kCommands) {
-    CLI::App* sub = app.add_subcommand(std::string(command.name))->fallthrough();
-    for (const Option& option : kOptions)
-      if (belongs_to(option, command.name)) add_option(*sub, option);
-  }
-  // Add the options with a value before the flags. The shell completions offer options in this order, as
-  // those of version 0.1.0 do.
-  for (const bool flags : {false, true})
-    for (const Option& option : kOptions)
-      if (option.commands.empty() && (option.kind == Kind::flag) == flags) add_option(app, option);
-  add_arguments();
-}
-
-void Grammar::add_option(CLI::App& sub, const Option& option) {
+void add_option(CLI::App& sub, const Option& option, CommandLine& line) {
   if (option.name == "help") return;  // CLI11 adds it to every command
   if (option.name == "version") {
     sub.set_version_flag("--version", REDLOCK_VERSION);
     return;
   }
-  ParsedOptions::Value& value = raw.options[option];
+  ParsedOptions::Value& value = line[option];
   if (option.kind == Kind::flag) {
     if (option.repeatable)
       sub.add_flag(spellings(option), value.count);
     else
-      sub.add_flag(spellings(option), value.set)->group(option.hidden ? "" : "Options");
+      sub.add_flag(spellings(option), value.set);
     return;
   }
   // If an option is given several times, the last value counts. So a script can write its own options first,
@@ -65,61 +46,29 @@ void Grammar::add_option(CLI::App& sub, const Option& option) {
                            : sub.add_option(spellings(option), value.text)
                                  ->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
   if (option.value_is_optional) added->expected(0, 1);
-  std::string choices(option.choices);
-  std::replace(choices.begin(), choices.end(), ' ', '|');
-  added->type_name(option.kind == Kind::path ? "FILE" : choices);
 }
 
-void Grammar::add_arguments() {
-  const auto command = [this](const char* name) { return app.get_subcommand(name); };
-  for (const char* name : {"acquire", "extend", "release", "break"})
-    command(name)->add_option("NAME", raw.name)->required();
-  for (const char* name : {"list", "top"}) command(name)->add_option("PATTERN", raw.name);
-  for (const char* name : {"extend", "release"}) command(name)->add_option("TOKEN", raw.token)->required();
-  for (const char* name : {"run", "inspect"}) command(name)->add_option("NAME", raw.names)->required();
-  command("probe")->add_option("NODE", raw.name)->required();
-  command("health")->add_option("ADDRESS:PORT", raw.name)->required();
-  command("replace")->add_option("OLD", raw.old_node)->required();
-  command("replace")->add_option("NEW", raw.new_node)->required();
-  command("completion")->add_option("SHELL", raw.shell)->required()->type_name("bash|zsh|fish");
-  std::string topics;
-  for (const std::string& name : commands()) topics += name + "|";
-  command("help")->add_option("COMMAND", raw.names)->type_name(topics + "options|exit-codes");
+void add_arguments(CLI::App& sub, const Command& command, CommandLine& line) {
+  const auto terms = split(command.arguments.substr(0, command.arguments.find(" -- ")), ' ');
+  for (std::size_t i = 0; i < terms.size() && terms[i] != "..."; ++i) {
+    const bool optional = terms[i].starts_with('[');
+    const bool repeats = command.counts_arguments || (i + 1 < terms.size() && terms[i + 1] == "...");
+    const std::string_view term = terms[i].substr(optional ? 1 : 0);
+    const std::string name(term.substr(0, term.find_first_of("[]")));
+    (repeats ? sub.add_option(name, line.repeated) : sub.add_option(name, line.arguments[name]))
+        ->required(!optional);
+  }
 }
 
-void Grammar::parse(std::vector<std::string> words) {
-  std::reverse(words.begin(), words.end());  // CLI11 reads a vector from its end
-  app.parse(std::move(words));
-  raw.command = command();
+// Returns "run, acquire, ... or help".
+std::string command_alternatives() {
+  auto names = command_names();
+  names.pop_back();
+  return fmt::format("{} or {}", joined(names, ", "), all_commands().back().name);
 }
 
-std::string Grammar::command() const {
-  const auto parsed = app.get_subcommands();
-  return parsed.empty() ? std::string() : parsed.front()->get_name();
-}
-
-std::vector<std::string> Grammar::commands() const {
-  std::vector<std::string> names;
-  for (const CLI::App* each : app.get_subcommands([](const CLI::App*) { return true; }))
-    names.push_back(each->get_name());
-  return names;
-}
-
-std::string Grammar::all_commands() const {
-  const auto names = commands();
-  std::string text;
-  for (std::size_t i = 0; i < names.size(); ++i)
-    text += (i == 0 ? "" : i + 1 == names.size() ? " or " : ", ") + names[i];
-  return text;
-}
-
-std::string Grammar::unknown_command(const std::string& name) const {
-  if (const auto meant = nearest(name, commands()))
-    return fmt::format("unknown command '{}'; did you mean '{}'?", printable(name), *meant);
-  return fmt::format("unknown command '{}'; expected {}", printable(name), all_commands());
-}
-
-std::vector<std::string> Grammar::options_of(const std::string& command) const {
+// Returns the long options that a command takes, with their dashes.
+std::vector<std::string> long_options(const CLI::App& app, const std::string& command) {
   std::vector<std::string> names;
   const auto add = [&](const CLI::App& from) {
     for (const CLI::Option* each : from.get_options())
@@ -130,15 +79,15 @@ std::vector<std::string> Grammar::options_of(const std::string& command) const {
   return names;
 }
 
-std::string Grammar::describe(const CLI::ParseError& error) const {
-  const std::string name = command();
+// `name` is that of the command; empty if there is none.
+std::string describe(const CLI::App& app, const std::string& name, const CLI::ParseError& error) {
   const std::string hint =
       name.empty() ? "see 'redlock --help'" : fmt::format("see 'redlock {} --help'", name);
   const auto extra = app.remaining(true);
   const std::string what = error.what();
   if (!extra.empty() && extra.front().size() > 1 && extra.front().front() == '-') {
     const std::string option = extra.front().substr(0, extra.front().find('='));
-    const auto meant = nearest(option, options_of(name));
+    const auto meant = nearest(option, long_options(app, name));
     if (meant == option)
       return fmt::format("{0} must come after the command: redlock {1} {0} ...", option,
                          name.empty() ? "COMMAND" : name);
@@ -153,12 +102,47 @@ std::string Grammar::describe(const CLI::ParseError& error) const {
   if (!extra.empty())
     return fmt::format("{}: unexpected argument '{}'; {}", name, printable(extra.front()), hint);
   if (name.empty() && error.get_name() == "RequiredError")
-    return fmt::format("missing command: expected {}; see 'redlock --help'", all_commands());
+    return fmt::format("missing command: expected {}; see 'redlock --help'", command_alternatives());
   if (error.get_name() == "RequiredError")
     return fmt::format("{}: {} is missing; {}", name, what.substr(0, what.find(' ')), hint);
   if (error.get_name() == "ArgumentMismatch")
     return fmt::format("{}: the value is missing; {}", what.substr(0, what.find(':')), hint);
   return fmt::format("{}; {}", printable(what.substr(0, what.find('\n'))), hint);
+}
+
+}  // namespace
+
+ParseResult parse_arguments(const std::vector<std::string>& arguments) {
+  ParseResult result;
+  CLI::App app;
+  app.require_subcommand(1);
+  for (const Command& command : all_commands()) {
+    CLI::App& sub = *app.add_subcommand(std::string(command.name))->fallthrough();
+    for (const Option* option : options_of(command.name)) add_option(sub, *option, result.line);
+    add_arguments(sub, command, result.line);
+  }
+  for (const Option* option : options_of("")) add_option(app, *option, result.line);
+  const auto name = [&app] {
+    return app.get_subcommands().empty() ? std::string() : app.get_subcommands().front()->get_name();
+  };
+  try {
+    app.parse(std::vector(arguments.rbegin(), arguments.rend()));  // CLI11 reads a vector from its end
+  } catch (const CLI::CallForHelp&) {
+    result.text = help(name());
+  } catch (const CLI::CallForVersion&) {
+    result.text = "redlock " REDLOCK_VERSION "\n";
+  } catch (const CLI::ParseError& error) {
+    result.error = describe(app, name(), error);
+  }
+  result.line.command = name();
+  result.command = find_command(result.line.command);
+  return result;
+}
+
+std::string unknown_command(const std::string& name) {
+  if (const auto meant = nearest(name, command_names()))
+    return fmt::format("unknown command '{}'; did you mean '{}'?", printable(name), *meant);
+  return fmt::format("unknown command '{}'; expected {}", printable(name), command_alternatives());
 }
 
 }  // namespace redlock::cli

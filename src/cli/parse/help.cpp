@@ -3,11 +3,8 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
-#include "cli/settings/commands_table.h"
+#include "cli/parse/command.h"
 #include "cli/settings/option_text.h"
-#include "cli/settings/options_table.h"
 
 namespace redlock::cli {
 
@@ -60,17 +57,14 @@ constexpr std::string_view kExitCodes =
   128+N     terminated by signal N
 )";
 
-std::string synopsis(const CommandText& command) {
-  const bool has_options = std::any_of(kOptions.begin(), kOptions.end(), [&](const Option& option) {
-    return belongs_to(option, command.name);
-  });
+std::string synopsis(const Command& command) {
   std::string text(command.name);
-  if (has_options) text += " [OPTIONS]";
+  if (!options_of(command.name).empty()) text += " [OPTIONS]";
   if (!command.arguments.empty()) text += fmt::format(" {}", command.arguments);
   return text;
 }
 
-// Returns the wrapped text with an empty line behind it. Returns nothing for an empty text.
+// Returns the wrapped text with an empty line after it. Returns nothing for an empty text.
 std::string paragraphs(std::string_view text) {
   std::string lines;
   for (const std::string& line : lines_of(text, kWidth)) lines += line + "\n";
@@ -79,7 +73,7 @@ std::string paragraphs(std::string_view text) {
 
 std::string command_list(Task task) {
   std::string text;
-  for (const CommandText& command : kCommands)
+  for (const Command& command : all_commands())
     if (command.task == task) text += fmt::format("  {:<12}{}\n", command.name, command.summary);
   return text;
 }
@@ -89,16 +83,15 @@ std::string command_list(Task task) {
 std::string help(std::string_view command) {
   if (command == "options") return fmt::format(kGlobalOptions, options_help(""));
   if (command == "exit-codes") return std::string(kExitCodes);
-  const auto* const found = std::find_if(kCommands.begin(), kCommands.end(),
-                                         [&](const CommandText& each) { return each.name == command; });
-  if (found == kCommands.end() || found->above.empty())
+  const Command* const found = find_command(command);
+  if (found == nullptr || found->description.empty())
     return fmt::format(kOverview, command_list(Task::locks), command_list(Task::inspection),
                        command_list(Task::monitoring), command_list(Task::setup));
   const std::string options = options_help(command);
   return fmt::format(
       "usage: redlock {}\n\n{}{}{}{}See also 'redlock help options' and 'redlock help exit-codes'.\n",
-      synopsis(*found), paragraphs(found->above), options, options.empty() ? "" : "\n",
-      paragraphs(found->below));
+      synopsis(*found), paragraphs(found->description), options, options.empty() ? "" : "\n",
+      paragraphs(found->footer));
 }
 
 }  // namespace redlock::cli

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "cli/password/password_output.h"
+#include "cli/settings/usage_error.h"
 #include "cli/system/hidden_command.h"
 #include "lock/config/text_file.h"
 #include "redlock/name.h"
@@ -42,21 +43,20 @@ bool uses_password_command(const Settings& settings) {
   const auto command = settings.find("password-command");
   const auto other = other_password(settings);
   if (!command) return false;
-  // A password command that calls redlock would otherwise start itself without end.
+  // A password command that calls redlock would otherwise start itself indefinitely.
   if (environment("REDLOCK_LOGIN_NODE") != nullptr && command->source != Source::command_line) return false;
   return !other || command->source <= other->source;
 }
 
-CredentialsProvider password_command(const Settings& settings, Values& values) {
+CredentialsProvider password_command(const Settings& settings) {
   CredentialsOptions options;
-  options.timeout = values.duration(settings.find("password-timeout")).value_or(options.timeout);
-  options.refresh = values.duration(settings.find("password-refresh")).value_or(options.refresh);
+  options.timeout = settings.duration("password-timeout").value_or(options.timeout);
+  options.refresh = settings.duration("password-refresh").value_or(options.refresh);
   if (!uses_password_command(settings)) return {};
   const Given command = *settings.find("password-command");
   if (const auto other = other_password(settings); other && other->source == command.source)
-    values.reject(fmt::format("{} and {} cannot be used together", command.where, other->where));
-  if (options::trimmed(command.text).empty())
-    values.reject(fmt::format("{}: the command is empty", command.where));
+    reject(fmt::format("{} and {} cannot be used together", command.where, other->where));
+  if (options::trimmed(command.text).empty()) reject(fmt::format("{}: the command is empty", command.where));
   options.name = fmt::format("{} '{}'", kProviderName, shown_command(command.text));
   const auto call = [text = command.text, inherited = inherited_environment(),
                      limit = options.timeout + kKillAfterTimeout](const CredentialsRequest& request) {
@@ -81,7 +81,7 @@ std::string shown_command(std::string_view command) {
 
 // The public NodeReport has no field for this. But the library names the provider in every report that involves it.
 bool blames_password_command(const Error& error) {
-  return std::any_of(error.nodes.begin(), error.nodes.end(), [](const NodeReport& node) {
+  return std::ranges::any_of(error.nodes, [](const NodeReport& node) {
     // Replies to lock commands are excluded, since they may quote a key.
     return node.cause != Cause::permission && node.cause != Cause::other &&
            node.text.find(kProviderName) != std::string::npos;

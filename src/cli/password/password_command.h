@@ -5,15 +5,14 @@
 #include <string_view>
 
 #include "cli/settings/settings.h"
-#include "cli/settings/values.h"
 #include "redlock/credentials.h"
 #include "redlock/error.h"
 
 namespace redlock::cli {
 
 // Returns no provider if there is no command, or if a password comes from a stronger source: the command line is the
-// strongest, the settings file the weakest. Rejects a command and a password from the same source.
-CredentialsProvider password_command(const Settings& settings, Values& values);
+// strongest, the configuration file the weakest. Rejects a command and a password from the same source.
+CredentialsProvider password_command(const Settings& settings);
 
 // Returns whether the command is used instead of REDLOCK_PASSWORD and --password-file.
 bool uses_password_command(const Settings& settings);

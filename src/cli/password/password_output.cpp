@@ -16,10 +16,10 @@ namespace redlock::cli {
 
 namespace {
 
-using Printed = nlohmann::ordered_json;  // the type that the program's other JSON has, which saves code
+using Printed = nlohmann::ordered_json;  // the type that the CLI's other JSON has, which saves code
 using options::WallTime;
 
-constexpr int kDeepestOutput = 32;  // ordered_json copies values recursively
+constexpr int kMaxJsonDepth = 32;  // ordered_json copies values recursively
 
 unexpected<std::string> bad_output(std::string why) {
   return unexpected<std::string>(std::move(why));
@@ -66,18 +66,18 @@ expected<std::optional<WallTime>, std::string> expiry_in(const Printed& object, 
 
 expected<Credentials, std::string> read_json_output(std::string_view text, WallTime began) {
   const auto shallow = [](int depth, Printed::parse_event_t, const Printed&) {
-    return depth < kDeepestOutput;
+    return depth < kMaxJsonDepth;
   };
   const Printed whole = Printed::parse(text, shallow, false);
   if (!whole.is_object()) return bad_output("its output is malformed JSON");
-  const Printed* login = &whole;
+  const Printed* credentials = &whole;
   const auto password_in = [](const Printed& object) {
     return first_member(object, {"password", "accessToken", "access_token", "token"});
   };
-  while (password_in(*login) == nullptr && first_member(*login, {"data"}) != nullptr)
-    login = &login->at("data");
-  const Printed* password = password_in(*login);
-  const Printed* user = first_member(*login, {"user", "username"});
+  while (password_in(*credentials) == nullptr && first_member(*credentials, {"data"}) != nullptr)
+    credentials = &credentials->at("data");
+  const Printed* password = password_in(*credentials);
+  const Printed* user = first_member(*credentials, {"user", "username"});
   if (password == nullptr || !password->is_string())
     return bad_output("its JSON output has no \"password\" string");
   if (user != nullptr && !user->is_string()) return bad_output("\"user\" is not a string");

@@ -61,7 +61,7 @@ expected<Child, int> Child::prepare(const std::vector<std::string>& command,
   if (!status) return unexpected<int>(status.error());
   const auto argv = pointers(command);
   const auto envp = pointers(environment);
-  // If the command leaves processes behind, make them children of this program, which reaps them after their
+  // If the command leaves processes behind, make them children of this process, which reaps them after their
   // end. Until a dead process is reaped, it counts as a member of its group, and the group seems to live on.
   // In a container, nobody else might reap it.
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);

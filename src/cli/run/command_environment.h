@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/take/outer_locks.h"
+#include "cli/acquire/outer_locks.h"
 
 namespace redlock::cli {
 

@@ -1,5 +1,5 @@
 // Replaces the metrics file as a whole. Runs on one host often end at the same time, for instance when cron starts a
-// job that still runs. So each run reads the former metrics just before it writes, under a lock of the folder.
+// job that still runs. So each run reads the former metrics just before it writes, under a lock of the directory.
 #include "cli/run/metrics_file.h"
 
 #include <fcntl.h>
@@ -23,12 +23,12 @@ namespace redlock::cli {
 
 namespace {
 
-std::string folder_of(const std::string& path) {
-  const auto folder = std::filesystem::path(path).parent_path();
-  return folder.empty() ? "." : folder.string();
+std::string directory_of(const std::string& path) {
+  const auto directory = std::filesystem::path(path).parent_path();
+  return directory.empty() ? "." : directory.string();
 }
 
-// Returns a new name in the same folder, which node_exporter ignores: it reads only *.prom.
+// Returns a new name in the same directory, which node_exporter ignores: it reads only *.prom.
 std::string temporary_name(const std::string& path) {
   auto number = static_cast<unsigned>(getpid());  // remains if the kernel has no random bits
   std::ignore = getentropy(&number, sizeof number);
@@ -55,21 +55,22 @@ int replace_file(const std::string& path, std::string_view text) {
   return error;
 }
 
-// Locks the folder until the result is closed. Gives up after about 1 s: another program may keep the folder
+// Locks the directory until the result is closed. Gives up after about 1 s: another program may keep the directory
 // locked, and then a lost count is better than a job that hangs.
-Descriptor lock_folder(const std::string& path) {
-  Descriptor folder(::open(folder_of(path).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+Descriptor lock_directory(const std::string& path) {
+  Descriptor directory(::open(directory_of(path).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   constexpr int kTries = 100;
-  for (int i = 0; i < kTries && folder.valid() && ::flock(folder.number(), LOCK_EX | LOCK_NB) != 0; ++i) {
+  for (int i = 0; i < kTries && directory.valid() && ::flock(directory.number(), LOCK_EX | LOCK_NB) != 0;
+       ++i) {
     if (errno != EWOULDBLOCK) break;  // some file systems have no locks
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
-  return folder;
+  return directory;
 }
 
 }  // namespace
 
-std::optional<std::string> metrics_file_fault(const std::string& path) {
+std::optional<std::string> metrics_file_error(const std::string& path) {
   const std::string shown = printable(path);
   if (!path.ends_with(".prom"))
     return fmt::format("--metrics-file: '{}' must end in .prom, because node_exporter ignores other files",
@@ -79,7 +80,7 @@ std::optional<std::string> metrics_file_fault(const std::string& path) {
     return fmt::format("--metrics-file: '{}' is not a regular file", shown);
   const std::string probe = temporary_name(path);
   if (const int error = create_file(probe, ""); error != 0)
-    return fmt::format("--metrics-file: cannot create a file in '{}': {}", printable(folder_of(path)),
+    return fmt::format("--metrics-file: cannot create a file in '{}': {}", printable(directory_of(path)),
                        std::strerror(error));
   std::remove(probe.c_str());
   return std::nullopt;
@@ -87,7 +88,7 @@ std::optional<std::string> metrics_file_fault(const std::string& path) {
 
 void update_metrics_file(const std::string& path, const std::string& lock, const RunRecord& run,
                          const Output& output) {
-  const Descriptor folder = lock_folder(path);
+  const Descriptor directory = lock_directory(path);
   std::ifstream file(path, std::ios::binary);
   const std::string former{std::istreambuf_iterator<char>(file), {}};
   auto metrics = RunMetrics::parse(former);

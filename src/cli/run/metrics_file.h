@@ -10,8 +10,8 @@
 
 namespace redlock::cli {
 
-// Returns why the file cannot be written, in one line. Call it before the lock is taken.
-std::optional<std::string> metrics_file_fault(const std::string& path);
+// Returns why the file cannot be written, in one line. Call it before the lock is acquired.
+std::optional<std::string> metrics_file_error(const std::string& path);
 
 // Adds the run to the metrics in the file. A failure is only printed as a note: the command has run, and its exit
 // code matters more.

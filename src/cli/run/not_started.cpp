@@ -21,27 +21,26 @@ namespace redlock::cli {
 
 namespace {
 
-// Quotes a word for a shell. A word with characters that nobody can type becomes '...'.
-std::string shell_word(std::string_view word) {
+// Quotes an argument for a shell. One with characters that nobody can type becomes '...'.
+std::string shell_quoted(std::string_view argument) {
   constexpr std::string_view kPlain =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+./:@%,=";
-  if (!word.empty() && word.find_first_not_of(kPlain) == std::string_view::npos) return std::string(word);
-  if (first_unprintable(word)) return "'...'";
+  if (!argument.empty() && argument.find_first_not_of(kPlain) == std::string_view::npos)
+    return std::string(argument);
+  if (first_unprintable(argument)) return "'...'";
   std::string text = "'";
-  for (const char each : word) text += each == '\'' ? "'\\''" : std::string(1, each);
+  for (const char each : argument) text += each == '\'' ? "'\\''" : std::string(1, each);
   return text + "'";
 }
 
-// Returns the path of the command's file. If `command` is no path, searches the folders of PATH for a file
+// Returns the path of the command's file. If `command` is no path, searches the directories of PATH for a file
 // that permits the access `mode`. Returns an empty text if there is none.
 std::string file_of(const std::string& command, int mode) {
   if (command.find('/') != std::string::npos) return ::access(command.c_str(), F_OK) == 0 ? command : "";
-  const char* folders = environment("PATH");
-  for (std::string_view rest = folders != nullptr ? folders : ""; !rest.empty();) {
-    const std::string_view folder = rest.substr(0, rest.find(':'));
-    std::string path = std::string(folder.empty() ? "." : folder) + "/" + command;
+  const char* directories = environment("PATH");
+  for (const std::string_view directory : split(directories != nullptr ? directories : "", ':')) {
+    std::string path = std::string(directory.empty() ? "." : directory) + "/" + command;
     if (::access(path.c_str(), mode) == 0) return path;
-    rest.remove_prefix(std::min(folder.size() + 1, rest.size()));
   }
   return {};
 }
@@ -61,7 +60,7 @@ std::string windows_lines(const std::string& path) {
   return fmt::format(
       "'{}': interpreter not found because the script has Windows line endings; to convert them, run: sed -i "
       "'s/\\r$//' {}",
-      printable(path), shell_word(path));
+      printable(path), shell_quoted(path));
 }
 
 std::string why_missing(const std::string& command) {
@@ -70,7 +69,7 @@ std::string why_missing(const std::string& command) {
   const std::string path = file_of(command, X_OK);
   if (path.empty() && command.find_first_of(" \t\n|&;<>$`*?") != std::string::npos)
     return fmt::format("'{}': command not found; to run a shell command, use: -- sh -c {}", shown,
-                       shell_word(command));
+                       shell_quoted(command));
   if (path.empty() && command.find('/') != std::string::npos) return fmt::format("'{}': no such file", shown);
   if (path.empty())
     return fmt::format("'{}': command not found; use its full path, or add its directory to PATH", shown);
@@ -90,7 +89,7 @@ std::string why_missing(const std::string& command) {
 
 Failure not_started(const std::string& command, int error) {
   std::error_code ignored;
-  // If a folder of PATH is not accessible, exec() fails with EACCES even if no folder has the command. Report
+  // If a directory of PATH is not accessible, exec() fails with EACCES even if no directory has the command. Report
   // a missing command then, not a missing permission.
   const bool nowhere = command.find('/') == std::string::npos && file_of(command, F_OK).empty();
   if (error == ENOENT || (error == EACCES && nowhere))
@@ -100,7 +99,7 @@ Failure not_started(const std::string& command, int error) {
                   printable(command), std::strerror(error));
   const std::string path = file_of(command, F_OK);
   if (error == EACCES && std::filesystem::is_regular_file(path, ignored) && ::access(path.c_str(), X_OK) != 0)
-    line += fmt::format(". To make it executable: chmod +x {}", shell_word(path));
+    line += fmt::format(". To make it executable: chmod +x {}", shell_quoted(path));
   return {number(Exit::not_executable), "not_executable", std::move(line), {}};
 }
 

@@ -8,7 +8,7 @@
 
 namespace redlock::cli {
 
-// `error` is the errno of exec(). `command` is the first word behind "--".
+// `error` is the errno of exec(). `command` is the first argument after "--".
 Failure not_started(const std::string& command, int error);
 
 // Explains why a command that was started ended with exit code 127. The cause may be a script with Windows

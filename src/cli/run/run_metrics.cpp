@@ -42,7 +42,7 @@ std::string escaped(std::string_view text) {
   return out;
 }
 
-// Removes the label's value and the quote behind it from the start of `rest`, and returns the value. Returns
+// Removes the label's value and the quote after it from the start of `rest`, and returns the value. Returns
 // nothing if the quote is missing.
 std::optional<std::string> take_value(std::string_view& rest) {
   std::string value;
@@ -92,8 +92,8 @@ bool RunMetrics::parse_line(std::string_view line) {
   const double value = std::strtod(number.c_str(), &end);
   const bool is_decimal = !number.empty() && number.find_first_not_of("0123456789.eE+-") == std::string::npos;
   if (!is_decimal || *end != '\0' || !std::isfinite(value)) return false;
-  const auto known = std::find_if(kDescriptions.begin(), kDescriptions.end(),
-                                  [name](const Description& metric) { return metric.name == name; });
+  const auto known =
+      std::ranges::find_if(kDescriptions, [name](const Description& metric) { return metric.name == name; });
   // Drop the metrics of a later version.
   if (known != kDescriptions.end())
     locks_[*lock].at(static_cast<std::size_t>(std::distance(kDescriptions.begin(), known))) = value;
@@ -109,7 +109,7 @@ void RunMetrics::add(const std::string& lock, const RunRecord& run) {
   increase(lost, run.lost);
   values[exit_code] = run.exit_code;
   values[wait] = seconds(run.waited);
-  // A run that found the lock taken may end before one that started earlier.
+  // A run that found the lock held may end before one that started earlier.
   values[last_start] = std::max(values[last_start].value_or(0), seconds(run.start));
   if (run.ran) values[duration] = seconds(*run.ran);
   if (run.ran && run.exit_code == 0) values[last_success] = seconds(run.end);

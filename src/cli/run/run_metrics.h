@@ -34,7 +34,7 @@ class RunMetrics {
   void add(const std::string& lock, const RunRecord& run);
   [[nodiscard]] std::string text() const;
 
-  // Names such as import:4711 would otherwise let the text grow without an end.
+  // Names such as import:4711 would otherwise let the text grow indefinitely.
   static constexpr std::size_t kMaxLocks = 100;
 
  private:

@@ -69,7 +69,7 @@ Supervision::Actions Supervision::on_exited(const Child::Change& change, const F
   command_ = Command::exited;
   outcome_.change = change;
   if (forwarded_[change.signal]) outcome_.asked_to_end = change.signal;
-  // After ^C, this program must die of the same signal, so that a shell ends its loop. After kill(), it returns an
+  // After ^C, this process must die of the same signal, so that a shell ends its loop. After kill(), it returns an
   // exit code.
   const bool had_terminal = facts.foreground == Foreground::command;
   const bool typed = forwarded_[change.signal] ? typed_[change.signal] : had_terminal;

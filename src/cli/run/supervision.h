@@ -59,7 +59,7 @@ class Supervision {
   using Actions = std::vector<Action>;
 
   struct Outcome {
-    int asked_to_end = 0;    // the signal to this program that asked for termination
+    int asked_to_end = 0;    // the signal to this process that asked for termination
     Child::Change change;    // how the command exited
     bool lost = false;       // the lease ended before the command, or SIGTERM was sent because it would
     bool told = false;       // SIGTERM was sent because the lease or max_hold was ending

@@ -7,10 +7,8 @@
 #include <sys/timerfd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <ctime>
 #include <stop_token>
-#include <system_error>
 #include <utility>
 
 namespace redlock::cli {
@@ -33,11 +31,6 @@ milliseconds now(clockid_t clock = CLOCK_BOOTTIME) {
 // Returns how long the machine was suspended since its start. Only CLOCK_BOOTTIME counts that time.
 milliseconds slept() {
   return now() - now(CLOCK_MONOTONIC);
-}
-
-Descriptor opened(int number, const char* what) {
-  if (number < 0) throw std::system_error(errno, std::generic_category(), what);
-  return Descriptor(number);
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// A second process beside `redlock run` that ends the command's process group in time if `run` cannot, because it was
+// A second process alongside `redlock run` that ends the command's process group in time if `run` cannot, because it was
 // killed or is stopped.
 //
 // Both processes share two timers, which `run` moves forward as the lease is extended. The warden sends SIGTERM when

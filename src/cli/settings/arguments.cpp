@@ -1,20 +1,68 @@
-// Checks the arguments of commands. The library takes any bytes for a lock's name. The program takes only UTF-8 without
+// Checks the arguments of commands. The library takes any bytes for a lock's name. The CLI takes only UTF-8 without
 // control characters, so that terminals, logs and shells can show the name without harm.
 #include "cli/settings/arguments.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <charconv>
 
+#include "cli/settings/databases.h"
 #include "cli/system/text.h"
+#include "redlock/duration.h"
 
 namespace redlock::cli {
 
-std::string AcquireArguments::title() const {
-  std::string all;
-  for (const LockName& name : names) all += (all.empty() ? "" : ", ") + name.str();
-  return all;
+using std::chrono::milliseconds;
+
+LockName Input::lock_name() const {
+  return or_reject(parse_name(line.arguments.at("NAME")));
+}
+
+milliseconds Input::ttl() const {
+  const auto given = settings.find("ttl");
+  const std::string where = given ? given->where : "--ttl";
+  const milliseconds ttl = settings.duration("ttl").value_or(std::min(AcquireOptions{}.ttl, client.max_ttl));
+  if (ttl > client.max_ttl) {
+    const auto limit = settings.find("max-ttl");
+    reject(fmt::format(
+        "{}: {} is longer than the maximum of {} (set by {}); use a shorter TTL ('redlock run' keeps "
+        "extending the lock while its command runs)",
+        where, format_duration(ttl), format_duration(client.max_ttl), limit ? limit->where : "--max-ttl"));
+  }
+  AcquireOptions options;
+  options.ttl = ttl;
+  if (const auto error = validate(options, client)) reject(fmt::format("{}: {}", where, error->detail));
+  return ttl;
+}
+
+std::optional<ListenAddress> Input::address(OptionName option) const {
+  const auto given = settings.find(option);
+  if (!given) return std::nullopt;
+  return or_reject(parse_listen(given->where, given->text));
+}
+
+milliseconds Input::interval(OptionName option, milliseconds min) const {
+  if (line.text(option).value_or("").empty()) return milliseconds{2000};
+  const milliseconds time = *settings.duration(option);
+  if (time < min)
+    reject(fmt::format("--{}: {} is too short; the minimum is {}", option->name, format_duration(time),
+                       format_duration(min)));
+  return time;
+}
+
+void Input::require_terminal_or_yes() const {
+  if (!line.has("yes") && (::isatty(STDIN_FILENO) == 0 || ::isatty(STDERR_FILENO) == 0))
+    reject(line.command + ": cannot ask for confirmation without a terminal; pass --yes");
+}
+
+void Input::reject_session_locks() const {
+  if (has_session_locks(client.nodes))
+    reject(
+        fmt::format("'redlock {}' does not support lock=session, which releases the lock when the process "
+                    "exits; use 'redlock run' or lock=table",
+                    line.command));
 }
 
 expected<LockName, std::string> parse_name(std::string text) {
@@ -31,36 +79,12 @@ expected<LockName, std::string> parse_name(std::string text) {
   return std::move(*name);
 }
 
-expected<int, std::string> parse_exit_code(std::string_view option, std::string_view text) {
-  int code = -1;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), code);
-  if (error != std::errc() || end != text.data() + text.size() || code < 0 || code > 255)
-    return unexpected<std::string>(
-        fmt::format("{}: invalid exit code '{}'; expected a number from 0 to 255", option, printable(text)));
-  return code;
-}
-
-expected<int, std::string> parse_permits(std::string_view option, std::string_view text) {
-  constexpr int kMax = 999;
-  int permits = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), permits);
-  if (error != std::errc() || end != text.data() + text.size() || permits < 1 || permits > kMax)
-    return unexpected<std::string>(
-        fmt::format("{}: invalid number of permits '{}'; expected an integer from 1 to {}", option,
-                    printable(text), kMax));
-  return permits;
-}
-
-expected<HealthArguments, std::string> parse_health_address(std::string_view text) {
-  constexpr std::string_view kScheme = "http://";
-  const std::string_view rest = text.substr(text.starts_with(kScheme) ? kScheme.size() : 0);
-  const auto slash = std::min(rest.find('/'), rest.size());
-  const auto server = split_address(rest.substr(0, slash));
-  const bool plain = std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c <= '~'; });
-  if (!server || server->port == 0 || !plain)
-    return unexpected<std::string>(fmt::format(
-        "health: invalid address '{}'; use 127.0.0.1:PORT or 127.0.0.1:PORT/alive", printable(text)));
-  return HealthArguments{*server, slash + 1 < rest.size() ? std::string(rest.substr(slash)) : "/ready"};
+std::optional<int> parse_number(std::string_view text, int min, int max) {
+  int value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (error != std::errc() || end != text.data() + text.size() || value < min || value > max)
+    return std::nullopt;
+  return value;
 }
 
 }  // namespace redlock::cli

@@ -1,4 +1,4 @@
-// Reads the settings file. Clients of version 0.1.0 may read the same file. They must find the same prefix in it: with
+// Reads the configuration file. Clients of version 0.1.0 may read the same file. They must find the same prefix in it: with
 // different prefixes, two clients could get the same lock.
 #include "cli/settings/config_file.h"
 
@@ -27,7 +27,7 @@ namespace {
 constexpr std::size_t kMaxBytes = 64U << 10;  // a hundred times the size of a file with all settings
 constexpr const char* kSystemFile = "/etc/redlock/redlock.conf";
 
-unexpected<std::string> fault(std::string text) {
+unexpected<std::string> config_error(std::string text) {
   return unexpected<std::string>(std::move(text));
 }
 
@@ -40,20 +40,18 @@ std::string unknown(std::string_view name) {
     if (option.in_file) names.emplace_back(option.name);
   if (const auto meant = nearest(name, names))
     return fmt::format("unknown setting '{}'; did you mean '{}'?", shown, *meant);
-  std::string all;
-  for (const std::string& each : names) (all += all.empty() ? "" : ", ") += each;
-  return fmt::format("unknown setting '{}'; valid settings are {}", shown, all);
+  return fmt::format("unknown setting '{}'; valid settings are {}", shown, joined(names, ", "));
 }
 
-// Removes double quotes around the whole value. Users need them for values with blanks at the ends. Version
+// Removes double quotes around the whole value. Users need them for values with spaces at the ends. Version
 // 0.1.0 reads values in the same way: it removes neither single quotes nor comments.
 std::string_view without_double_quotes(std::string_view value) {
   const bool quoted = value.size() >= 2 && value.front() == '"' && value.back() == '"';
   return quoted ? value.substr(1, value.size() - 2) : value;
 }
 
-// Returns the value that the user meant, without quotes of either kind and without a comment behind it. One of `marks`
-// begins a comment only at the start or behind a blank.
+// Returns the value that the user meant, without quotes of either kind and without a comment after it. One of `marks`
+// begins a comment only at the start or after a space.
 std::string_view meant(std::string_view value, std::string_view marks = "#;") {
   if (const auto inner = without_double_quotes(value); inner.size() != value.size()) return inner;
   if (value.starts_with('"') || value.starts_with('\'')) {
@@ -73,7 +71,7 @@ std::string_view command_in(std::string_view value) {
   return quoted ? value.substr(1, value.size() - 2) : value;
 }
 
-// Returns a line for the settings file that sets `prefix`. This version and version 0.1.0 read the same
+// Returns a line for the configuration file that sets `prefix`. This version and version 0.1.0 read the same
 // prefix from it.
 std::string prefix_line(std::string_view prefix) {
   const bool plain = !prefix.empty() && trimmed(prefix) == prefix && meant(prefix) == prefix;
@@ -87,8 +85,8 @@ bool survives_copying(std::string_view text) {
 }
 
 // Returns an error if version 0.1.0 reads another prefix from this value: it takes comments and single quotes
-// for a part of the prefix. `value` is the text behind the '='.
-std::optional<std::string> prefix_fault(std::string_view value) {
+// for a part of the prefix. `value` is the text after the '='.
+std::optional<std::string> prefix_error(std::string_view value) {
   const std::string_view today = without_double_quotes(value);
   const std::string_view wanted = meant(value);
   if (today == wanted) return std::nullopt;
@@ -111,20 +109,20 @@ std::optional<std::string> prefix_fault(std::string_view value) {
       other);
 }
 
-// Returns an error if `value` is invalid only because of a semicolon and the text behind it. The user
+// Returns an error if `value` is invalid only because of a semicolon and the text after it. The user
 // probably meant that text as a comment.
-std::optional<std::string> semicolon_fault(const Option& setting, std::string_view value) {
+std::optional<std::string> semicolon_error(const Option& setting, std::string_view value) {
   const std::size_t semicolon = value.find(';');
   if (semicolon == std::string_view::npos || value.find("://", semicolon) != std::string_view::npos ||
-      value_fault(setting, setting.name, trimmed(value.substr(0, semicolon))))
+      value_error(setting, setting.name, trimmed(value.substr(0, semicolon))))
     return std::nullopt;
   return fmt::format("{}: ';' does not start a comment after a value; use a space followed by '#'",
                      setting.name);
 }
 
-// Text that is copied from a web page may contain no-break spaces. Replaces them by blanks if a valid value
+// Text that is copied from a web page may contain no-break spaces. Replaces them by spaces if a valid value
 // cannot contain them.
-std::string with_plain_blanks(const Option& setting, std::string_view value) {
+std::string with_plain_spaces(const Option& setting, std::string_view value) {
   constexpr std::string_view kNoBreakSpace = "\u00a0";
   std::string plain(value);
   if (setting.kind != Kind::text && setting.kind != Kind::path)
@@ -153,22 +151,22 @@ bool is_there(const std::string& path) {
 expected<void, std::string> parse_line(std::string_view line, int number, ConfigFile& file) {
   const std::string_view text = trimmed(line);
   if (text.empty() || text.front() == '#' || text.front() == ';') return {};
-  if (auto bad = wrong(line)) return fault(std::move(*bad));
-  if (text.front() == '[') return fault("sections are not supported; expected NAME = VALUE");
+  if (auto bad = wrong(line)) return config_error(std::move(*bad));
+  if (text.front() == '[') return config_error("sections are not supported; expected NAME = VALUE");
   const std::size_t equals = text.find('=');
-  if (equals == std::string_view::npos) return fault("missing '='; expected NAME = VALUE");
+  if (equals == std::string_view::npos) return config_error("missing '='; expected NAME = VALUE");
   const std::string_view name = trimmed(text.substr(0, equals));
   const Option* setting = find_setting(name);
-  if (name.empty()) return fault("missing name before '='; expected NAME = VALUE");
-  if (setting == nullptr) return fault(unknown(name));
-  const std::string plain = with_plain_blanks(*setting, text.substr(equals + 1));
+  if (name.empty()) return config_error("missing name before '='; expected NAME = VALUE");
+  if (setting == nullptr) return config_error(unknown(name));
+  const std::string plain = with_plain_spaces(*setting, text.substr(equals + 1));
   const std::string_view written = trimmed(plain);
   std::string_view value =
       meant(written, setting->kind == Kind::nodes ? "#" : "#;");  // a ';' separates nodes
   if (setting->kind == Kind::nodes && options::is_list_of_quoted(written)) value = written;
   if (name == "password-command") value = command_in(written);
   if (const auto former = file.entries.find(name); former != file.entries.end())
-    return fault(
+    return config_error(
         fmt::format("'{}' is already set on line {}; remove one of the lines", name, former->second.line));
   // Version 0.1.0 reads " #" and " ;" as a part of a path, and not as the start of a comment. Do the same if the file
   // with that longer path exists.
@@ -177,13 +175,13 @@ expected<void, std::string> parse_line(std::string_view line, int number, Config
       is_there((std::filesystem::path(file.path).parent_path() / literal).string()))
     value = literal;
   if (name == "prefix")
-    if (auto bad = prefix_fault(written)) return fault(std::move(*bad));
+    if (auto bad = prefix_error(written)) return config_error(std::move(*bad));
   if (value.empty() && name != "prefix")
-    return fault(fmt::format("'{}' has no value; add one or remove the line", name));
-  const std::string nodes = setting->kind == Kind::nodes ? with_file_beside(file.path, value) : "";
+    return config_error(fmt::format("'{}' has no value; add one or remove the line", name));
+  const std::string nodes = setting->kind == Kind::nodes ? with_absolute_sqlite_path(file.path, value) : "";
   if (!nodes.empty()) value = nodes;
-  if (auto bad = value_fault(*setting, name, value))
-    return fault(semicolon_fault(*setting, value).value_or(std::move(*bad)));
+  if (auto bad = value_error(*setting, name, value))
+    return config_error(semicolon_error(*setting, value).value_or(std::move(*bad)));
   file.entries[std::string(name)] = {std::string(value), number};
   return {};
 }
@@ -191,15 +189,15 @@ expected<void, std::string> parse_line(std::string_view line, int number, Config
 // Returns the whole file; the error is the reason why it cannot be read.
 expected<std::string, std::string> read_all(const std::string& path, struct stat& status) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file.valid() || ::fstat(file.number(), &status) != 0) return fault(std::strerror(errno));
-  if (S_ISDIR(status.st_mode)) return fault("it is a directory, not a file");
+  if (!file.valid() || ::fstat(file.number(), &status) != 0) return config_error(std::strerror(errno));
+  if (S_ISDIR(status.st_mode)) return config_error("it is a directory, not a file");
   std::string text(kMaxBytes + 1, '\0');
   std::size_t size = 0;
   ssize_t got = 0;
   while (size < text.size() && (got = ::read(file.number(), text.data() + size, text.size() - size)) > 0)
     size += static_cast<std::size_t>(got);
-  if (got < 0) return fault(std::strerror(errno));
-  if (size > kMaxBytes) return fault("the file is larger than 64 KiB; check the path");
+  if (got < 0) return config_error(std::strerror(errno));
+  if (size > kMaxBytes) return config_error("the file is larger than 64 KiB; check the path");
   text.resize(size);
   return text;
 }
@@ -209,16 +207,17 @@ expected<std::optional<ConfigFile>, std::string> load(const std::string& path, s
   struct stat status {};
   const auto text = read_all(path, status);
   if (!text)
-    return fault(fmt::format("{}: cannot read '{}': {}{}", where, printable(path), text.error(), advice));
+    return config_error(
+        fmt::format("{}: cannot read '{}': {}{}", where, printable(path), text.error(), advice));
   auto file = parse_config(path, *text);
-  if (!file) return fault(file.error());
+  if (!file) return config_error(file.error());
   if (file->entries.contains("password-command") && S_ISREG(status.st_mode) &&
       (status.st_mode & S_IWOTH) != 0)
-    return fault(fmt::format("'{0}' sets password-command but is world-writable; run chmod o-w '{0}'",
-                             printable(path)));
-  // Warn if every user of this machine can read a password in the file, and so take every lock. This is no
+    return config_error(fmt::format("'{0}' sets password-command but is world-writable; run chmod o-w '{0}'",
+                                    printable(path)));
+  // Warn if every user of this machine can read a password in the file, and so acquire every lock. This is no
   // error, because an error would stop all jobs that use the file.
-  const bool secret = std::any_of(file->entries.begin(), file->entries.end(), [](const auto& entry) {
+  const bool secret = std::ranges::any_of(file->entries, [](const auto& entry) {
     return mask_passwords(entry.second.value) != entry.second.value;
   });
   if (secret && (status.st_mode & S_IROTH) != 0)
@@ -230,12 +229,12 @@ expected<std::optional<ConfigFile>, std::string> load(const std::string& path, s
 }
 
 std::optional<std::string> usual_place() {
-  std::string folder;
+  std::string directory;
   if (const char* config = environment("XDG_CONFIG_HOME"))
-    folder = config;
+    directory = config;
   else if (const char* home = environment("HOME"))
-    folder = std::string(home) + "/.config";
-  if (const std::string path = folder + "/redlock/redlock.conf"; !folder.empty() && is_there(path))
+    directory = std::string(home) + "/.config";
+  if (const std::string path = directory + "/redlock/redlock.conf"; !directory.empty() && is_there(path))
     return path;
   if (is_there(kSystemFile)) return kSystemFile;
   return std::nullopt;
@@ -247,21 +246,17 @@ expected<ConfigFile, std::string> parse_config(const std::string& path, std::str
   ConfigFile file;
   file.path = path;
   const auto whole = decoded(bytes);
-  if (!whole) return fault(fmt::format("{}: {}", printable(path), whole.error()));
-  const std::string_view text = *whole;
+  if (!whole) return config_error(fmt::format("{}: {}", printable(path), whole.error()));
   int number = 0;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find('\n', at), text.size());
-    if (auto read = parse_line(text.substr(at, end - at), ++number, file); !read)
-      return fault(fmt::format("{}:{}: {}", printable(path), number, read.error()));
-    at = end + 1;
-  }
+  for (const std::string_view line : split(*whole, '\n'))
+    if (auto read = parse_line(line, ++number, file); !read)
+      return config_error(fmt::format("{}:{}: {}", printable(path), number, read.error()));
   return file;
 }
 
 expected<std::optional<ConfigFile>, std::string> load_config(const std::optional<std::string>& said) {
   if (said && said->empty())
-    return fault("--config: the file name is empty; use /dev/null to skip the configuration file");
+    return config_error("--config: the file name is empty; use /dev/null to skip the configuration file");
   if (said) return load(*said, "--config");
   if (const char* inherited = environment("REDLOCK_CONFIG")) return load(inherited, "REDLOCK_CONFIG");
   if (const auto path = usual_place())

@@ -1,4 +1,4 @@
-// Reads the settings file. Each line is NAME = VALUE, a comment, or empty. There are no sections, lists or
+// Reads the configuration file. Each line is NAME = VALUE, a comment, or empty. There are no sections, lists or
 // escapes, because no setting needs them. CLI11 has a reader for such files, but it reports no line numbers
 // and accepts duplicate and unknown names, so it is not used.
 #pragma once
@@ -27,7 +27,7 @@ struct ConfigFile {
 // write instead.
 expected<ConfigFile, std::string> parse_config(const std::string& path, std::string_view bytes);
 
-// Loads the settings file that --config names (`said`), or else the one that REDLOCK_CONFIG names. It is an
+// Loads the configuration file that --config names (`said`), or else the one that REDLOCK_CONFIG names. It is an
 // error if that file does not exist. If neither names a file, loads redlock/redlock.conf in XDG_CONFIG_HOME
 // or ~/.config, or else /etc/redlock/redlock.conf. Only one file is read, so that it shows all settings.
 // Returns nothing if there is no file; none is needed.

@@ -31,16 +31,16 @@ constexpr Database kDatabases[] = {
 
 }  // namespace
 
-std::string with_file_beside(const std::string& config, std::string_view nodes) {
+std::string with_absolute_sqlite_path(const std::string& config, std::string_view nodes) {
   constexpr std::string_view kScheme = "sqlite:";
   const auto file = nodes.substr(std::min(kScheme.size(), nodes.size()));
   const bool is_relative = nodes.starts_with(kScheme) && !file.empty() &&
                            std::string_view("/~:").find(file.front()) == std::string_view::npos;
   std::error_code error;
-  const auto folder = std::filesystem::absolute(config, error).parent_path().string();
+  const auto directory = std::filesystem::absolute(config, error).parent_path().string();
   if (!is_relative || error) return std::string(nodes);
   std::string url(kScheme);
-  for (const unsigned char c : folder) {
+  for (const unsigned char c : directory) {
     const bool plain =
         std::isalnum(c) != 0 || std::string_view("/._-").find(static_cast<char>(c)) != std::string_view::npos;
     url += plain ? std::string(1, static_cast<char>(c)) : fmt::format("%{:02X}", c);
@@ -56,7 +56,7 @@ std::optional<std::string> left_out_database(const std::vector<NodeUrl>& nodes) 
       if (kDrivers.find(driver) == std::string_view::npos)
         return fmt::format("redlock was built without {} support; install {} and rebuild redlock", name,
                            package);
-      if (const auto& fault = library().load()) return fault;
+      if (const auto& error = library().load()) return error;
     }
   return std::nullopt;
 }

@@ -14,7 +14,7 @@ using std::chrono::milliseconds;
 // The least and the largest time between SIGKILL and the end of the lease. Even a loaded machine ends a
 // process within some milliseconds, so more than half a second would be wasted.
 constexpr milliseconds kMinMargin{10};
-constexpr milliseconds kLargestMargin{500};
+constexpr milliseconds kMaxMargin{500};
 // The shortest lease for `redlock run`. With a shorter one, a busy machine cannot end the command in time.
 constexpr milliseconds kMinValidity{100};
 
@@ -30,13 +30,13 @@ expected<EndPlan, std::string> make_end_plan(milliseconds ttl, std::optional<mil
                                                option, format_duration(validity),
                                                format_duration(kMinValidity)));
   EndPlan plan;
-  plan.kill_margin = std::clamp(validity / 20, kMinMargin, kLargestMargin);
+  plan.kill_margin = std::clamp(validity / 20, kMinMargin, kMaxMargin);
   plan.grace = grace.value_or(validity / 10);
-  const milliseconds most = validity / 2 - plan.kill_margin;
-  if (plan.grace > most)
+  const milliseconds max_grace = validity / 2 - plan.kill_margin;
+  if (plan.grace > max_grace)
     return unexpected<std::string>(fmt::format("--grace: {} is too long for {} {}; the maximum is {}",
                                                format_duration(plan.grace), option, format_duration(validity),
-                                               format_duration(most)));
+                                               format_duration(max_grace)));
   return plan;
 }
 

@@ -29,7 +29,7 @@ struct EndPlan {
 // the time between SIGTERM and SIGKILL, by default a tenth of the lease's validity.
 //
 // It is an error if `grace` is so long that SIGTERM would be due in the first half of the lease's validity. The
-// watchdog extends the lease only after a third of the ttl. So a small delay of the extension would end a
+// watchdog extends the lease only after a third of the TTL. So a small delay of the extension would end a
 // healthy command. The error is one line.
 expected<EndPlan, std::string> make_end_plan(std::chrono::milliseconds ttl,
                                              std::optional<std::chrono::milliseconds> max_hold,

@@ -19,22 +19,21 @@ namespace {
 
 constexpr std::string_view kForm = "redis://host:port,redis://host:port,...";
 
-// Whether `word` is host, host:port, 10.0.0.1:6379 or [::1]:6379. Accepts ::1 too, so that the user gets the
+// Whether `host` is host, host:port, 10.0.0.1:6379 or [::1]:6379. Accepts ::1 too, so that the user gets the
 // error about missing brackets. A bare number is no host: it may be a count of nodes.
-bool is_host(std::string_view word) {
+bool is_host(std::string_view host) {
   const auto fits = [](unsigned char c) {
     return std::isalnum(c) != 0 ||
            std::string_view(".-_:[]").find(static_cast<char>(c)) != std::string_view::npos;
   };
   const auto names = [](unsigned char c) { return std::isalpha(c) != 0 || c == '.' || c == '['; };
-  const bool named =
-      std::any_of(word.begin(), word.end(), names) || word.find("::") != std::string_view::npos;
-  return std::all_of(word.begin(), word.end(), fits) && named;
+  const bool named = std::ranges::any_of(host, names) || host.find("::") != std::string_view::npos;
+  return std::ranges::all_of(host, fits) && named;
 }
 
-bool has_port(std::string_view word) {
-  const std::size_t colon = word.find_last_not_of("0123456789");
-  return colon != std::string_view::npos && word[colon] == ':';
+bool has_port(std::string_view host) {
+  const std::size_t colon = host.find_last_not_of("0123456789");
+  return colon != std::string_view::npos && host[colon] == ':';
 }
 
 // Whether the URL has only a host and a port. In a list of such URLs, the entry 10.0.0.1 can only mean
@@ -47,22 +46,22 @@ bool is_plain(const NodeUrl& url) {
   return url == plain;
 }
 
-// Returns the URL for an entry that has no scheme. The word may mean something else than a host:
+// Returns the URL for an entry that has no scheme. The entry may mean something else than a host:
 // - Without a port, it is one only between commas. In "redis://a ; ours" the last word is a comment, not a second node.
 // - If it is the whole list, it must look like an address. Otherwise it may be the next argument of the command
 //   line, or a word such as "none".
 expected<std::string, std::string> url_of_host(const options::ListEntry& entry, bool is_alone) {
-  const std::string& word = entry.text;
-  if (!is_alone && options::begins_with_key(word))
+  const std::string& host = entry.text;
+  if (!is_alone && options::begins_with_key(host))
     return unexpected<std::string>(fmt::format(
         "expected a node but found key=value. URL parameters go after a '?'; {}", options::kSeveralStrings));
-  if (word.find('@') != std::string::npos)
+  if (host.find('@') != std::string::npos)
     return unexpected<std::string>(
         "expected redis:// or rediss://; if a password contains a node separator, encode "
         "it (',' as %2C and ';' as %3B)");
-  const bool is_clear = is_alone ? word == "localhost" || word.find_first_of(".[:") != std::string::npos
-                                 : has_port(word) || entry.between_commas;
-  if (is_host(word) && is_clear) return "redis://" + word;
+  const bool is_clear = is_alone ? host == "localhost" || host.find_first_of(".[:") != std::string::npos
+                                 : has_port(host) || entry.between_commas;
+  if (is_host(host) && is_clear) return "redis://" + host;
   return unexpected<std::string>(
       fmt::format("the scheme must be redis://, rediss://, unix://, redis+sentinel://, redis+cluster://, "
                   "postgresql://, mariadb:// or sqlite:/ (example: {})",
@@ -77,13 +76,12 @@ bool is_written_in_full(const std::string& node) {
 }  // namespace
 
 expected<std::vector<std::string>, std::string> parse_nodes(std::string_view where, std::string_view text) {
-  const auto fault = [where](const std::string& what) {
+  const auto invalid = [where](const std::string& what) {
     return unexpected<std::string>(fmt::format("{}: {}", where, what));
   };
   const auto entries = options::list_entries(text, options::Split::always);
-  const auto named =
-      std::count_if(entries.begin(), entries.end(), [](const auto& one) { return !one.text.empty(); });
-  if (named == 0) return fault(fmt::format("the node list is empty; use {}", kForm));
+  const auto named = std::ranges::count_if(entries, [](const auto& one) { return !one.text.empty(); });
+  if (named == 0) return invalid(fmt::format("the node list is empty; use {}", kForm));
   std::vector<std::string> nodes;
   std::size_t first_host = 0;  // the position of the first entry without a scheme, from 1; 0: none
   bool all_plain = true;
@@ -92,20 +90,22 @@ expected<std::vector<std::string>, std::string> parse_nodes(std::string_view whe
     // An empty entry is an error. If it were skipped, clients could end up with different lists of nodes, and two of
     // them could get the same lock.
     if (entry.text.empty())
-      return fault(fmt::format("URL {} is empty; check for an unset variable or an extra separator", number));
+      return invalid(
+          fmt::format("URL {} is empty; check for an unset variable or an extra separator", number));
     const bool is_full = entry.is_redis_string || is_written_in_full(entry.text);
     const auto node = is_full ? entry.text : url_of_host(entry, named == 1);
     const auto url = node.and_then(parse_node_url);
-    const bool is_one_word = entry.is_redis_string || entry.text.find_first_of(",;") == std::string::npos ||
-                             options::is_connection_string(entry.text);
+    const bool is_one_entry = entry.is_redis_string || entry.text.find_first_of(",;") == std::string::npos ||
+                              options::is_connection_string(entry.text);
     if (!url)
-      return fault(named == 1 && is_one_word ? url.error() : fmt::format("URL {}: {}", number, url.error()));
+      return invalid(named == 1 && is_one_entry ? url.error()
+                                                : fmt::format("URL {}: {}", number, url.error()));
     if (!is_full && first_host == 0) first_host = number;
     all_plain = all_plain && is_plain(*url) && !entry.is_redis_string;
     nodes.push_back(*node);
   }
   if (first_host > 0 && !all_plain)
-    return fault(
+    return invalid(
         fmt::format("URL {}: missing redis:// or rediss://; the scheme can be omitted only if every node is "
                     "a plain host:port",
                     first_host));
@@ -115,8 +115,7 @@ expected<std::vector<std::string>, std::string> parse_nodes(std::string_view whe
 std::string shown_nodes(std::string_view text) {
   const auto entries = options::list_entries(text, options::Split::always);
   const auto is_string = [](const options::ListEntry& entry) { return entry.is_redis_string; };
-  if (std::none_of(entries.begin(), entries.end(), is_string) || !parse_nodes("", text))
-    return mask_passwords(text);
+  if (std::ranges::none_of(entries, is_string) || !parse_nodes("", text)) return mask_passwords(text);
   std::string shown;
   for (const auto& entry : entries) (shown += shown.empty() ? "" : ",") += mask_passwords(entry.text);
   return shown;

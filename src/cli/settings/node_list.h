@@ -1,4 +1,4 @@
-// Reads lists of nodes: --nodes, REDLOCK_NODES, and `nodes` in a settings file.
+// Reads lists of nodes: --nodes, REDLOCK_NODES, and `nodes` in a configuration file.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// One option of the program, as options_table.h describes it. Each field is used by at least one of these:
-// the parser, the help, the completions, the settings file, the environment, or the pages under docs/.
+// One option of the CLI, as options_table.h describes it. Each field is used by at least one of these:
+// the parser, the help, the completions, the configuration file, the environment, or the pages under docs/.
 #pragma once
 
 #include <cstdint>
@@ -8,29 +8,28 @@
 namespace redlock::cli {
 
 enum class Kind : std::uint8_t {
-  flag,       // no value on the command line; true or false in the environment and the settings file
-  text,       // any text
-  path,       // a file; in the settings file relative to that file's folder
-  nodes,      // URLs with commas between them
-  duration,   // a number with a unit, such as 250ms
-  choice,     // one of `choices`
-  exit_code,  // 0 to 255
-  permits,    // 1 to 999
+  flag,      // no value on the command line; true or false in the environment and the configuration file
+  text,      // any text
+  path,      // a file; in the configuration file relative to that file's directory
+  nodes,     // URLs with commas between them
+  duration,  // a number with a unit, such as 250ms
+  choice,    // one of `choices`
+  number,    // an integer, whose range the command checks
 };
 
 struct Option {
-  std::string_view name;          // --name; also the key in the settings file
+  std::string_view name;          // --name; also the key in the configuration file
   std::string_view letter{};      // -n
   std::string_view other_name{};  // a second spelling
   Kind kind = Kind::flag;
   std::string_view value{};        // what the help calls the value: D, FILE
-  std::string_view choices{};      // the words to choose from: "auto always never"
-  std::string_view commands{};     // the commands that take the option, with blanks between them; empty: all
+  std::string_view choices{};      // the values to choose from: "auto always never"
+  std::string_view commands{};     // the commands that take the option, with spaces between them; empty: all
   bool value_is_optional = false;  // --name without a value is valid, too
   bool repeatable = false;         // if given several times, all values count, not only the last
   bool hidden = false;             // accepted for compatibility, but not documented or completed
 
-  bool in_file = false;            // the settings file may have it
+  bool in_file = false;            // the configuration file may have it
   const char* variable = nullptr;  // the environment variable that sets it; nullptr: none
   // True if version 0.1.0 ignores the environment variable of this option. A bad value in the variable is
   // then only a warning. An error would stop commands that work with that version.
@@ -38,7 +37,7 @@ struct Option {
 
   const char* default_value = nullptr;  // as a user would write it
   std::string_view default_text{};      // describes the default in the help if it is not a fixed value
-  std::string_view example{};           // for the sample settings file if there is no default value
+  std::string_view example{};           // for the sample configuration file if there is no default value
   std::string_view field{};             // the library's field with the same meaning: "ClientOptions::nodes"
 
   std::string_view help{};  // one phrase without a full stop; "\n  " begins a line that is not wrapped

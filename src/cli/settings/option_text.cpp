@@ -8,6 +8,7 @@
 
 #include "cli/display/table.h"
 #include "cli/settings/options_table.h"
+#include "cli/system/text.h"
 
 namespace redlock::cli {
 
@@ -44,10 +45,8 @@ std::string_view default_of(const Option& option) {
   return shown ? option.default_value : std::string_view();
 }
 
-std::string commas(std::string_view words) {
-  std::string text;
-  for (const char c : words) text += c == ' ' ? std::string(", ") : std::string(1, c);
-  return text;
+std::string commas(std::string_view list) {
+  return joined(split(list, ' '), ", ");
 }
 
 std::string capitalised(std::string_view text) {
@@ -56,26 +55,26 @@ std::string capitalised(std::string_view text) {
   return sentence;
 }
 
-bool has_word(std::string_view words, std::string_view word) {
-  for (std::size_t at = 0; at < words.size();) {
-    const std::size_t end = std::min(words.find(' ', at), words.size());
-    if (words.substr(at, end - at) == word) return true;
-    at = end + 1;
-  }
-  return false;
-}
-
 bool belongs_to(const Option& option, std::string_view command) {
   if (command.empty() || option.commands.empty()) return command.empty() && option.commands.empty();
-  return has_word(option.commands, command);
+  return std::ranges::count(split(option.commands, ' '), command) > 0;
+}
+
+std::vector<const Option*> options_of(std::string_view command) {
+  std::vector<const Option*> options;
+  for (const Option& option : kOptions)
+    if (belongs_to(option, command)) options.push_back(&option);
+  // As in version 0.1.0, --help comes first, and the other global flags come last.
+  const auto rank = [](const Option* option) {
+    return option->name == "help" ? 0 : option->kind == Kind::flag ? 2 : 1;
+  };
+  if (command.empty()) std::ranges::stable_sort(options, {}, rank);
+  return options;
 }
 
 std::vector<std::string> lines_of(std::string_view text, std::size_t width) {
   std::vector<std::string> lines;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find('\n', at), text.size());
-    const std::string_view line = text.substr(at, end - at);
-    at = end + 1;
+  for (const std::string_view line : split(text, '\n')) {
     if (line.empty() || line.starts_with(' ')) {
       lines.emplace_back(line);
       continue;

@@ -19,20 +19,20 @@ std::string usage_of(const Option& option);
 std::string_view default_of(const Option& option);
 
 // Returns "run, acquire" for "run acquire".
-std::string commas(std::string_view words);
+std::string commas(std::string_view list);
 
 // Returns the text with a capital letter at the beginning.
 std::string capitalised(std::string_view text);
-
-// Whether `word` is one of `words`, which have blanks between them.
-bool has_word(std::string_view words, std::string_view word);
 
 // Whether this is an option of `command`, and not one that all commands have. If `command` is empty: whether
 // all commands have this option.
 bool belongs_to(const Option& option, std::string_view command);
 
-// Breaks each line of `text` between words, so that it takes at most `width` columns. Empty lines, and those
-// that begin with a blank, stay as they are.
+// Returns the options for which belongs_to() is true, in the order in which the shell completions offer them.
+std::vector<const Option*> options_of(std::string_view command);
+
+// Breaks each line of `text` at spaces, so that it takes at most `width` columns. Empty lines, and those
+// that begin with a space, stay as they are.
 std::vector<std::string> lines_of(std::string_view text, std::size_t width);
 
 // Returns the options of `command` as --help lists them, at most 80 columns wide.

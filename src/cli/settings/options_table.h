@@ -1,7 +1,10 @@
-// Every option of the program, with its properties and texts. To add an option, add an entry here and the
-// code that uses its value; nothing else lists options. The parser, `--help`, the shell completions, the
-// settings file and the environment read this table. `redlock_pages` writes it into docs/man/redlock.1,
-// docs/redlock.conf and docs/reference/settings.md, and the test cli_pages fails when one of them is out of date.
+// Every option of the CLI, with its properties and texts. The parser, `--help`, the shell completions, the
+// configuration file and the environment read this table. To add an option, change these files:
+// 1. This one.
+// 2. The one that reads its value. For an option of one command, that is commands/NAME.cpp. Options that `run` shares
+//    with `acquire` are read in acquire/arguments.cpp, those of `list` and `top` in list/list_locks.cpp, and fields of
+//    ClientOptions in parse/client_options.cpp.
+// Then run `redlock_pages docs`, which updates docs/man/redlock.1, docs/redlock.conf and docs/reference/settings.md.
 #pragma once
 
 #include <array>
@@ -146,7 +149,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "shared", .commands = "run acquire",
    .help = "acquire a shared (read) lock. Other --shared clients can hold it at the same time",
    .more = "Readers and writers wait in the same queue, in order of arrival."},
-  {.name = "permits", .kind = Kind::permits, .value = "N", .commands = "run acquire", .default_text = "exclusive lock",
+  {.name = "permits", .kind = Kind::number, .value = "N", .commands = "run acquire", .default_text = "exclusive lock",
    .help = "use the lock as a semaphore with up to N holders",
    .more = "N ranges from 1 to 999 and should be the same on all clients. If the values differ, each client applies "
            "its own limit, so the largest N determines the maximum number of holders."},
@@ -170,7 +173,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "If CMD cannot be started, the lock is released immediately so that another host can try."},
   {.name = "grace", .kind = Kind::duration, .value = "D", .commands = "run", .default_text = "a tenth of the TTL",
    .help = "delay between SIGTERM and SIGKILL when the lock is lost"},
-  {.name = "conflict-exit-code", .kind = Kind::exit_code, .value = "N", .commands = "run", .default_value = "75",
+  {.name = "conflict-exit-code", .kind = Kind::number, .value = "N", .commands = "run", .default_value = "75",
    .help = "exit code if another client holds the lock; 0 also suppresses the error message",
    .more = "N ranges from 0 to 255. With --json, the result is always printed."},
   {.name = "no-release", .commands = "run",

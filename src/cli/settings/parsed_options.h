@@ -43,12 +43,13 @@ class ParsedOptions {
   std::map<std::string_view, Value> values_;
 };
 
-// The words of a command line, split into options and arguments. Their values are not checked yet.
-struct Raw {
+// A command line, split into options and arguments. Their values are not checked yet.
+struct CommandLine : ParsedOptions {
   std::string command;
-  ParsedOptions options;
-  std::string name, token, shell, old_node, new_node;
-  std::vector<std::string> names;
+  // The positional arguments, by their names in Command::arguments. One that was left out is empty.
+  std::map<std::string, std::string> arguments;
+  std::vector<std::string> repeated;  // the values of a positional argument that can be repeated
+  std::vector<std::string> program;   // what follows "--", for a command that starts a program
 };
 
 }  // namespace redlock::cli

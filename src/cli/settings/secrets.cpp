@@ -22,7 +22,7 @@ struct Range {
   std::size_t end;
 };
 
-// Returns where a URL ends: at a blank, or at the separators before the next URL. Other separators and quotes
+// Returns where a URL ends: at a space, or at the separators before the next URL. Other separators and quotes
 // do not end it, since they may belong to its password.
 std::size_t end_of_url(std::string_view text, std::size_t begin) {
   const std::size_t next = text.find("://", begin);
@@ -47,14 +47,14 @@ std::size_t password_after_key(std::string_view text, const std::vector<Range>& 
     const std::string_view before = text.substr(0, equals);
     const std::size_t separator = before.find_last_of(";?&=:,'\"");
     const char opening = separator == std::string_view::npos ? ' ' : before[separator];
-    // Behind a comma, the password is that of a connection string. It may go on where that of a URL would end.
-    if (opening != ',' && std::any_of(found.begin(), found.end(), has_it)) continue;
+    // After a comma, the password is that of a connection string. It may go on where that of a URL would end.
+    if (opening != ',' && std::ranges::any_of(found, has_it)) continue;
     const std::string_view name = options::trimmed(before.substr(separator + 1));
     // Messages advise to write ?sentinel_password=..., which is a secret only within a URL.
     const bool is_in_url = (opening == '?' || opening == '&') && before.find("://") != std::string_view::npos;
     // libpq separates its keys with spaces, and people write them in place of commas.
-    const std::string last_word = options::lower(name.substr(name.find_last_of(options::kBlanks) + 1));
-    if (last_word == "password" || last_word == "sslpassword") return equals + 1;
+    const std::string last_key = options::lower(name.substr(name.find_last_of(options::kBlanks) + 1));
+    if (last_key == "password" || last_key == "sslpassword") return equals + 1;
     if ((opening == ',' || is_in_url) && options::names_password(name)) return equals + 1;
     std::string key;
     for (const unsigned char c : name)
@@ -95,7 +95,7 @@ void add_dsn_password(std::string_view text, std::vector<Range>& found) {
 
 // Finds the passwords in `text`. A '@' or '/' in a password should be encoded. If it is not, everything up
 // to the last '@' counts as the password. If the URL has a parameter with a password (password,
-// sslpassword, sentinel_password), everything behind the parameter's name counts as a password.
+// sslpassword, sentinel_password), everything after the parameter's name counts as a password.
 std::vector<Range> find_passwords(std::string_view text) {
   std::vector<Range> found;
   for (auto at = text.find("://"); at != std::string_view::npos; at = text.find("://", at + 3)) {
@@ -104,16 +104,16 @@ std::vector<Range> find_passwords(std::string_view text) {
     const std::string_view url = text.substr(begin, end - begin);
     const std::size_t colon = url.find(':');
     const std::size_t sign = url.rfind('@');
-    const bool has_login =
+    const bool has_credentials =
         colon != std::string_view::npos && sign != std::string_view::npos && colon + 1 < sign;
-    if (has_login) found.push_back({begin + colon + 1, begin + sign});
+    if (has_credentials) found.push_back({begin + colon + 1, begin + sign});
     const std::size_t equals = password_parameter(url);
     if (equals == std::string_view::npos) continue;
-    const std::size_t behind = begin + equals + 1;
-    if (has_login && behind < found.back().end)
+    const std::size_t after = begin + equals + 1;
+    if (has_credentials && after < found.back().end)
       found.back().end = end;
-    else if (behind < end)
-      found.push_back({behind, end});
+    else if (after < end)
+      found.push_back({after, end});
   }
   // A password written as key=value may contain any character, so treat the whole rest of the text as the password.
   if (const std::size_t begin = password_after_key(text, found); begin < text.size()) {

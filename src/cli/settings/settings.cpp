@@ -6,9 +6,10 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "cli/settings/arguments.h"
 #include "cli/settings/node_list.h"
 #include "cli/settings/option_text.h"
+#include "cli/settings/usage_error.h"
+#include "cli/system/text.h"
 #include "redlock/duration.h"
 #include "redlock/name.h"
 
@@ -16,17 +17,13 @@ namespace redlock::cli {
 
 namespace {
 
-std::string beside(const std::string& config, const std::string& path) {
-  return (std::filesystem::path(config).parent_path() / path).string();
-}
-
 // Turns TRUE and Never into true and never, for flags and choices. Other values stay as they are.
 std::string in_lower_case(const Option& option, std::string_view text) {
-  std::string word(text);
+  std::string lowered(text);
   if (option.kind == Kind::flag || option.kind == Kind::choice)
-    std::transform(word.begin(), word.end(), word.begin(),
+    std::transform(lowered.begin(), lowered.end(), lowered.begin(),
                    [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-  return word;
+  return lowered;
 }
 
 }  // namespace
@@ -36,11 +33,12 @@ const char* environment(const char* name) {
   return value != nullptr && *value != '\0' ? value : nullptr;
 }
 
-std::optional<std::string> value_fault(const Option& option, std::string_view where, std::string_view text) {
-  const std::string word = in_lower_case(option, text);
+std::optional<std::string> value_error(const Option& option, std::string_view where, std::string_view text) {
+  const std::string lowered = in_lower_case(option, text);
   switch (option.kind) {
     case Kind::text:
     case Kind::path:
+    case Kind::number:
       return std::nullopt;
     case Kind::nodes:
       if (const auto nodes = parse_nodes(where, text); !nodes) return nodes.error();
@@ -50,18 +48,12 @@ std::optional<std::string> value_fault(const Option& option, std::string_view wh
         return fmt::format("{}: {}", where, duration.error());
       return std::nullopt;
     case Kind::flag:
-      if (word == "true" || word == "false") return std::nullopt;
+      if (lowered == "true" || lowered == "false") return std::nullopt;
       return fmt::format("{}: invalid value '{}'; expected true or false", where, printable(text));
     case Kind::choice:
-      if (has_word(option.choices, word)) return std::nullopt;
+      if (std::ranges::count(split(option.choices, ' '), lowered) > 0) return std::nullopt;
       return fmt::format("{}: invalid value '{}'; expected one of {}", where, printable(text),
                          commas(option.choices));
-    case Kind::exit_code:
-      if (const auto code = parse_exit_code(where, text); !code) return code.error();
-      return std::nullopt;
-    case Kind::permits:
-      if (const auto permits = parse_permits(where, text); !permits) return permits.error();
-      return std::nullopt;
   }
   return std::nullopt;
 }
@@ -76,8 +68,15 @@ std::optional<Given> Settings::find(OptionName option) const {
   const auto entry = file_->entries.find(option->name);
   if (entry == file_->entries.end()) return std::nullopt;
   const auto& [text, line] = entry->second;
-  return Given{option->kind == Kind::path ? beside(file_->path, text) : in_lower_case(*option, text),
+  const auto directory = std::filesystem::path(file_->path).parent_path();
+  return Given{option->kind == Kind::path ? (directory / text).string() : in_lower_case(*option, text),
                fmt::format("{}:{}: {}", file_->path, line, option->name), Source::file};
+}
+
+std::optional<std::chrono::milliseconds> Settings::duration(OptionName option) const {
+  const auto given = find(option);
+  if (!given) return std::nullopt;
+  return or_reject(parse_duration(given->text), given->where + ": ");
 }
 
 }  // namespace redlock::cli

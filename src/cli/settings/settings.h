@@ -1,7 +1,8 @@
-// Finds the value of a setting: on the command line, else in the environment, else in the settings file. Each value
+// Finds the value of a setting: on the command line, else in the environment, else in the configuration file. Each value
 // remembers its source, so that an error can name it.
 #pragma once
 
+#include <chrono>
 #include <optional>
 #include <set>
 #include <string>
@@ -13,7 +14,7 @@
 
 namespace redlock::cli {
 
-// Returns the option that a settings file can set by this name; nullptr if there is none.
+// Returns the option that a configuration file can set by this name; nullptr if there is none.
 constexpr const Option* find_setting(std::string_view name) {
   const Option* option = find_option(name);
   return option != nullptr && option->in_file ? option : nullptr;
@@ -21,7 +22,7 @@ constexpr const Option* find_setting(std::string_view name) {
 
 // Returns an error if `text` is not a valid value for this option. Checks only the text, not other settings or files.
 // The error starts with `where`, the source of the value.
-std::optional<std::string> value_fault(const Option& option, std::string_view where, std::string_view text);
+std::optional<std::string> value_error(const Option& option, std::string_view where, std::string_view text);
 
 enum class Source { command_line, environment, file };
 
@@ -35,6 +36,9 @@ class Settings {
  public:
   Settings(const ParsedOptions& said, const std::optional<ConfigFile>& file) : said_(said), file_(file) {}
   [[nodiscard]] std::optional<Given> find(OptionName option) const;
+  // Like find(), but converts the value. Throws UsageError if it is invalid.
+  [[nodiscard]] std::optional<std::chrono::milliseconds> duration(OptionName option) const;
+  [[nodiscard]] const std::optional<ConfigFile>& file() const { return file_; }
   // Ignores the environment variable of this option from now on.
   void ignore_variable(OptionName option) { ignored_.insert(option->name); }
 

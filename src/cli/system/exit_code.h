@@ -1,4 +1,4 @@
-// The exit codes of the program. Scripts rely on them. They follow sysexits.h where it has a fitting code,
+// The exit codes of the CLI. Scripts rely on them. They follow sysexits.h where it has a fitting code,
 // and avoid 126 to 165, which shells use. docs/reference/errors.md and the manual list them, too.
 #pragma once
 
@@ -13,9 +13,9 @@ enum class Exit : int {
   warnings = 1,         // doctor: the worst finding is a warning
   errors = 2,           // doctor: the worst finding is an error
   usage = 64,           // the command line is wrong
-  fault = 65,           // the key has another program's data; inspect: found a fault; init: refused
+  data_error = 65,      // the key has another application's data; inspect: found a problem; init: refused
   no_quorum = 69,       // no majority answered in time, or nodes still settle
-  internal = 70,        // the program could not do its work
+  internal = 70,        // the CLI could not do its work
   held = 75,            // somebody else holds the lock
   lost = 76,            // the lease ended before the work did
   denied = 77,          // authentication or permission
@@ -30,7 +30,28 @@ constexpr int number(Exit code) {
 }
 
 // Returns the exit code for an error of the library. For `cancelled` only the caller knows the code: 128 +
-// the number of the signal.
-Exit exit_code(ErrorCode code);
+// the number of the signal. The switch has no default, so that the compiler warns if a new error code is missing.
+constexpr Exit exit_code(ErrorCode code) {
+  switch (code) {
+    case ErrorCode::invalid:
+      return Exit::usage;
+    case ErrorCode::contended:
+      return Exit::held;
+    case ErrorCode::settling:
+    case ErrorCode::too_slow:
+    case ErrorCode::no_quorum:
+      return Exit::no_quorum;
+    case ErrorCode::denied:
+      return Exit::denied;
+    case ErrorCode::lost:
+      return Exit::lost;
+    case ErrorCode::cancelled:
+    case ErrorCode::overloaded:
+    case ErrorCode::closed:
+    case ErrorCode::wrong_thread:
+      return Exit::internal;
+  }
+  return Exit::internal;
+}
 
 }  // namespace redlock::cli

@@ -4,7 +4,7 @@
 //
 // The keeper is cloned from a process with several threads, so it may only make system calls. Some go through
 // syscall(), since ThreadSanitizer's versions of them wait for a mutex that nobody in the keeper unlocks. Other children of
-// this program may inherit the pipes, so nothing here waits for their end.
+// this process may inherit the pipes, so nothing here waits for their end.
 #include "cli/system/hidden_command.h"
 
 #include <fcntl.h>
@@ -49,7 +49,7 @@ pid_t clone_process(long exit_signal) {
 }
 
 struct ShellSetup {
-  std::array<const char*, 4> words;
+  std::array<const char*, 4> argv;
   std::vector<char*> environment;
   pid_t parent;
   long descriptors;  // the limit of their numbers
@@ -64,7 +64,7 @@ struct ShellSetup {
   sigset_t none;
   ::sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
-  ::execve("/bin/sh", const_cast<char* const*>(setup.words.data()), setup.environment.data());
+  ::execve("/bin/sh", const_cast<char* const*>(setup.argv.data()), setup.environment.data());
   end_clone(127);
 }
 
@@ -116,7 +116,7 @@ bool reap_keeper(pid_t keeper) {
 }
 
 // A keeper usually ends right after its shell. One that lasts is reaped by a later call. Their list is never destroyed,
-// since a thread may get here while the program exits.
+// since a thread may get here while the CLI exits.
 void reap_keepers(pid_t keeper) {
   bool reaped = false;
   for (int looks = 0; !reaped && looks < 50; ++looks) {
@@ -130,7 +130,7 @@ void reap_keepers(pid_t keeper) {
   if (!reaped) lasting->push_back(keeper);
 }
 
-// A program without a password command makes no descriptor for its end. ThreadSanitizer would take that for a race
+// A process without a password command makes no descriptor for its end. ThreadSanitizer would take that for a race
 // with another thread's loop, since it does not see libuv close descriptors. Each side sets its flag before it reads
 // the other one, so no command misses the end.
 struct EndFlags {

@@ -2,12 +2,16 @@
 #include "cli/system/signals.h"
 
 #include <fmt/format.h>
+#include <poll.h>
+#include <sys/eventfd.h>
 #include <sys/resource.h>
 #include <sys/signalfd.h>
 
-#include <cerrno>
-#include <system_error>
+#include <thread>
 #include <utility>
+
+#include "cli/system/exit_code.h"
+#include "cli/system/hidden_command.h"
 
 namespace redlock::cli {
 
@@ -18,11 +22,6 @@ constexpr std::pair<int, const char*> kTaken[] = {
     {SIGUSR2, "SIGUSR2"},   {SIGALRM, "SIGALRM"}, {SIGTERM, "SIGTERM"}, {SIGCHLD, "SIGCHLD"},
     {SIGWINCH, "SIGWINCH"}, {SIGCONT, "SIGCONT"}, {SIGTSTP, "SIGTSTP"}, {SIGTTIN, "SIGTTIN"},
     {SIGTTOU, "SIGTTOU"}};
-
-bool ignored(int signal) {
-  struct sigaction action {};
-  return ::sigaction(signal, nullptr, &action) == 0 && action.sa_handler == SIG_IGN;
-}
 
 // Lets a signal that is blocked and pending take its default effect.
 void deliver(int signal) {
@@ -39,17 +38,16 @@ Signals::Signals() {
   struct sigaction action {};
   action.sa_handler = SIG_DFL;  // if it were ignored, the status of children would be lost
   ::sigaction(SIGCHLD, &action, &former_child_);
-  action.sa_handler = SIG_IGN;  // a broken pipe must not end the program; write() reports it
+  action.sa_handler = SIG_IGN;  // a broken pipe must not end the CLI; write() reports it
   ::sigaction(SIGPIPE, &action, &former_pipe_);
 
   ::sigemptyset(&taken_);
   for (const auto& [signal, name] : kTaken)
-    if (!ignored(signal)) ::sigaddset(&taken_, signal);
+    if (!is_ignored(signal)) ::sigaddset(&taken_, signal);
   for (int signal = SIGRTMIN; signal <= SIGRTMAX; ++signal)
-    if (!ignored(signal)) ::sigaddset(&taken_, signal);
+    if (!is_ignored(signal)) ::sigaddset(&taken_, signal);
   ::pthread_sigmask(SIG_BLOCK, &taken_, &former_mask_);
-  descriptor_ = Descriptor(::signalfd(-1, &taken_, SFD_CLOEXEC | SFD_NONBLOCK));
-  if (!descriptor_.valid()) throw std::system_error(errno, std::generic_category(), "signalfd");
+  descriptor_ = opened(::signalfd(-1, &taken_, SFD_CLOEXEC | SFD_NONBLOCK), "signalfd");
 }
 
 std::optional<int> Signals::next() {
@@ -94,6 +92,11 @@ void Signals::end_group(int signal) const {
   die_of(signal);
 }
 
+bool is_ignored(int signal) {
+  struct sigaction action {};
+  return ::sigaction(signal, nullptr, &action) == 0 && action.sa_handler == SIG_IGN;
+}
+
 SignalMeaning meaning(int signal) {
   switch (signal) {
     case SIGCHLD:
@@ -116,6 +119,41 @@ std::string signal_name(int signal) {
     if (number == signal) return name;
   return signal >= SIGRTMIN ? fmt::format("SIGRTMIN+{}", signal - SIGRTMIN)
                             : fmt::format("signal {}", signal);
+}
+
+std::optional<int> end_requested(Signals& signals) {
+  while (const auto signal = signals.next()) {
+    if (meaning(*signal) == SignalMeaning::stop) signals.stop(*signal, false);
+    if (meaning(*signal) != SignalMeaning::end) continue;
+    signals.end_by(*signal);
+    end_hidden_commands();
+    return signal;
+  }
+  return std::nullopt;
+}
+
+int run_until_signal(Signals& signals, const std::function<void(const std::stop_token&)>& work,
+                     const std::function<void()>& meanwhile) {
+  const Descriptor done = opened(::eventfd(0, EFD_CLOEXEC), "eventfd");
+  std::jthread worker([&](const std::stop_token& stop) {
+    work(stop);
+    ::eventfd_write(done.number(), 1);
+  });
+  int signal = 0;
+  pollfd events[] = {{done.number(), POLLIN, 0}, {signals.descriptor(), POLLIN, 0}};
+  while (events[0].revents == 0) {
+    ::poll(events, 2, meanwhile ? 200 : -1);
+    if (const auto ended = end_requested(signals)) {
+      signal = *ended;
+      worker.request_stop();
+    }
+    if (meanwhile) meanwhile();
+  }
+  return signal;
+}
+
+int service_exit_code(const Signals& signals, int signal) {
+  return signals.typed(signal) ? kSignalBase + signal : number(Exit::ok);
 }
 
 }  // namespace redlock::cli

@@ -10,8 +10,8 @@ namespace redlock::cli {
 
 namespace {
 
-constexpr std::size_t kMax = 60;  // longer names are not compared, since that takes too long
-constexpr std::size_t kMaxSlips = 2;
+constexpr std::size_t kMaxNameSize = 60;  // longer names are not compared, since that takes too long
+constexpr std::size_t kMaxEdits = 2;
 
 std::size_t distance(std::string_view a, std::string_view b) {
   std::vector<std::size_t> before(b.size() + 1), row(b.size() + 1), next(b.size() + 1);
@@ -33,29 +33,29 @@ std::size_t distance(std::string_view a, std::string_view b) {
 
 std::optional<std::string> nearest(std::string_view name, const std::vector<std::string>& known) {
   std::optional<std::string> best;
-  if (name.size() > kMax) return best;
+  if (name.size() > kMaxNameSize) return best;
   // Compare names without these beginnings: all options share the first one, and all variables the second
   // one.
-  const auto bare = [](std::string_view word) {
+  const auto bare = [](std::string_view candidate) {
     for (const std::string_view beginning : {"--", "REDLOCK_"})
-      if (word.starts_with(beginning)) word.remove_prefix(beginning.size());
-    return word;
+      if (candidate.starts_with(beginning)) candidate.remove_prefix(beginning.size());
+    return candidate;
   };
-  std::size_t least = kMaxSlips + 1;
-  for (const std::string& word : known) {
-    const std::size_t far = distance(bare(name), bare(word));
-    const bool alike = far <= (std::min(bare(name).size(), bare(word).size()) > 4 ? kMaxSlips : 1);
-    if (alike && far < least) {
-      least = far;
-      best = word;
+  std::size_t min_distance = kMaxEdits + 1;
+  for (const std::string& candidate : known) {
+    const std::size_t far = distance(bare(name), bare(candidate));
+    const bool alike = far <= (std::min(bare(name).size(), bare(candidate).size()) > 4 ? kMaxEdits : 1);
+    if (alike && far < min_distance) {
+      min_distance = far;
+      best = candidate;
     }
   }
   if (best || bare(name).empty()) return best;
-  const auto begins = [&](const std::string& word) { return bare(word).starts_with(bare(name)); };
-  const auto count = std::count_if(known.begin(), known.end(), begins);
+  const auto begins = [&](const std::string& candidate) { return bare(candidate).starts_with(bare(name)); };
+  const auto count = std::ranges::count_if(known, begins);
   // Several options begin with "password". Whoever writes only that most likely means the first one, the file.
   if (count == 1 || (count > 1 && bare(name).starts_with("pass")))
-    best = *std::find_if(known.begin(), known.end(), begins);
+    best = *std::ranges::find_if(known, begins);
   return best;
 }
 

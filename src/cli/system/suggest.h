@@ -8,8 +8,8 @@
 
 namespace redlock::cli {
 
-// Returns the word among `known` that differs least from `name`, by at most two slips: a missing, added or
-// changed letter, or two swapped neighbours. If there is none, returns the only word that begins with `name`.
+// Returns the name among `known` that differs least from `name`, by at most two edits: a missing, added or
+// changed letter, or two swapped neighbours. If there is none, returns the only name that begins with `name`.
 std::optional<std::string> nearest(std::string_view name, const std::vector<std::string>& known);
 
 }  // namespace redlock::cli

@@ -2,7 +2,6 @@
 #include "cli/system/terminal.h"
 
 #include <fcntl.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 
 #include <cerrno>
@@ -10,19 +9,11 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "cli/system/signals.h"
+
 namespace redlock::cli {
 
 namespace {
-
-bool is_pipe(int descriptor) {
-  struct stat status {};
-  return ::fstat(descriptor, &status) == 0 && (S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode));
-}
-
-bool is_ignored(int signal) {
-  struct sigaction action {};
-  return ::sigaction(signal, nullptr, &action) == 0 && action.sa_handler == SIG_IGN;
-}
 
 // A shell without job control leaves a background command in the script's process group, makes it ignore SIGINT and
 // SIGQUIT, and redirects its input. Scripts and wrappers can override either of the last two, so one is enough.

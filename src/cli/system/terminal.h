@@ -13,19 +13,19 @@ class Terminal {
  public:
   Terminal();
 
-  // Whether the process group of this program is in the foreground.
+  // Whether the process group of this process is in the foreground.
   [[nodiscard]] bool ours() const;
   // Whether the command should get the terminal from the start. It should not in a pipeline that ends with
   // `less`, for example, since `less` needs the terminal as well. Nor should it if a script started this
-  // program with `&`. In these cases, the command gets the terminal only when it first reads from it.
+  // process with `&`. In these cases, the command gets the terminal only when it first reads from it.
   [[nodiscard]] static bool wanted_at_once();
 
-  // Gives the terminal to the process group `group`. Does nothing unless this program is in the foreground.
-  // SIGTTOU must be blocked or ignored. Otherwise the kernel would stop this program in take_back().
+  // Gives the terminal to the process group `group`. Does nothing unless this process is in the foreground.
+  // SIGTTOU must be blocked or ignored. Otherwise the kernel would stop this process in take_back().
   void hand_to(pid_t group);
   // Takes the terminal back. Does nothing unless handed_over().
   void take_back();
-  // Whether the command still has the terminal. The user's shell reclaims it when the script around this program exits.
+  // Whether the command still has the terminal. The user's shell reclaims it when the script around this process exits.
   [[nodiscard]] bool handed_over() const;
   // Restores the terminal's settings (echo, line mode) from before hand_to(). A killed command cannot
   // restore them itself.

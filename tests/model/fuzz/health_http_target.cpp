@@ -20,12 +20,12 @@ void health_http(const std::uint8_t* data, std::size_t size) {
   } else {
     FUZZ_CHECK(padded->refusal == 431);
   }
-  const auto answer = http::parse_answer(bytes);
+  const auto answer = http::parse_response(bytes);
   if (!answer) return;
   FUZZ_CHECK(answer->status >= 0 && answer->status <= 999);
   FUZZ_CHECK(answer->line.find_first_of("\r\n") == std::string::npos);
   if (answer->status < 100) return;
-  const auto again = http::parse_answer(http::format_answer(*answer, false));
+  const auto again = http::parse_response(http::format_response(*answer, false));
   FUZZ_CHECK(again && again->status == answer->status && again->line == answer->line);
 }
 

@@ -1,0 +1,247 @@
+// The library's call blocks, so it runs in a thread of its own. Meanwhile the main thread reads signals and shows how
+// long it has been waiting.
+#include "cli/acquire/acquire_locks.h"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <sys/eventfd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <string>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "cli/acquire/outer_locks.h"
+#include "cli/acquire/refusal.h"
+#include "cli/display/holder.h"
+#include "cli/display/lock_table.h"
+#include "cli/output/progress.h"
+#include "cli/password/password_command.h"
+#include "cli/system/synchronized.h"
+#include "redlock/admin.h"
+#include "redlock/duration.h"
+#include "redlock/guard_admin.h"
+
+namespace redlock::cli {
+
+namespace {
+
+struct Waited {
+  std::optional<expected<MultiLease, Error>> result;
+  int signal = 0;  // the signal that ended the wait; no lock is held then
+  // This thread finds out who holds the lock, and prints it. It may still wait for a silent node after the
+  // lock is granted. To wait for the thread then would use up the lease. So only the destructor of Waited
+  // does that.
+  std::jthread asks;
+};
+
+// Returns who holds one of the locks.
+std::string holder_of(const admin::Inspection& lock, bool alone) {
+  const std::string name = alone ? "it" : "'" + lock.name + "'";
+  if (lock.info)
+    return fmt::format("{} is held by {}, which acquired it {} ago", name, holder_text(*lock.info),
+                       time_text(age(*lock.info)));
+  return fmt::format("{} is held for another {}, or longer if its holder extends it", name,
+                     format_duration(std::chrono::ceil<std::chrono::seconds>(*lock.time_left)));
+}
+
+// Asks the nodes why the lock is not granted yet. This takes seconds if some of them are silent. With
+// `advice`, the text also says which command tells more.
+std::string reason_to_wait(ClientOptions client, const std::vector<LockName>& locks, bool advice) {
+  client.log = nullptr;  // the manager already logs the errors of these nodes
+  const auto status = admin::status(client, {.count_locks = false});
+  if (status && !status->ready && status->ready_in)
+    return fmt::format("the nodes will be ready in {}",
+                       format_duration(std::chrono::ceil<std::chrono::seconds>(*status->ready_in)));
+  if (status && !status->ready) return "the nodes are not ready; see 'redlock status'";
+  std::string names;
+  for (const LockName& lock : locks) names += " " + lock.str();
+  const std::string who = fmt::format("'redlock inspect{}' shows who", names);
+  const auto seen = admin::inspect(client, locks);
+  if (!seen) return who + " holds it, and for how long";
+  const auto held =
+      std::find_if(seen->begin(), seen->end(), [](const admin::Inspection& lock) { return lock.time_left; });
+  if (held == seen->end()) return who + " holds it, and for how long";
+  const std::string reason = holder_of(*held, locks.size() == 1);
+  return advice && !held->info ? reason + "; " + who + " holds it" : reason;
+}
+
+// `client` must be the options with which `manager` was created. If the lock is granted and a signal arrives at the
+// same time, the signal wins, and the lock is released.
+Waited wait_for_lock(const ClientOptions& client, LockManager& manager, const AcquireArguments& arguments,
+                     Signals& signals, const Output& output) {
+  const Descriptor done = opened(::eventfd(0, EFD_CLOEXEC), "eventfd");
+  Waited waited;
+  std::stop_source stop;
+  AcquireOptions options = arguments.options;
+  options.stop = stop.get_token();
+  if (arguments.try_once) options.wait = std::chrono::milliseconds{0};
+  std::vector<std::string> names;
+  for (const LockName& name : arguments.names) names.push_back(name.str());
+  const std::string title = arguments.title();
+  {
+    std::jthread worker([&] {
+      if (!arguments.shared && !arguments.permits) {
+        waited.result = manager.acquire_all(names, options);
+      } else {
+        auto share = arguments.shared ? manager.acquire_shared(names.front(), options)
+                                      : manager.acquire_permit(names.front(), *arguments.permits, options);
+        waited.result = std::move(share).map([](Lease lease) { return MultiLease(std::move(lease)); });
+      }
+      ::eventfd_write(done.number(), 1);
+    });
+    Progress progress(output);
+    using Clock = std::chrono::steady_clock;
+    const auto start = Clock::now();
+    pollfd events[] = {{done.number(), POLLIN, 0}, {signals.descriptor(), POLLIN, 0}};
+    // When to find out next why the call waits, in seconds since its start. On a terminal, the result is shown
+    // after the progress. Elsewhere it gets a line of its own, after 10 s and then each minute.
+    std::int64_t next_look = progress.seen() ? 2 : 10;
+    const auto reason = std::make_shared<Synchronized<std::string>>();
+    while (waited.signal == 0) {
+      ::poll(events, 2, 1000);
+      if (const auto signal = end_requested(signals)) waited.signal = *signal;
+      if ((events[0].revents & POLLIN) != 0) break;
+      const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(Clock::now() - start).count();
+      if (seconds >= 1)
+        progress.show(fmt::format("waiting for '{}' ({} s; ^C to cancel){}", title, seconds, reason->get()));
+      if (output.json || seconds < next_look) continue;
+      next_look = seconds + (progress.seen() ? 15 : 60);
+      // The thread may outlive this call, so it gets copies of the arguments.
+      const auto ask = [client, locks = arguments.names, title, &output, seconds, reason,
+                        shown = progress.seen()](const std::stop_token& over) {
+        const std::string why = reason_to_wait(client, locks, !shown);
+        if (shown) return reason->set("; " + why);
+        if (over.stop_requested()) return;
+        output.note(fmt::format("waiting for '{}' ({} s so far); {}", title, seconds, why));
+      };
+      try {
+        waited.asks = std::jthread(ask);
+      } catch (const std::system_error&) {  // NOLINT(bugprone-empty-catch): the wait goes on without a reason
+      }
+    }
+    if (waited.signal != 0) stop.request_stop();
+    waited.asks.request_stop();
+  }
+  if (waited.signal != 0 && *waited.result) (*waited.result)->release_now();
+  return waited;
+}
+
+Acquired failed(Failure why) {
+  Acquired acquired;
+  acquired.failure = std::move(why);
+  return acquired;
+}
+
+// Whether `error` may come from another program's data under the lock's key. A node then refuses the lock as
+// if another client held it: SET with NX fails for a key of any type.
+bool may_be_foreign(const Error& error) {
+  return error.code == ErrorCode::contended || std::ranges::any_of(error.nodes, [](const NodeReport& node) {
+           return node.cause == Cause::wrong_type;
+         });
+}
+
+// Whether it is useless to wait after this error.
+bool is_hopeless(const Error& error) {
+  return error.code == ErrorCode::denied || error.code == ErrorCode::invalid;
+}
+
+// Returns `arguments` with --wait shortened by the time that has passed since `start`.
+AcquireArguments from_now(AcquireArguments arguments, std::chrono::steady_clock::time_point start) {
+  using std::chrono::milliseconds;
+  const auto gone = std::chrono::duration_cast<milliseconds>(std::chrono::steady_clock::now() - start);
+  if (arguments.options.wait)
+    *arguments.options.wait = std::max(*arguments.options.wait - gone, milliseconds{1});
+  return arguments;
+}
+
+bool failed_with(const Waited& waited, ErrorCode code) {
+  return waited.signal == 0 && !*waited.result && waited.result->error().code == code;
+}
+
+// Repeats single attempts until the nodes either grant the lock or report a holder. It never joins the queue: there, each
+// host of a scheduled job would get the lock in turn.
+Waited wait_out_settling(const ClientOptions& client, LockManager& manager, const AcquireArguments& arguments,
+                         Signals& signals, const Output& output) {
+  using Clock = std::chrono::steady_clock;
+  constexpr int kRetryIntervalMs = 500;
+  // Long enough for the nodes to restart once more. A server that keeps evicting keys would settle forever.
+  const auto deadline = Clock::now() + 2 * (client.max_ttl + client.guard.grace);
+  Progress progress(output);
+  progress.show("waiting for the nodes to leave quarantine (^C to cancel)");
+  while (true) {
+    pollfd pending{signals.descriptor(), POLLIN, 0};
+    ::poll(&pending, 1, kRetryIntervalMs);
+    if (const auto signal = end_requested(signals)) return {std::nullopt, *signal, {}};
+    Waited waited = wait_for_lock(client, manager, arguments, signals, output);
+    const bool undecided = failed_with(waited, ErrorCode::settling) ||
+                           failed_with(waited, ErrorCode::too_slow) ||
+                           failed_with(waited, ErrorCode::no_quorum);
+    if (!undecided || Clock::now() >= deadline) return waited;
+  }
+}
+
+}  // namespace
+
+Acquired acquire_locks(const ClientOptions& client, const AcquireArguments& arguments, Signals& signals,
+                       const Output& output, const std::function<void()>& on_wait) {
+  for (const LockName& name : arguments.names)
+    if (auto refused = refuse_outer(client, name)) return failed(std::move(*refused));
+  auto manager = LockManager::create(client);
+  if (!manager) return failed(failure(client, manager.error()));
+
+  const bool waits = !arguments.try_once && arguments.options.wait != std::chrono::milliseconds{0};
+  const auto start = std::chrono::steady_clock::now();
+  AcquireArguments look = arguments;
+  look.try_once = true;
+  Waited waited = wait_for_lock(client, *manager, look, signals, output);
+  // An attempt that waited for the password command may have used up its TTL. It does not count as the one try.
+  for (bool again = static_cast<bool>(client.credentials);
+       again && failed_with(waited, ErrorCode::too_slow);) {
+    again = blames_password_command(waited.result->error());
+    waited = wait_for_lock(client, *manager, look, signals, output);
+  }
+  if (arguments.wait_settling && failed_with(waited, ErrorCode::settling)) {
+    if (on_wait) on_wait();
+    waited = wait_out_settling(client, *manager, look, signals, output);
+  }
+  const bool none = waited.signal == 0 && !*waited.result && !is_hopeless(waited.result->error());
+  if (waits && none && may_be_foreign(waited.result->error())) {
+    // blocked() opens connections of its own. Close those of the manager before, so that the nodes never
+    // have to serve both.
+    manager = unexpected<Error>(waited.result->error());
+    if (auto failure = blocked(client, arguments, waited.result->error())) return failed(std::move(*failure));
+    manager = LockManager::create(client);
+    if (!manager) return failed(failure(client, manager.error()));
+  }
+  if (waits && none) {
+    if (on_wait) on_wait();
+    waited = wait_for_lock(client, *manager, from_now(arguments, start), signals, output);
+  }
+
+  if (waited.signal != 0) return failed(interrupted(waited.signal, arguments.title()));
+  auto& lease = *waited.result;
+  if (lease) {
+    Acquired acquired;
+    acquired.manager = std::move(*manager);
+    acquired.lease = std::move(*lease);
+    acquired.asks = std::move(waited.asks);
+    return acquired;
+  }
+  manager = unexpected<Error>(lease.error());
+  Refusal refusal = explain_refusal(client, arguments, lease.error(), output.verbose);
+  Acquired acquired = failed(std::move(refusal.failure));
+  acquired.held = refusal.held;
+  return acquired;
+}
+
+Failure interrupted(int signal, std::string_view name) {
+  return cancelled(
+      kSignalBase + signal,
+      fmt::format("interrupted by {} while waiting for '{}'; no locks are held", signal_name(signal), name));
+}
+
+}  // namespace redlock::cli

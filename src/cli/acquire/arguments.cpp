@@ -1,0 +1,50 @@
+#include "cli/acquire/arguments.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace redlock::cli {
+
+std::string AcquireArguments::title() const {
+  std::string all;
+  for (const LockName& name : names) all += (all.empty() ? "" : ", ") + name.str();
+  return all;
+}
+
+AcquireArguments read_acquire_arguments(const Input& input) {
+  AcquireArguments lock{{}, {}, input.line.has("try")};
+  if (input.line.has("try") && input.line.text("wait")) reject("--try and --wait cannot be used together");
+  lock.wait_settling = input.line.has("wait-settling");
+  lock.try_once = lock.try_once || lock.wait_settling;
+  if (lock.wait_settling && input.line.text("wait"))
+    reject("--wait-settling and --wait cannot be used together; --wait already waits for quarantined nodes");
+  lock.options.ttl = input.ttl();
+  lock.options.wait = input.settings.duration("wait");
+  lock.options.max_hold = input.settings.duration("max-hold");
+  lock.options.fencing = input.line.has("fence");
+  lock.options.note = input.line.text("note").value_or("");
+  lock.shared = input.line.has("shared");
+  if (const auto permits = input.line.text("permits")) {
+    constexpr int kMaxPermits = 999;
+    lock.permits = parse_number(*permits, 1, kMaxPermits);
+    if (!lock.permits)
+      reject(fmt::format("--permits: invalid number of permits '{}'; expected an integer from 1 to {}",
+                         printable(*permits), kMaxPermits));
+  }
+  if (lock.shared && lock.permits) reject("--shared and --permits cannot be used together");
+  if (input.line.repeated.empty()) lock.names.push_back(input.lock_name());
+  for (const std::string& text : input.line.repeated) {
+    LockName name = or_reject(parse_name(text));
+    if (std::ranges::count(lock.names, name) == 0) lock.names.push_back(std::move(name));
+  }
+  if (lock.names.size() > 1 && (lock.shared || lock.permits))
+    reject("only one NAME is allowed with --shared or --permits");
+  AcquireOptions checked = lock.options;
+  checked.max_hold.reset();  // max_hold is only for `run`, where make_end_plan() checks it more strictly
+  if (const auto error = validate(checked, input.client)) reject(error->detail);
+  return lock;
+}
+
+}  // namespace redlock::cli

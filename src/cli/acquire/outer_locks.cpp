@@ -1,0 +1,101 @@
+// Reads and writes the variable REDLOCK_OUTER. It is a list of TOKEN:NAME, separated by spaces. In a name, all bytes
+// but letters, digits and a few signs are written as %XX.
+#include "cli/acquire/outer_locks.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <string_view>
+
+#include "cli/settings/settings.h"
+#include "cli/system/text.h"
+#include "redlock/admin.h"
+
+namespace redlock::cli {
+
+namespace {
+
+bool is_plain(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_' ||
+         c == '.';
+}
+
+std::string encoded(std::string_view name) {
+  std::string text;
+  for (const char c : name)
+    text += is_plain(c) ? std::string(1, c) : fmt::format("%{:02x}", static_cast<unsigned char>(c));
+  return text;
+}
+
+std::string decoded_name(std::string_view text) {
+  std::string name;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    unsigned byte = 0;
+    const char* const digits = text.data() + i + 1;
+    if (text[i] == '%' && i + 2 < text.size() &&
+        std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2) {
+      name += static_cast<char>(byte);
+      i += 2;
+    } else {
+      name += text[i];
+    }
+  }
+  return name;
+}
+
+}  // namespace
+
+std::vector<OuterLock> outer_locks() {
+  std::vector<OuterLock> locks;
+  const char* others = environment("REDLOCK_OUTER");
+  for (const std::string_view entry : split(others != nullptr ? others : "", ' '))
+    if (const auto colon = entry.find(':'); colon != std::string_view::npos)
+      locks.push_back({decoded_name(entry.substr(colon + 1)), std::string(entry.substr(0, colon))});
+  const char* name = environment("REDLOCK_NAME");
+  const char* token = environment("REDLOCK_TOKEN");
+  if (name != nullptr && token != nullptr) locks.push_back({name, token});
+  return locks;
+}
+
+std::string format_outer(const std::vector<OuterLock>& locks, std::size_t own) {
+  // A job may start the next job in the background, which starts another one, and so on. Each job adds its
+  // lock to the list, so keep only the latest locks.
+  constexpr std::size_t kMax = 16;
+  std::vector<OuterLock> latest;  // the last lock of each name, in the order of `locks`
+  for (auto lock = locks.rbegin(); lock != locks.rend() && latest.size() < kMax + own; ++lock) {
+    const bool known =
+        std::ranges::any_of(latest, [&](const OuterLock& it) { return it.name == lock->name; });
+    if (!known) latest.insert(latest.begin(), *lock);
+  }
+  std::string text;
+  for (const OuterLock& lock : latest)
+    text += fmt::format("{}{}:{}", text.empty() ? "" : " ", lock.token, encoded(lock.name));
+  return text;
+}
+
+std::optional<Failure> refuse_outer(const ClientOptions& client, const LockName& name) {
+  std::vector<std::string> tokens;
+  for (const OuterLock& lock : outer_locks())
+    if (lock.name == name.str()) tokens.push_back(lock.token);
+  if (tokens.empty()) return std::nullopt;
+  const auto found = admin::inspect(client, {name});
+  if (!found) return std::nullopt;  // the attempt to acquire the lock will report the error
+  const admin::Inspection& lock = found->front();
+  const auto is_ours = [&](const std::string& owner) {
+    return std::find(tokens.begin(), tokens.end(), owner) != tokens.end();
+  };
+  // Refuse the lock even if the outer `redlock run` has only a share of it. Otherwise three processes could
+  // wait for each other forever. This process waits behind a client that wants the whole lock. That client
+  // waits for the outer `redlock run`, which waits for this process.
+  const bool shares =
+      std::ranges::any_of(lock.holders, [&](const admin::Holder& holder) { return is_ours(holder.token); });
+  const bool ours = shares || is_ours(lock.owner);
+  if (lock.verdict != admin::Verdict::held || !ours) return std::nullopt;
+  return usage(
+      fmt::format("'{}' is held by the enclosing 'redlock run', so waiting for it could deadlock; remove the "
+                  "nested redlock command, or use a different lock name",
+                  name.str()));
+}
+
+}  // namespace redlock::cli

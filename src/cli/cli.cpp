@@ -1,0 +1,142 @@
+// A command line is handled in two steps. The first checks everything, reports any mistake as one line with exit code
+// 64, and starts no thread. The second blocks signals if the command handles them, and only then prints and executes.
+#include "cli/cli.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <variant>
+
+#include "cli/output/log.h"
+#include "cli/parse/client_options.h"
+#include "cli/parse/environment.h"
+#include "cli/parse/grammar.h"
+#include "cli/settings/config_file.h"
+#include "cli/system/standard_error.h"
+#include "lock/config/text/setting_name.h"
+#include "redlock/name.h"
+
+namespace redlock::cli {
+
+namespace {
+
+struct Invocation {
+  const Command* command = nullptr;
+  Action action;
+  ClientOptions client;
+  int verbosity = 0;
+  bool json_log = false;
+  std::string config_file;            // the one that was read; empty: none
+  std::vector<std::string> warnings;  // about the settings; they may explain a mistake
+};
+
+// Call this even if the rest of the command line is wrong: the error message needs the color, too.
+std::optional<std::string> set_color(Output& output, const std::optional<Given>& given) {
+  if (!given) return std::nullopt;
+  output.color = given->text == "always"  ? Color::always
+                 : given->text == "never" ? Color::never
+                                          : Color::automatic;
+  if (given->source == Source::environment) return std::nullopt;  // ignore_bad_variables() warns about it
+  return value_error(*OptionName("color"), given->where, given->text);
+}
+
+// Parses the command line, and sets `output` from --json, -q and --color even if there is a mistake.
+ParseResult read_command_line(const std::vector<std::string>& arguments, Output& output) {
+  const auto dashes = std::find(arguments.begin(), arguments.end(), "--");
+  const bool has_dashes = dashes != arguments.end();
+  ParseResult parsed = parse_arguments({arguments.begin(), dashes});
+  const bool starts_program = parsed.command != nullptr && parsed.command->starts_program();
+  // What follows "--" was not parsed, since it may be a program to start. For other commands it is names, which may
+  // begin with a dash.
+  if (has_dashes && !starts_program) parsed = parse_arguments(arguments);
+  CommandLine& line = parsed.line;
+  if (has_dashes && starts_program) line.program.assign(dashes + 1, arguments.end());
+  output.json = std::find(arguments.begin(), dashes, "--json") != dashes;
+  output.quiet = line.has("quiet");
+  const std::optional<ConfigFile> no_file;
+  const auto wrong_color = set_color(output, Settings(line, no_file).find("color"));
+  if (!parsed.text.empty()) return parsed;
+  // Without "--", the parser took the program for names and options. Report the cause, and not the errors that follow.
+  if (starts_program && !has_dashes && line.repeated.size() > 1)
+    reject(fmt::format("{0}: '--' is missing before the command; usage: redlock {0} NAME -- {1} ...",
+                       line.command, printable(line.repeated[1])));
+  if (!parsed.error.empty()) reject(parsed.error);
+  if (parsed.command->needs == Needs::nothing) return parsed;
+  if (wrong_color) reject(*wrong_color);
+  if (starts_program && line.program.empty())
+    reject(fmt::format("{0}: the command is missing; usage: redlock {0} NAME -- CMD [ARG...]", line.command));
+  if (output.quiet && line.count("verbose") > 0) reject("-v and -q cannot be used together");
+  return parsed;
+}
+
+// Reads the settings that the command needs, and lets it check its arguments. Sets the warnings even if it throws.
+void prepare_command(const Command& command, const CommandLine& line, Invocation& invocation,
+                     Output& output) {
+  std::optional<ConfigFile> file;
+  Settings settings(line, file);
+  if (command.needs >= Needs::settings) {
+    std::vector<std::string>& warnings = invocation.warnings;
+    warnings = unknown_variables();
+    file = or_reject(load_config(line.text("config")));
+    const auto ignored = ignore_bad_variables(settings, line);
+    warnings.insert(warnings.end(), ignored.begin(), ignored.end());
+    if (file) warnings.insert(warnings.end(), file->warnings.begin(), file->warnings.end());
+    if (file) invocation.config_file = file->path;
+    if (const auto wrong = set_color(output, settings.find("color"))) reject(*wrong);
+    const auto log_format = settings.find("log-format");
+    if (log_format && log_format->source == Source::command_line)
+      if (const auto wrong = value_error(*OptionName("log-format"), log_format->where, log_format->text))
+        reject(*wrong);
+    invocation.json_log = log_format && log_format->text == "json";
+    invocation.verbosity = line.count("verbose");
+    invocation.client = client_options(command, line, settings);
+  }
+  invocation.command = &command;
+  invocation.action = command.prepare({line, settings, invocation.client});
+}
+
+int dispatch(Invocation& invocation, Output& output) {
+  const auto* const with_signals = std::get_if<SignalAction>(&invocation.action);
+  std::optional<Signals> signals;
+  if (with_signals != nullptr) signals.emplace();
+  output.verbose = invocation.verbosity > 0;
+  set_log(invocation.client, invocation.verbosity, invocation.json_log, output);
+  const ClientOptions& client = invocation.client;
+  for (const std::string& line : invocation.warnings) output.note(line);
+  if (invocation.verbosity > 0 && !invocation.config_file.empty())
+    output.note("using configuration file " + printable(invocation.config_file));
+  if ((client.nodes.size() % 2 == 0 && !client.nodes.empty()) || !client.tls.verify) {
+    // An unusual prefix may be intentional, so only -v and doctor report it.
+    ClientOptions without_prefix = client;
+    without_prefix.prefix.clear();
+    for (const std::string& line : warnings(without_prefix)) output.note(line);
+  }
+  if (with_signals == nullptr) return std::get<SimpleAction>(invocation.action)(client, output);
+  const int code = (*with_signals)(client, *signals, output);
+  // After ^C, die of that signal instead of returning an exit code, so that a shell ends its loop, too.
+  const int signal = invocation.command->exits_on_interrupt ? 0 : signals->ended_by();
+  if (signal != 0 && signals->typed(signal) && code == kSignalBase + signal) {
+    flush_errors();
+    signals->die_of(signal);
+  }
+  return code;
+}
+
+}  // namespace
+
+int run_command_line(const std::vector<std::string>& arguments, Output& output) {
+  options::program_setting_name = option_for;
+  Invocation invocation;
+  try {
+    const ParseResult parsed = read_command_line(arguments, output);
+    if (!parsed.text.empty()) return output.finish(parsed.text);
+    prepare_command(*parsed.command, parsed.line, invocation, output);
+  } catch (const UsageError& error) {
+    for (const std::string& line : invocation.warnings) output.note(line);
+    return output.fail(usage(error.what()));
+  }
+  return dispatch(invocation, output);
+}
+
+}  // namespace redlock::cli

@@ -1,0 +1,212 @@
+// `redlock init`: explains the risk of --force, --heal and --reconfigure, asks, and shows the result for each node.
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <iostream>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cli/display/lock_table.h"
+#include "cli/display/table.h"
+#include "cli/output/json.h"
+#include "cli/parse/command.h"
+#include "cli/settings/secrets.h"
+#include "redlock/duration.h"
+#include "redlock/guard_admin.h"
+#include "redlock/name.h"
+
+namespace redlock::cli {
+
+namespace {
+
+using admin::InitOutcome;
+
+struct InitArguments {
+  admin::InitOptions options;
+  bool yes = false;
+  bool print_sql = false;
+  std::vector<std::string> heal{};  // the nodes that --heal names
+  bool old_is_off = false;
+
+  [[nodiscard]] bool forces() const { return options.force || !options.force_nodes.empty(); }
+  // --force can let two clients hold one lock, and the others revoke locks. So they ask a person first.
+  [[nodiscard]] bool is_risky() const { return forces() || options.reconfigure || !heal.empty(); }
+};
+
+std::string masked_nodes(const std::vector<std::string>& nodes) {
+  std::string text;
+  for (const std::string& node : nodes) (text += text.empty() ? "" : ", ") += printable(mask_passwords(node));
+  return text;
+}
+
+// Returns the question to ask before --reconfigure. All holders lose their locks, and clients get locks again
+// once the nodes have settled.
+std::string reconfigure_question(const ClientOptions& client) {
+  return fmt::format(
+      "Reconfiguring can revoke every lock on these nodes. Clients with different settings\nwill be "
+      "rejected, and no new locks will be granted for at least {}.\nReconfigure the nodes? [y/N] ",
+      format_duration(client.max_ttl));
+}
+
+std::string force_question(const ClientOptions& client, const admin::InitOptions& options) {
+  return fmt::format(
+      "Confirm that in the last {} (max_ttl) no client acquired or extended a lock\non {}. Holders can "
+      "extend locks even on quarantined nodes.\nIf a lock is still in use, skipping the quarantine could "
+      "grant it twice.\nSkip the quarantine? [y/N] ",
+      format_duration(client.max_ttl),
+      options.force ? "any of the nodes" : masked_nodes(options.force_nodes));
+}
+
+std::string heal_question(const std::vector<std::string>& nodes) {
+  return fmt::format(
+      "Clients using the current settings of {} will be rejected and lose their locks.\nContinue? [y/N] ",
+      masked_nodes(nodes));
+}
+
+bool confirmed(std::string_view question) {
+  Output::prompt(question);
+  std::string line;
+  std::getline(std::cin, line);
+  return line == "y" || line == "Y" || line == "yes";
+}
+
+// Whether the node was refused only because it is ready already. The table does not show that as an error.
+bool was_ready(const admin::NodeInit& node) {
+  return node.outcome == InitOutcome::refused && node.found == admin::GuardState::ready;
+}
+
+std::string init_table(const admin::Init& init, bool colored) {
+  std::vector<std::vector<Cell>> rows;
+  std::vector<std::pair<std::string, std::string>> said;
+  for (const admin::NodeInit& node : init.nodes) {
+    said.emplace_back(node.node, node.text);
+    const bool bad =
+        (node.outcome == InitOutcome::refused || node.outcome == InitOutcome::failed) && !was_ready(node);
+    const std::string became = was_ready(node)                       ? "ready"
+                               : node.outcome != InitOutcome::marked ? std::string(to_string(node.outcome))
+                               : node.settling.count() > 0
+                                   ? fmt::format("settling for {}", time_text(node.settling))
+                                   : "ready";
+    rows.push_back({{node.node},
+                    {std::string(to_string(node.found))},
+                    {became, bad                                      ? Paint::red
+                             : node.outcome == InitOutcome::untouched ? Paint::none
+                                                                      : Paint::green}});
+  }
+  return format_table({{"NODE"}, {"WAS"}, {"NOW"}}, std::move(rows), 0, colored) +
+         grouped(said, terminal_width(STDOUT_FILENO));
+}
+
+std::string init_json(const admin::Init& init) {
+  Json nodes = Json::array();
+  for (const admin::NodeInit& node : init.nodes)
+    nodes.push_back({{"node", node.node},
+                     {"found", identifier(to_string(node.found))},
+                     {"outcome", identifier(to_string(node.outcome))},
+                     {"settling_ms", node.settling.count()},
+                     {"error", text_or_null(node.text)}});
+  return line({{"done", init.done}, {"written", init.written}, {"nodes", nodes}, {"notes", init.notes}});
+}
+
+// Says why not all nodes were initialized.
+Failure failure_of(const admin::Init& init) {
+  const auto any = [&](auto&& fits) { return std::ranges::any_of(init.nodes, fits); };
+  const char* const message =
+      init.written ? "init: only some of the nodes were initialized; the table shows how to fix the rest"
+      : std::ranges::any_of(init.nodes, [](const auto& node) { return node.outcome == InitOutcome::failed; })
+          ? "init: no nodes were initialized; see the table for details"
+      : std::ranges::all_of(init.nodes, was_ready)
+          ? "init: nothing was written; all nodes are already initialized"
+          : "init: nothing was written; see the table for the nodes that could not be initialized";
+
+  if (any([](const auto& node) { return is_denied(node.cause); })) return failure(ErrorCode::denied, message);
+  if (any([](const auto& node) { return node.cause != Cause::none; }))
+    return failure(ErrorCode::no_quorum, message);
+  return {number(Exit::data_error), "refused", message, {}};
+}
+
+expected<admin::Init, Error> mark_nodes(const ClientOptions& client, const InitArguments& arguments,
+                                        const Output& output) {
+  if (arguments.options.reconfigure) return admin::reconfigure(client, {arguments.old_is_off});
+  if (arguments.heal.empty()) return admin::init(client, arguments.options);
+  const auto announce = [&output](std::chrono::milliseconds wait) {
+    output.note(
+        fmt::format("waiting {} for leases granted under the old settings to expire", time_text(wait)));
+  };
+  return admin::heal(client, arguments.heal, {announce});
+}
+
+int print_sql(const ClientOptions& client, Output& output) {
+  const auto tables = admin::table_statements(client);
+  if (!tables) return output.fail(failure(client, tables.error()));
+  std::string text;
+  for (const auto& [node, sql] : *tables) text += fmt::format("-- {}\n{}", node, sql);
+  return output.finish(text);
+}
+
+int init_nodes(const ClientOptions& client, const InitArguments& arguments, Output& output) {
+  if (arguments.print_sql) return print_sql(client, output);
+  if (arguments.is_risky() && !arguments.yes &&
+      !confirmed(!arguments.heal.empty()         ? heal_question(arguments.heal)
+                 : arguments.options.reconfigure ? reconfigure_question(client)
+                                                 : force_question(client, arguments.options)))
+    return output.fail(cancelled(number(Exit::data_error), "nothing was written; answer y to confirm"));
+  const auto init = mark_nodes(client, arguments, output);
+  if (!init) return output.fail(failure(client, init.error()));
+  if (output.json) {
+    if (!output.print(init_json(*init))) return number(Exit::internal);
+  } else if (!output.quiet || !init->done) {
+    if (!output.print(init_table(*init, output.colored(STDOUT_FILENO)))) return number(Exit::internal);
+  }
+  for (const std::string& note : init->notes) output.note(note);
+  if (init->done) return number(Exit::ok);
+  if (output.json) output.leave_stdout();  // standard output has the result; no error may follow it
+  return output.fail(failure_of(*init));
+}
+
+Action prepare_init(const Input& input) {
+  const ParsedOptions& options = input.line;
+  InitArguments init{{options.has("force"), options.texts("force-node"), options.has("reconfigure")},
+                     options.has("yes"),
+                     options.has("print-sql"),
+                     options.texts("heal"),
+                     options.has("old-is-off")};
+  if (init.old_is_off && !init.options.reconfigure) reject("--old-is-off requires --reconfigure");
+  if (!init.heal.empty() && (init.forces() || init.options.reconfigure))
+    reject("--heal cannot be used with --force, --force-node or --reconfigure");
+  if (init.print_sql && (init.is_risky() || options.has("json")))
+    reject("--print-sql cannot be used with --json, --force, --force-node, --reconfigure or --heal");
+  if (!input.client.guard.enabled)
+    reject(
+        fmt::format("init requires data-loss detection (the guard), but {} disables it; remove that setting",
+                    input.settings.find("no-guard")->where));
+  if (init.forces() && init.options.reconfigure)
+    reject("--reconfigure cannot be used together with --force or --force-node");
+  if (init.is_risky()) input.require_terminal_or_yes();
+  return action(init_nodes, std::move(init));
+}
+
+}  // namespace
+
+extern const Command kInitCommand{
+    .name = "init",
+    .task = Task::setup,
+    .summary = "initialize the nodes of a new deployment",
+    .description =
+        "Initializes a new deployment that has never granted a lock, so that its nodes can vote "
+        "immediately. Every node must be a reachable, uninitialized master with a safe eviction policy, "
+        "such as noeviction; otherwise nothing is changed. Without init, new nodes look like nodes that "
+        "have lost their data, so they are quarantined for the duration of --max-ttl when the first client "
+        "connects."
+        "\n\nIn a SQL database, the first client creates the lock tables. If clients are not allowed to "
+        "create tables, have an administrator run the output of --print-sql."
+        "\n\nNever run init at boot: a node that lost its locks in a crash would vote immediately, and two "
+        "clients could hold the same lock.",
+    .footer =
+        "With --force, --force-node, --heal or --reconfigure, redlock asks for confirmation first. It "
+        "refuses to proceed if an agent's lock that outlasts --max-ttl would lose its majority.",
+    .prepare = prepare_init};
+
+}  // namespace redlock::cli

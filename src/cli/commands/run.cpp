@@ -1,0 +1,233 @@
+// `redlock run`: acquires the lock, starts the command, supervises it, and releases the lock. The exit code
+// tells whether the lock protected the command from start to end.
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <chrono>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <thread>
+#include <utility>
+
+#include "cli/acquire/acquire_locks.h"
+#include "cli/acquire/outer_locks.h"
+#include "cli/parse/command.h"
+#include "cli/run/child.h"
+#include "cli/run/command_environment.h"
+#include "cli/run/finish.h"
+#include "cli/run/metrics_file.h"
+#include "cli/run/not_started.h"
+#include "cli/run/run_health.h"
+#include "cli/run/supervisor.h"
+#include "cli/settings/databases.h"
+#include "cli/system/standard_error.h"
+#include "cli/system/text.h"
+#include "lock/os/thread.h"
+#include "redlock/duration.h"
+
+namespace redlock::cli {
+
+namespace {
+
+using std::chrono::milliseconds;
+
+// Warns if processes of the command go on without the lock. First gives them 100 ms: some may be about to
+// end, for example the last one of a pipeline.
+void warn_of_background(const Child& child, const std::string& name, bool lost, const Output& output) {
+  constexpr int kLooks = 10;
+  for (int look = 0; look < kLooks; ++look) {
+    child.reap_orphans();
+    if (!child.left_processes()) return;
+    std::this_thread::sleep_for(milliseconds(10));
+  }
+  if (lost)
+    return output.note(fmt::format(
+        "'{}': some processes left the command's process group and are still running without the lock",
+        name));
+  output.note(
+      fmt::format("'{}': the command left background processes running without the lock; use --background to "
+                  "hold the lock until they exit",
+                  name));
+}
+
+// Returns the names as the metrics show them.
+std::string lock_label(const std::vector<LockName>& names) {
+  std::string label;
+  for (const LockName& name : names) label += (label.empty() ? "" : " ") + visible(name.str());
+  return label;
+}
+
+// What run_command() needs to know when the command has ended.
+struct Course {
+  // If ^C ended the command, this is its signal. This process must then end by the same signal, so that a
+  // shell ends its loop, too.
+  int interrupt = 0;
+  RunRecord record;
+};
+
+// Runs the command under the lease.
+int run_under(const ClientOptions& client, const RunArguments& arguments, MultiLease lease, Signals& signals,
+              RunHealth& health, Course& course, Output& output) {
+  const auto start = std::chrono::steady_clock::now();
+  const std::string name = arguments.lock.title();
+  std::vector<OuterLock> locks;
+  for (std::size_t i = 0; i < lease.names().size(); ++i)
+    locks.push_back({lease.names()[i], lease.tokens()[i].to_string()});
+  const auto environment = command_environment(environ, locks, lease.fencing_token());
+  // An outer `redlock run` kills this process when its own lease ends, but cannot reach our command's process group.
+  // So if this run is nested, our warden must kill the command at once, without a grace.
+  const bool is_nested = std::getenv("REDLOCK_TOKEN") != nullptr;
+  const Warden::Setup warden{is_nested ? milliseconds{0} : arguments.plan.grace,
+                             has_session_locks(client.nodes), health.descriptor()};
+  auto child = Child::prepare(arguments.command, environment, signals, warden);
+  if (!child) {
+    lease.release_now();
+    const char* const why = child.error() == EAGAIN ? os::kThreadLimit : std::strerror(child.error());
+    return output.fail(internal(fmt::format("cannot start a process: {}", why)));
+  }
+  // Check for signals once more. After this point, the CLI passes signals on to the command.
+  const auto signal = end_requested(signals);
+  const bool late = arguments.plan.due(lease.valid_for()) != EndPlan::Due::nothing;
+  if (signal || late) {
+    { const Child called_off = std::move(*child); }
+    lease.release_now();
+    if (signal) return output.fail(interrupted(*signal, name));
+    return output.fail(failure(
+        ErrorCode::lost,
+        fmt::format("'{}': the lease had almost expired by the time it was granted, so the command was "
+                    "not run; increase --ttl",
+                    name)));
+  }
+  Terminal terminal;
+  const auto keeps_lock = [&](Supervisor::Obstacle obstacle) {
+    output.note(
+        obstacle == Supervisor::Obstacle::stuck
+            ? fmt::format("'{}': the command is still running after SIGKILL; holding the lock until the "
+                          "command exits",
+                          name)
+            : fmt::format(
+                  "'{}': cannot terminate the command because it runs as another user; holding the lock "
+                  "until the command exits. To let redlock terminate such commands, use: sudo redlock run "
+                  "...",
+                  name));
+  };
+  Supervisor supervisor(
+      lease, {arguments.plan, arguments.max_hold, arguments.background, Terminal::wanted_at_once()}, *child,
+      signals, terminal, keeps_lock);
+  const Supervisor::Outcome outcome = [&] {
+    const RunHealth::Leading leading(health, lease);
+    return supervisor.run();
+  }();
+  course.interrupt = outcome.interrupt;
+  course.record.end = std::chrono::system_clock::now();
+  const auto held = std::chrono::duration_cast<milliseconds>(std::chrono::steady_clock::now() - start);
+  if (outcome.change.exec_error == 0) course.record.ran = held;
+  const int code = finish_run(client, arguments, outcome, lease, held, signals, output);
+  // The lock also counts as lost if the release found it gone. But the exit code Exit::lost does not prove that if
+  // the command itself returned this code.
+  course.record.lost = outcome.lost || (code == number(Exit::lost) && code != outcome.change.exit_code);
+  if (outcome.survived || outcome.change.exec_error != 0) return code;
+  warn_of_background(*child, name, outcome.lost, output);
+  if (code == kNotFound)
+    if (const auto why = why_not_found(arguments.command.front())) output.note(*why);
+  return code;
+}
+
+int run_locked(const ClientOptions& client, const RunArguments& arguments, Signals& signals,
+               RunHealth& health, Course& course, Output& output) {
+  const auto start = std::chrono::steady_clock::now();
+  Acquired acquired = acquire_locks(client, arguments.lock, signals, output, [&health] { health.on_wait(); });
+  course.record.waited = std::chrono::steady_clock::now() - start;
+  course.record.locked = acquired.lease.has_value();
+  if (acquired.lease)
+    return run_under(client, arguments, std::move(*acquired.lease), signals, health, course, output);
+  Failure reason = std::move(*acquired.failure);
+  if (acquired.held) reason.exit = arguments.conflict_exit_code;
+  if (reason.exit != number(Exit::ok) || output.json) return output.fail(reason);
+  if (client.log)
+    client.log(LogLevel::info, reason.message);  // shown only with -v: cron would mail any output
+  return reason.exit;
+}
+
+int run_command(const ClientOptions& client, const RunArguments& arguments, Signals& signals,
+                Output& output) {
+  const std::string& file = arguments.metrics_file;
+  if (!file.empty())
+    if (auto error = metrics_file_error(file)) return output.fail(usage(std::move(*error)));
+  ClientOptions named = client;
+  // Others see the name of the command as the holder, but not its arguments, which may contain secrets.
+  named.holder = {.program = std::filesystem::path(arguments.command.front()).filename().string()};
+  RunHealth health;
+  if (arguments.health)
+    if (const auto error = health.serve(*arguments.health, arguments.lock.title(), named, output))
+      return output.fail(*error);
+  Course course;
+  course.record.start = std::chrono::system_clock::now();
+  const int code = run_locked(named, arguments, signals, health, course, output);
+  course.record.exit_code = code;
+  if (!file.empty()) update_metrics_file(file, lock_label(arguments.lock.names), course.record, output);
+  if (course.interrupt != 0) {
+    flush_errors();
+    signals.end_group(course.interrupt);
+  }
+  return code;
+}
+
+Action prepare_run(const Input& input) {
+  const auto grace = input.settings.duration("grace");
+  RunArguments run{.lock = read_acquire_arguments(input), .command = input.line.program};
+  run.release = !input.line.has("no-release");
+  if (const auto code = input.line.text("conflict-exit-code")) {
+    const auto value = parse_number(*code, 0, 255);
+    if (!value)
+      reject(fmt::format("--conflict-exit-code: invalid exit code '{}'; expected a number from 0 to 255",
+                         printable(*code)));
+    run.conflict_exit_code = *value;
+  }
+  run.plan = or_reject(make_end_plan(run.lock.options.ttl, run.lock.options.max_hold, grace));
+  run.max_hold = std::exchange(run.lock.options.max_hold, std::nullopt);
+  run.health = input.address("health");
+  run.background = input.line.has("background");
+  run.metrics_file = input.line.text("metrics-file").value_or("");
+  if (input.line.text("at-least") && input.line.has("no-release"))
+    reject("--at-least and --no-release cannot be used together; use --at-least alone");
+  const auto at_least = input.settings.duration("at-least").value_or(milliseconds{0});
+  if (run.max_hold && at_least > *run.max_hold)
+    reject(fmt::format("--at-least ({}) must not exceed --max-hold ({})", format_duration(at_least),
+                       format_duration(*run.max_hold)));
+  const bool ends_with_us = has_session_locks(input.client.nodes);
+  if (ends_with_us && !run.release)
+    reject(
+        "--no-release cannot be used with lock=session, which releases the lock when the process exits; "
+        "use --at-least instead, or switch to lock=table");
+  const bool nodes_keep_it = at_least <= input.client.max_ttl && !ends_with_us;
+  (nodes_keep_it ? run.lock.options.min_hold : run.stay) = at_least;
+  // A lock that another client hands over lasts only a few seconds at first. Refuse it if it is so short
+  // that the command would get SIGTERM at once.
+  run.lock.options.min_validity = run.plan.term_at();
+  return action(run_command, std::move(run));
+}
+
+}  // namespace
+
+extern const Command kRunCommand{
+    .name = "run",
+    .task = Task::locks,
+    .arguments = "NAME ... -- CMD [ARG...]",
+    .summary = "run a command while holding a lock",
+    .description =
+        "Waits for the lock, runs CMD, releases the lock and exits with CMD's exit code. REDLOCK_NAME and "
+        "REDLOCK_TOKEN are set in CMD's environment. If the lock is lost, redlock sends SIGTERM and then "
+        "SIGKILL to CMD's process group before another client can acquire the lock, and exits with 76."
+        "\n\nWith several names, redlock acquires all of the locks or none, so you can list them in any "
+        "order without risking a deadlock. REDLOCK_NAME and REDLOCK_TOKEN then refer to the first lock, and "
+        "REDLOCK_OUTER lists the others as TOKEN:NAME.",
+    .footer =
+        "To run a cron job on only one of several hosts, set --at-least to more than the clock skew between "
+        "the hosts but less than the interval between runs:"
+        "\n\n  redlock run --wait-settling --at-least 30s --conflict-exit-code 0 NAME -- CMD",
+    .prepare = prepare_run};
+
+}  // namespace redlock::cli

@@ -1,0 +1,104 @@
+// Formats locks. Names and notes come from other clients, so they may have any bytes.
+#include "cli/list/list_text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/display/lock_table.h"
+#include "cli/display/status_table.h"
+#include "cli/display/table.h"
+#include "cli/system/text.h"
+
+namespace redlock::cli {
+
+namespace {
+
+// Shorter than the text that `inspect` shows, since the table has little room.
+std::string who(const HeldLock& lock) {
+  if (!lock.state.empty()) return std::string(lock.state);
+  std::string text = lock.holder ? fmt::format("{} {}[{}]", visible(lock.holder->host),
+                                               visible(lock.holder->program), lock.holder->process_id)
+                                 : fmt::format("token {}", visible(lock.token.substr(0, 8)));
+  return lock.holders.empty() ? text : holders_text(lock.holders) + ": " + text;
+}
+
+std::string waiting_text(const HeldLock& lock) {
+  return lock.waiting ? fmt::format("{}", *lock.waiting) : "-";
+}
+
+std::string clients_wait(const std::vector<HeldLock>& locks) {
+  std::size_t waiting = 0;
+  for (const HeldLock& lock : locks) waiting += lock.waiting.value_or(0);
+  if (waiting == 0) return "no clients are waiting";
+  return waiting == 1 ? "1 client is waiting" : fmt::format("{} clients are waiting", waiting);
+}
+
+std::string some_of(const std::vector<std::string>& names) {
+  constexpr std::size_t kMax = 5;
+  std::string text;
+  for (std::size_t i = 0; i < std::min(names.size(), kMax); ++i)
+    text += (text.empty() ? "" : ", ") + visible(names[i]);
+  return names.size() > kMax ? fmt::format("{} and {} more", text, names.size() - kMax) : text;
+}
+
+}  // namespace
+
+std::string locks_table(const std::vector<HeldLock>& locks, std::size_t width, bool colored) {
+  // NAME, HOLDER and AGE have no rank, so they stay even on a narrow terminal.
+  std::vector<Column> columns = {{.title = "NAME", .min_width = 20},
+                                 {.title = "HOLDER", .min_width = 18},
+                                 {.title = "AGE", .right = true},
+                                 {.title = "LEFT", .rank = 2, .right = true},
+                                 {.title = "WAIT", .rank = 1, .right = true}};
+  const bool notes = std::ranges::any_of(
+      locks, [](const HeldLock& lock) { return lock.holder && !lock.holder->note.empty(); });
+  if (notes) columns.push_back({.title = "NOTE", .rank = 3, .min_width = 10, .loses_end = true});
+  std::vector<std::vector<Cell>> rows;
+  for (const HeldLock& lock : locks) {
+    auto& row = rows.emplace_back();
+    row = {{visible(lock.name)},
+           {who(lock), lock.holder ? Paint::none : Paint::dim},
+           {lock.age ? long_time(std::chrono::duration_cast<std::chrono::seconds>(*lock.age)) : "-"},
+           {lock.left ? time_text(*lock.left) : "-"},
+           {waiting_text(lock), lock.waiting.value_or(0) > 0 ? Paint::yellow : Paint::none}};
+    if (notes) row.push_back({lock.holder ? visible(lock.holder->note) : ""});
+  }
+  return format_table(std::move(columns), std::move(rows), width, colored);
+}
+
+std::string locks_summary(const std::vector<HeldLock>& shown, std::size_t held, const ListArguments& wanted) {
+  const std::string which =
+      wanted.pattern == "*" ? "" : fmt::format(" matching '{}'", visible(wanted.pattern));
+  if (held == 0) return fmt::format("no lock{} is held", which);
+  const std::string all = fmt::format("{}{} {} held", held == 1 ? "1 lock" : fmt::format("{} locks", held),
+                                      which, held == 1 ? "is" : "are");
+  if (shown.empty()) return all + ", but none match the filters";
+  if (shown.size() < held)
+    return fmt::format("{}; for the {} shown, {}", all, shown.size(), clients_wait(shown));
+  return fmt::format("{}, and {}", all, clients_wait(shown));
+}
+
+std::string doubts_text(const HeldLocks& seen, std::size_t width) {
+  std::string text;
+  if (!seen.faulty.empty())
+    text += indented(
+        fmt::format("locks with problems (see 'redlock inspect NAME'): {}", some_of(seen.faulty)), width);
+  if (!seen.unclear.empty())
+    text += indented(
+        fmt::format("locks with unknown holders (too few nodes responded): {}", some_of(seen.unclear)),
+        width);
+  return text;
+}
+
+std::string search_text(std::size_t read, std::size_t keys) {
+  if (keys == 0) return fmt::format("searching for locks ({} keys read)", read);
+  return fmt::format("searching for locks ({}% of {} keys read)", read * 100 / keys, keys);
+}
+
+std::string asking_text(std::size_t locks, int percent) {
+  return fmt::format("reading the holders of {} {} ({}%)", locks, locks == 1 ? "lock" : "locks", percent);
+}
+
+}  // namespace redlock::cli

@@ -1,0 +1,142 @@
+#include "cli/parse/client_options.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <optional>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "cli/password/password_command.h"
+#include "cli/settings/databases.h"
+#include "cli/settings/node_list.h"
+#include "cli/settings/secrets.h"
+#include "lock/config/check.h"
+#include "lock/config/password_file.h"
+#include "redlock/node_url.h"
+
+namespace redlock::cli {
+
+namespace {
+
+const Option* find_by_field(std::string_view field) {
+  const std::string qualified = "ClientOptions::" + std::string(field);
+  for (const Option& option : kOptions)
+    if (option.field.substr(0, option.field.find(' ')) == qualified) return &option;
+  return nullptr;
+}
+
+// Returns where the value came from: --max-ttl, REDLOCK_MAX_TTL, or /etc/redlock/redlock.conf:3: max-ttl.
+std::string origin_of(const Settings& settings, std::string_view field) {
+  const Option* option = find_by_field(field);
+  const auto given = option != nullptr ? settings.find(*option) : std::nullopt;
+  return given ? given->where : option_for(field);
+}
+
+// Returns the TLS settings for `nodes`. If no node uses TLS, ignores settings that may be meant for other
+// nodes, such as those from the environment. The library reports the remaining settings as mistakes.
+TlsOptions tls_options(const Settings& settings, const std::vector<std::string>& nodes,
+                       bool nodes_from_file) {
+  const bool used = std::ranges::any_of(options::valid_urls(nodes), &NodeUrl::tls);
+  const auto find = [&](OptionName name) -> std::optional<Given> {
+    auto given = settings.find(name);
+    const bool counts = given && (used || given->source == Source::command_line ||
+                                  (given->source == Source::file && nodes_from_file));
+    return counts ? given : std::nullopt;
+  };
+  const auto text = [](const std::optional<Given>& given) { return given ? given->text : std::string(); };
+  const auto no_verify = find("tls-no-verify");
+  TlsOptions tls;
+  tls.verify = text(no_verify) != "true";
+  // `tls-no-verify` cancels a `tls-ca` from a weaker source: the command line is the strongest, the file the
+  // weakest.
+  const auto ca = find("tls-ca");
+  if (tls.verify || (ca && ca->source <= no_verify->source)) tls.ca_file = text(ca);
+  tls.certificate_file = text(find("tls-cert"));
+  tls.key_file = text(find("tls-key"));
+  tls.server_name = text(find("tls-server-name"));
+  return tls;
+}
+
+// Passes the password to the library. For a regular file, only its name is passed: the library reads it for each
+// connection, so the password can change. A pipe yields its password only once, so it is read here.
+void take_password(const Settings& settings, ClientOptions& client) {
+  client.credentials = password_command(settings);
+  if (client.credentials) return;
+  const auto file = settings.find("password-file");
+  const char* inherited = environment("REDLOCK_PASSWORD");
+  if (inherited != nullptr && (!file || file->source != Source::command_line)) {
+    client.password = inherited;
+  } else if (file) {
+    auto password = or_reject(read_password(file->where, file->text));
+    std::error_code ignored;
+    if (std::filesystem::is_regular_file(file->text, ignored))
+      client.password_file = file->text;
+    else
+      client.password = std::move(password);
+  }
+}
+
+// An unreadable REDLOCK_PASSWORD_FILE is ignored (Option::bad_variable_warns). But a service may start before its
+// secrets are in place, so it ignores the file only until it can be read.
+void watch_late_password_file(ClientOptions& client) {
+  const char* const variable = OptionName("password-file")->variable;
+  const char* const path = environment(variable);
+  if (path == nullptr || client.password || client.password_file || client.credentials) return;
+  const auto read = [path = std::string(path)](const CredentialsRequest&) {
+    return Credentials{.password =
+                           options::read_password_file(path).value_or(std::string(options::kNoPassword))};
+  };
+  client.credentials = {read, {.name = variable}};
+}
+
+}  // namespace
+
+ClientOptions client_options(const Command& command, const CommandLine& line, const Settings& settings) {
+  ClientOptions client;
+  const auto nodes = settings.find("nodes");
+  if (nodes)
+    client.nodes = or_reject(parse_nodes(nodes->where, nodes->text));
+  else if (command.needs == Needs::nodes && !line.has("dev"))
+    reject(
+        environment("REDLOCK_TOKEN") != nullptr
+            ? "no nodes configured: the parent 'redlock run' does not export node URLs that contain "
+              "passwords; add 'nodes = ...' to the configuration file, or use --nodes with --password-file"
+            : "no nodes configured: pass --nodes with a comma-separated list of redis://host:port URLs, set "
+              "REDLOCK_NODES, or add 'nodes = ...' to the configuration file");
+  if (const auto user = line.text("user"))
+    for (std::string& node : client.nodes) node = or_reject(with_user(node, *user), "--user: ");
+  client.tls = tls_options(settings, client.nodes, nodes && nodes->source == Source::file);
+  if (const auto prefix = settings.find("prefix")) client.prefix = prefix->text;
+  client.max_ttl = settings.duration("max-ttl").value_or(client.max_ttl);
+  if (const auto deployment = settings.find("deployment")) client.guard.deployment = deployment->text;
+  client.guard.grace = settings.duration("guard-grace").value_or(client.guard.grace);
+  if (const auto off = settings.find("no-guard")) client.guard.enabled = off->text != "true";
+  if (const auto off = settings.find("no-line")) client.waiting_line = off->text != "true";
+  client.connect_timeout = settings.duration("connect-timeout").value_or(client.connect_timeout);
+  client.min_node_timeout = settings.duration("node-timeout").value_or(client.min_node_timeout);
+  take_password(settings, client);
+  if (command.service == Service::yes || (command.service == Service::with_health && line.text("health")))
+    watch_late_password_file(client);
+  if (client.nodes.empty()) return client;
+  const auto checked =
+      options::check(client, [&](std::string_view field) { return origin_of(settings, field); });
+  if (checked.error) {
+    const std::string& detail = checked.error->detail;
+    reject(checked.has_bad_nodes ? fmt::format("{}: {}", nodes->where, detail) : detail);
+  }
+  if (const auto left_out = left_out_database(checked.urls))
+    reject(fmt::format("{}: {}", nodes->where, *left_out));
+  return client;
+}
+
+std::string option_for(std::string_view field) {
+  const Option* option = find_by_field(field);
+  std::string name(option != nullptr ? option->name : field);
+  std::ranges::replace(name, '_', '-');
+  return "--" + name;
+}
+
+}  // namespace redlock::cli
