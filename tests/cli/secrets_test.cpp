@@ -79,7 +79,7 @@ TEST(ScrubArguments, OursAndNotTheCommands) {
       "redlock://u:keep@name", "--nodes", "redis://u:pw@h,redis://:secret@i", "run", "n", "--",
       "redis://u:pw@h"};
   std::vector<char*> argv;
-  for (std::string& word : arguments) argv.push_back(word.data());
+  for (std::string& argument : arguments) argv.push_back(argument.data());
   scrub_arguments(static_cast<int>(argv.size()), argv.data());
   EXPECT_EQ(arguments[0], "redlock://u:keep@name");
   EXPECT_EQ(arguments[2], "redis://u:**@h,redis://:******@i");

@@ -19,7 +19,7 @@
 #include "lock/client/client.h"
 #include "lock/client/interface/host.h"
 #include "lock/core/messages/holder_note.h"
-#include "tests/support/node_host.h"
+#include "tests/lock/client/node_host.h"
 
 namespace redlock::client::test {
 

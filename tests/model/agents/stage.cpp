@@ -7,7 +7,7 @@
 
 #include "tests/model/sim/clients/agent_workload.h"
 #include "tests/model/sim/nodes/redis_model.h"
-#include "tests/support/node_host.h"
+#include "tests/lock/client/node_host.h"
 
 namespace redlock::agents {
 namespace {

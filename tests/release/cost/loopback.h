@@ -12,7 +12,7 @@
 #include "lock/client/client.h"
 #include "lock/net/redis/pipeline.h"
 #include "lock/redis/codec.h"
-#include "tests/support/node_host.h"
+#include "tests/lock/client/node_host.h"
 
 namespace redlock::cost {
 

@@ -10,7 +10,7 @@
 #include "lock/client/nodes/node_guard.h"
 #include "tests/lock/core/shorthand.h"
 #include "tests/support/mentions.h"
-#include "tests/support/node_host.h"
+#include "tests/lock/client/node_host.h"
 
 namespace redlock::client::test {
 

@@ -28,7 +28,7 @@
 #include "tests/model/sim/nodes/subscription.h"
 #include "tests/model/sim/world/clock.h"
 #include "tests/model/sim/world/world.h"
-#include "tests/support/node_host.h"
+#include "tests/lock/client/node_host.h"
 
 namespace redlock::sim {
 
