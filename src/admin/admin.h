@@ -2,7 +2,8 @@
 // public headers redlock/admin.h, guard_admin.h, probe.h, replace.h and slots.h declare them. Each call runs a
 // short-lived client of src/lock on the caller's thread. In reading order:
 //
-//   base/     computations without I/O, such as who holds a lock, given its keys
+//   rules/    which steps of a replacement or reconfiguration are safe; the simulator runs them too
+//   base/     other computations without I/O, such as who holds a lock, given its keys
 //   access/   that client (one_shot.h), the interface to one node (node_admin.h), and its implementation for Redis
 //   locks/    finding, inspecting, extending, releasing and breaking locks
 //   nodes/    checking, initializing, healing and replacing nodes
@@ -22,7 +23,7 @@ namespace redlock::admin {
 
 class NodeAdmin;
 
-// `link` was made by the component for the same transport (lock/net/link/components.h).
+// `link` was made by the component for the same transport (lock/net/link/node_link.h).
 using Backend = std::unique_ptr<NodeAdmin> (*)(net::NodeLink& link, const NodeUrl& url);
 // Any thread may call this, even before main().
 void add_backend(NodeUrl::Transport transport, Backend backend);

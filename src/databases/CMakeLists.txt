@@ -1,5 +1,5 @@
 # Locks in PostgreSQL, MariaDB and SQLite.
-redlock_layer(record record LINK redlock_core)
+redlock_layer(record record LINK redlock_storage)
 redlock_layer(url url COLD LINK redlock_config)
 target_link_libraries(redlock_url INTERFACE -Wl,--undefined=redlock_database_urls) # overrides config/no_databases.cpp
 redlock_layer(sql sql LINK redlock_net redlock_record redlock_url)

@@ -8,20 +8,18 @@
 #include <array>
 #include <atomic>
 #include <cstddef>
-#include <utility>
 
 #include "databases/sql/database_node.h"
-#include "lock/net/link/components.h"
+#include "lock/net/link/node_link.h"
 
 namespace redlock::sql {
 namespace {
 
 constinit std::array<std::atomic<const Driver*>, 16> drivers{};  // by transport
 
-std::unique_ptr<net::NodeLink> make_node(net::HostContext& shared, const NodeUrl& url,
-                                         net::NodeLink::Events events) {
+std::unique_ptr<net::NodeLink> make_node(net::HostContext& shared, const NodeUrl& url, core::Node node) {
   const Driver* driver = find_driver(url.transport);  // configure() has checked that there is one
-  return std::make_unique<DatabaseNode>(shared, url, std::move(events), *driver);
+  return std::make_unique<DatabaseNode>(shared, url, node, *driver);
 }
 
 }  // namespace

@@ -6,7 +6,7 @@ redlock_test(database_url_test GROUP quick FOLDERS url LINK redlock_url)
 redlock_test(sql_test GROUP quick FOLDERS sql LINK redlock_sql)
 
 if(NOT TARGET redlock_sqlite OR NOT TARGET redlock_mariadb OR NOT TARGET redlock_postgresql OR NOT TARGET redlock_program)
-  message(STATUS "redlock: the tests of databases are left out: they need all three drivers, and the program")
+  message(STATUS "redlock: the tests of databases are left out: they need all three drivers, and the CLI")
   return()
 endif()
 

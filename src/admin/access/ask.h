@@ -1,6 +1,7 @@
 // Sends commands to all nodes at the same time and collects the replies.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -8,18 +9,23 @@
 #include "admin/access/one_shot.h"
 #include "lock/core/base/time.h"
 #include "lock/net/uv_host.h"
+#include "lock/redis/cluster/tag.h"
 
 namespace redlock::admin {
 
-// The commands for one node in Redis' wire format (RESP), and the number of their replies. A node whose
-// question has no commands is not asked.
+// The commands for one node, each with one reply. A node whose question has no commands is not asked.
 struct Question {
-  std::string resp;
-  int replies = 0;
+  std::vector<std::vector<std::string>> commands;
 
-  // Appends a command that has one reply.
+  // Keys are given without the node's hash tag.
   Question& add(const std::vector<std::string_view>& arguments);
 };
+
+const redis::Tag& tag_of(net::UvHost& host, core::Node node);
+
+// Sends a question to one Redis node. `done` is called exactly once.
+void send_question(net::UvHost& host, core::Node node, const Question& question, core::Millis timeout,
+                   std::function<void(net::RawAnswer)> done);
 
 // Whether the node answered, and its reply to the command at this position has this type.
 bool has_reply(const net::RawAnswer& answer, redis::Value::Type type, std::size_t position = 0);

@@ -87,8 +87,8 @@ struct WriteCheck {
   WriteError denial{};
 
   void send(const Question& question, void (WriteCheck::*next)(const net::RawAnswer&)) {
-    host.raw(node, question.resp, question.replies, timeout,
-             [self = *this, next](const net::RawAnswer& answer) mutable { (self.*next)(answer); });
+    send_question(host, node, question, timeout,
+                  [self = *this, next](const net::RawAnswer& answer) mutable { (self.*next)(answer); });
   }
 
   void on_own_key(const net::RawAnswer& answer) {
@@ -114,7 +114,7 @@ struct WriteCheck {
 }  // namespace
 
 std::vector<std::vector<std::string_view>> lock_commands(std::string_view key) {
-  const redis::Script& extend = redis::extend_script();
+  const redis::Script& extend = redis::kExtendScript;  // the same in a slot of a cluster
   return {{"SET", key, "", "XX", "PX", "1"},
           {"GET", key},
           {"PTTL", key},

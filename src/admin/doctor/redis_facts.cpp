@@ -123,7 +123,7 @@ class Gathering {
     auto answers = ask(shot_, questions, options_.connect_timeout);
     std::vector<std::pair<NodeFacts&, net::RawAnswer>> asked;
     for (std::size_t i = 0; i < nodes_.size(); ++i)
-      if (questions[i].replies > 0) asked.emplace_back(nodes_[i], std::move(answers[i]));
+      if (!questions[i].commands.empty()) asked.emplace_back(nodes_[i], std::move(answers[i]));
     return asked;
   }
   auto ask_command(const std::vector<std::string_view>& command) {

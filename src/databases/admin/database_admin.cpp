@@ -14,6 +14,7 @@
 #include "admin/access/node_admin.h"
 #include "admin/base/pattern.h"
 #include "admin/base/verdict.h"
+#include "agent/storage/core/value_request.h"
 #include "databases/admin/database_checks.h"
 #include "databases/databases.h"
 #include "databases/record/lock_record.h"

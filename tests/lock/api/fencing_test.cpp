@@ -16,6 +16,7 @@
 #include "redlock/mutex.h"
 #include "tests/support/five_masters.h"
 #include "tests/support/own_loop.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -151,7 +152,7 @@ TEST_F(Fencing, AClientsWrongClockDoesNoHarm) {
     for (int i = 0; i < 5; ++i) {
       servers()[i].command({"SET", "lock:a", token});
       const auto value = std::stoull(
-          servers()[i].command({"EVAL", std::string(redis::count_script().text()), "2", "lock:a",
+          servers()[i].command({"EVAL", std::string(redis::kCountScript.text()), "2", "lock:a",
                                 "redlock:fence:lock:a", token, std::to_string(wall() + wrong), "30000"}));
       EXPECT_GT(value, last);
       EXPECT_LT(static_cast<std::int64_t>(value), wall() + 10000000);
@@ -315,7 +316,7 @@ TEST_F(Fencing, WithoutPermissionToCountItFailsWithTheReason) {
     const auto lease = locks.acquire("a", options);
     ASSERT_FALSE(lease);
     EXPECT_EQ(lease.error().code, ErrorCode::no_quorum);
-    EXPECT_NE(lease.error().message().find("fencing counter"), std::string::npos) << lease.error().message();
+    EXPECT_THAT(lease.error().message(), HasSubstr("fencing counter"));
     EXPECT_TRUE(eventually([] { return copies("a") == 0; }));
     EXPECT_TRUE(locks.acquire("a", {.wait = 30s})) << "without a token all is well";
   }

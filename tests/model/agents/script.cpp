@@ -12,8 +12,8 @@ sim::Swarm faultless(int nodes) {
   sim::Swarm swarm;
   swarm.nodes = nodes;
   swarm.agents = swarm.guard = swarm.wait_queue = swarm.refused_fails_fast = true;
-  swarm.delay_min = swarm.delay_most = swarm.hand_over_most = swarm.subscribe_most = 1ms;
-  swarm.reconnect_most = 100ms;
+  swarm.delay_min = swarm.delay_max = swarm.hand_over_max = swarm.subscribe_max = 1ms;
+  swarm.reconnect_max = 100ms;
   swarm.backlog = 1000;
   swarm.faults_stop = 24h;
   return swarm;
@@ -55,7 +55,7 @@ void Script::stop_agents() {
   for (Agent& agent : agents_) agent.process->die();
 }
 
-Script::Pending Script::send(int agent, keeper::Words command) {
+Script::Pending Script::send(int agent, keeper::Arguments command) {
   auto pending = std::make_shared<std::string>();
   const keeper::Program program{
       {command.at(1)}, 0, [command](keeper::Transaction& keys) { return keys.execute(command); }};
@@ -78,7 +78,7 @@ Script::Pending Script::acquire(int agent) {
     const auto lost = [state](const Error& /*why*/) { *state = "lost"; };
     at(agent).call = at(agent)
                          .process->client()
-                         .acquire(*LockName::make("n"), {.ttl = 10s, .wait = 1h}, granted, {{}, lost})
+                         .acquire({*LockName::make("n"), {.ttl = 10s, .wait = 1h}}, granted, {{}, lost})
                          .value();
   });
   return state;
@@ -107,7 +107,7 @@ Script::Pending Script::try_lease(int agent, core::Millis ttl) {
 
 void Script::preempt_agents(core::Micros longest) {
   world_.swarm.preempt_per_million = 50'000;
-  world_.swarm.preempt_most = longest;
+  world_.swarm.preempt_max = longest;
 }
 
 void Script::delay_requests(int agent, int node, core::Micros time) {
@@ -120,8 +120,8 @@ void Script::delay_replies(int agent, int node, core::Micros time) {
 
 void Script::reject_new_keys(int node, bool rejects) {
   server(node).rejects = [rejects](int /*process*/, const core::Request& request) {
-    const auto* value = std::get_if<core::ValueRequest>(&request);
-    return rejects && value != nullptr && value->sets_key;
+    const auto value = core::value_request(request);
+    return rejects && value && value->sets_key;
   };
 }
 
@@ -159,7 +159,7 @@ void Script::expect(bool condition, int line) {
   if (!condition) failed_lines.push_back(line);
 }
 
-keeper::Words set_nx(const char* value, core::Millis ttl) {
+keeper::Arguments set_nx(const char* value, core::Millis ttl) {
   return {"SET", "n", value, "NX", "PX", std::to_string(ttl.count())};
 }
 

@@ -7,6 +7,7 @@
 
 #include "tests/model/sim/clients/agent_workload.h"
 #include "tests/model/sim/nodes/redis_model.h"
+#include "tests/lock/client/node_host.h"
 
 namespace redlock::agents {
 namespace {
@@ -27,7 +28,7 @@ struct Sent {
   core::Request request;
   std::string key;
   bool is_doubted = false;
-  [[nodiscard]] bool is_beside(const Sent& other) const {
+  [[nodiscard]] bool shares_connection_with(const Sent& other) const {
     return process == other.process && node == other.node;
   }
 };
@@ -39,7 +40,7 @@ struct Network {
 };
 
 // Without the guard and the wait queue, which the other searches cover.
-class Player final : public client::Host {
+class Player final : public test::NodeHost {
  public:
   Player(Network& network, int id)
       : network_(network), id_(id), client_(std::make_unique<client::Client>(*this, config())) {
@@ -67,13 +68,6 @@ class Player final : public client::Host {
             Micros /*cap*/) override {
     network_.sent.push_back({id_, node, tag, request, std::string(key)});
   }
-  void verify(core::Node /*node*/) override {}
-  void read_clock(core::Node /*node*/) override {}
-  void repair(core::Node /*node*/, const core::GuardOrder& /*order*/) override {}
-  void trim(core::Node /*node*/, std::string_view /*key*/,
-            const core::DeploymentSettings& /*ours*/) override {}
-  void note_holder(core::Node /*node*/, const core::HolderNote& /*note*/) override {}
-  void subscribe(core::Waiter /*waiter*/) override {}
   void wake_at(std::optional<core::Instant> at) override { wake = at ? at->boot : Micros::max(); }
   void wake_at_iteration_end() override { wants_end_ = true; }
   client::Random random() override {
@@ -120,17 +114,17 @@ class Stage {
     std::vector<verify::Command> commands;
     for (const auto& entry : entries_) commands.push_back(entry.command);
     Performance done{steps, verify::breaches(commands)};
-    if (open_ > 0) done.faults.emplace_back("L2: a command has no answer");
+    if (open_ > 0) done.violations.emplace_back("L2: a command has no answer");
     // One node whose connections break is a minority. It does not keep the only take of a lock from its answer.
     const bool is_only_take = play.before.empty() && play.second.front().kind == verify::Command::Kind::get;
     if (is_only_take && broken_.count() <= 1 && !entries_.front().error.empty())
-      done.faults.push_back("A4: " + entries_.front().error);
+      done.violations.push_back("A4: " + entries_.front().error);
     // Doubts pass, and so does a race with another take.
     const bool has_only_takes =
         play.before.empty() && play.second.front().kind == verify::Command::Kind::take;
     for (const auto& entry : entries_)
       if (has_only_takes && broken_.empty() && !entry.error.empty())
-        done.faults.push_back("A4: " + entry.error);
+        done.violations.push_back("A4: " + entry.error);
     return done;
   }
 
@@ -202,7 +196,7 @@ class Stage {
     };
     REDLOCK_ASSERT(players_[kLibrary]
                        .client()
-                       .acquire(*LockName::make("n"), {.wait = 0ms, .watchdog = false}, granted, {})
+                       .acquire({*LockName::make("n"), {.wait = 0ms, .watchdog = false}}, granted, {})
                        .has_value());
   }
 
@@ -233,11 +227,12 @@ class Stage {
     }
   }
 
-  // Takes the first request, and those behind it on its connection.
+  // Takes the first request, and those after it on its connection.
   std::deque<Sent> take_connection() {
     const Sent first = network_.sent.front();
-    const auto others = std::stable_partition(network_.sent.begin(), network_.sent.end(),
-                                              [&](const Sent& one) { return !one.is_beside(first); });
+    const auto others =
+        std::stable_partition(network_.sent.begin(), network_.sent.end(),
+                              [&](const Sent& one) { return !one.shares_connection_with(first); });
     std::deque<Sent> taken(others, network_.sent.end());
     network_.sent.erase(others, network_.sent.end());
     return taken;
@@ -247,8 +242,8 @@ class Stage {
     using Kind = Deviation::Kind;
     const Sent first = network_.sent.front();
     client::Client& client = players_.at(static_cast<std::size_t>(first.process)).client();
-    const bool is_stalled =
-        std::any_of(stalled_.begin(), stalled_.end(), [&](const Sent& one) { return one.is_beside(first); });
+    const bool is_stalled = std::any_of(stalled_.begin(), stalled_.end(),
+                                        [&](const Sent& one) { return one.shares_connection_with(first); });
     if (is_stalled || deviation == Kind::stalled || deviation == Kind::overtaken) {
       for (Sent& one : take_connection())
         (deviation == Kind::overtaken && !is_stalled ? network_.sent : stalled_).push_back(std::move(one));
@@ -275,8 +270,8 @@ class Stage {
 
   record::ValueResult execute(const Sent& sent) {
     sim::RedisModel& node = nodes_.at(static_cast<std::size_t>(core::index(sent.node)));
-    const auto* value = std::get_if<core::ValueRequest>(&sent.request);
-    if (value != nullptr) return node.execute_value(network_.now, *value, sent.key);
+    const auto value = core::value_request(sent.request);
+    if (value) return node.execute_value(network_.now, *value, sent.key);
     return {node.execute(network_.now, sent.request, sent.key)};
   }
 

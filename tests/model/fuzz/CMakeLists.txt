@@ -9,7 +9,7 @@ if(TARGET redlock_program)
 endif()
 list(TRANSFORM targets APPEND _target.cpp OUTPUT_VARIABLE target_sources)
 list(APPEND target_sources "${PROJECT_SOURCE_DIR}/src/cli/health/http.cpp")
-if(TARGET redlock_program) # one source of the program, so that the others need not be built
+if(TARGET redlock_program) # one source of the CLI, so that the others need not be built
   list(APPEND target_sources "${PROJECT_SOURCE_DIR}/src/cli/password/password_output.cpp")
 endif()
 
@@ -39,9 +39,11 @@ get_target_property(core_sources redlock_core SOURCES)
 get_target_property(options_sources redlock_config SOURCES)
 list(FILTER options_sources EXCLUDE REGEX no_databases)
 get_target_property(url_sources redlock_url SOURCES)
+get_target_property(storage_sources redlock_storage SOURCES)
 get_target_property(record_sources redlock_record SOURCES)
 get_target_property(redis_sources redlock_redis SOURCES)
-add_library(redlock_fuzzed STATIC ${core_sources} ${options_sources} ${url_sources} ${record_sources} ${redis_sources}
+add_library(redlock_fuzzed STATIC ${core_sources} ${options_sources} ${url_sources} ${storage_sources}
+  ${record_sources} ${redis_sources}
   "${PROJECT_SOURCE_DIR}/src/databases/sql/access/facts.cpp" "${PROJECT_SOURCE_DIR}/src/databases/sql/table/hand_over_text.cpp" ${target_sources})
 set_target_properties(redlock_fuzzed PROPERTIES UNITY_BUILD_BATCH_SIZE 8) # its layers use the same names
 target_link_libraries(redlock_fuzzed PUBLIC tl::expected PkgConfig::libuv OpenSSL::Crypto redlock_flags PRIVATE redlock_hiredis)
@@ -71,7 +73,7 @@ foreach(target ${targets})
   target_compile_options(fuzz_${target} PRIVATE -fsanitize=fuzzer-no-link,${sanitizers})
   target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer,${sanitizers})
   target_link_libraries(fuzz_${target} PRIVATE redlock_fuzzed)
-  # libFuzzer writes new inputs to a folder of the build, never into the source tree. The memory limit is 64 MiB above
+  # libFuzzer writes new inputs to a directory of the build, never into the source tree. The memory limit is 64 MiB above
   # what a run without input takes under the sanitizers. ASan gets a smaller quarantine, so that freed memory does not
   # exceed the limit.
   set(found "${CMAKE_CURRENT_BINARY_DIR}/found/${target}")

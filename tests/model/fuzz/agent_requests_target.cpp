@@ -7,7 +7,7 @@
 #include "agent/keeper/commands/transaction.h"
 #include "agent/keeper/state/value.h"
 #include "agent/server/request_parser.h"
-#include "lock/core/messages/value.h"
+#include "agent/storage/core/value.h"
 #include "tests/model/fuzz/check.h"
 #include "tests/model/fuzz/targets.h"
 
@@ -15,7 +15,7 @@ namespace redlock::fuzz {
 namespace {
 
 struct Commands {
-  std::vector<agent::Words> read;
+  std::vector<agent::Arguments> read;
   std::string error;
 };
 
@@ -26,25 +26,25 @@ Commands read(std::string_view bytes, std::size_t piece) {
     parser.add(bytes.substr(0, piece));
     bytes.remove_prefix(std::min(piece, bytes.size()));
     for (;;) {
-      auto words = parser.next();
-      if (!words) {
-        commands.error = words.error();
+      auto arguments = parser.next();
+      if (!arguments) {
+        commands.error = arguments.error();
         return commands;
       }
-      if (!*words) break;
-      commands.read.push_back(std::move(**words));
+      if (!*arguments) break;
+      commands.read.push_back(std::move(**arguments));
     }
   }
   return commands;
 }
 
-void execute(const std::vector<agent::Words>& commands, const keeper::States& states) {
+void execute(const std::vector<agent::Arguments>& commands, const keeper::States& states) {
   keeper::Transaction transaction(states, 0, {});
   std::string answers;
-  for (const auto& words : commands) {
-    if (words.empty()) continue;
-    (void)keeper::keys_of(words);
-    const keeper::Reply reply = transaction.execute(words);
+  for (const auto& arguments : commands) {
+    if (arguments.empty()) continue;
+    (void)keeper::keys_of(arguments);
+    const keeper::Reply reply = transaction.execute(arguments);
     append(answers, reply, 2);
     append(answers, reply, 3);
   }

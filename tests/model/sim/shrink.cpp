@@ -23,15 +23,15 @@ struct Feature {
 constexpr Feature kFeatures[] = {
     {"refusals", [](Swarm& s) { s.refusal_per_million = 0; }},
     {"preemption", [](Swarm& s) { s.preempt_per_million = 0; }},
-    {"late-timers", [](Swarm& s) { s.timer_late_most = 0us; }},
+    {"late-timers", [](Swarm& s) { s.timer_late_max = 0us; }},
     {"lost-timers", [](Swarm& s) { s.timer_lost_per_million = 0; }},
-    {"late-requests", [](Swarm& s) { s.late_most = 0us; }},
+    {"late-requests", [](Swarm& s) { s.late_max = 0us; }},
     {"silence", [](Swarm& s) { s.silence_every = 0us; }},
-    {"slow-notice", [](Swarm& s) { s.hand_over_most = 1us; }},
+    {"slow-notice", [](Swarm& s) { s.hand_over_max = 1us; }},
     {"split-checks", [](Swarm& s) { s.split_per_million = 0; }},
     {"full-backlogs", [](Swarm& s) { s.backlog = 1000; }},
-    {"jitter", [](Swarm& s) { s.delay_most = s.delay_min; }},
-    {"slow-network", [](Swarm& s) { s.delay_min = s.delay_most = 100us; }},
+    {"jitter", [](Swarm& s) { s.delay_max = s.delay_min; }},
+    {"slow-network", [](Swarm& s) { s.delay_min = s.delay_max = 100us; }},
     {"drift", [](Swarm& s) { s.client_ppm_low = s.client_ppm_high = s.node_ppm_low = s.node_ppm_high = 0; }},
     {"settling-at-first", [](Swarm& s) { s.initialised = true; }},
     {"grace", [](Swarm& s) { s.grace = 0ms; }},
@@ -44,9 +44,9 @@ constexpr Feature kFeatures[] = {
     {"line", [](Swarm& s) { s.wait_queue = false, s.crowd = 0; }},
     {"short-line", [](Swarm& s) { s.queue_entries = record::kQueueEntries; }},
     {"line-off", [](Swarm& s) { s.queue_off_per_million = 0; }},
-    {"late-notices", [](Swarm& s) { s.hand_over_late_most = 0us; }},
+    {"late-notices", [](Swarm& s) { s.hand_over_late_max = 0us; }},
     {"notices-twice", [](Swarm& s) { s.hand_over_twice_per_million = 0; }},
-    {"slow-subscriptions", [](Swarm& s) { s.subscribe_most = 0us; }},
+    {"slow-subscriptions", [](Swarm& s) { s.subscribe_max = 0us; }},
     {"crowd", [](Swarm& s) { s.crowd = 0; }},
     {"min-hold", [](Swarm& s) { s.min_hold_per_million = 0; }},
     {"max-hold", [](Swarm& s) { s.max_hold_per_million = 0; }},
@@ -207,7 +207,7 @@ std::string_view kind_of(std::string_view fault) {
 }
 
 bool has_fault(const Outcome& outcome, std::string_view kind) {
-  return std::any_of(outcome.faults.begin(), outcome.faults.end(),
+  return std::any_of(outcome.violations.begin(), outcome.violations.end(),
                      [&](const std::string& fault) { return kind_of(fault) == kind; });
 }
 

@@ -35,8 +35,8 @@ Outcome show(std::uint64_t seed, const Arguments& args, const Smaller& smaller, 
   static_cast<void>(smaller.apply(swarm));
   auto outcome = run(seed, swarm, false);
   say(report(seed, swarm, lines, args.replay(seed, smaller)));
-  std::printf("%zu faults, %llu events, trace hash %016llx\n", outcome.faults.size(), number(outcome.events),
-              number(outcome.trace_hash));
+  std::printf("%zu faults, %llu events, trace hash %016llx\n", outcome.violations.size(),
+              number(outcome.events), number(outcome.trace_hash));
   return outcome;
 }
 
@@ -48,17 +48,17 @@ void show_shrunk(std::uint64_t seed, const Arguments& args, std::string_view kin
 
 std::string_view wanted_kind(const Arguments& args, const Outcome& outcome) {
   const bool named = !args.expect.empty() && args.expect != "any" && has_fault(outcome, args.expect);
-  return named ? std::string_view(args.expect) : kind_of(outcome.faults.front());
+  return named ? std::string_view(args.expect) : kind_of(outcome.violations.front());
 }
 
 bool is_wanted(const Arguments& args, const Outcome& outcome) {
-  if (args.expect.empty() || args.expect == "any") return !outcome.faults.empty();
+  if (args.expect.empty() || args.expect == "any") return !outcome.violations.empty();
   return has_fault(outcome, args.expect);
 }
 
 int replay(const Arguments& args) {
   const auto outcome = show(args.from, args, args.smaller, args.trace ? SIZE_MAX : kLast);
-  if (args.shrink && !outcome.faults.empty()) show_shrunk(args.from, args, wanted_kind(args, outcome));
+  if (args.shrink && !outcome.violations.empty()) show_shrunk(args.from, args, wanted_kind(args, outcome));
   return is_wanted(args, outcome) == args.expect.empty() ? 1 : 0;
 }
 
@@ -73,7 +73,7 @@ class Sweep {
       calls_ += outcome.calls;
       grants_ += outcome.grants;
       exemptions_.add(outcome.exemptions);
-      most_overtaken_ = std::max(most_overtaken_, outcome.most_overtaken);
+      max_overtaken_ = std::max(max_overtaken_, outcome.max_overtaken);
       if (is_wanted(args_, outcome)) found(seed, outcome);
       if (found_ > 0 && !args_.keep_going) return args_.expect.empty() ? 1 : 0;
       if (Clock::now() - said_ > std::chrono::seconds{args_.keep_going ? 1 : 10}) progress();
@@ -93,7 +93,7 @@ class Sweep {
   void found(std::uint64_t seed, const Outcome& outcome) {
     ++found_;
     if (args_.keep_going) {
-      std::printf("FAULT seed %llu: %s\n", number(seed), outcome.faults.front().c_str());
+      std::printf("FAULT seed %llu: %s\n", number(seed), outcome.violations.front().c_str());
       std::fflush(stdout);
       return;
     }
@@ -111,16 +111,16 @@ class Sweep {
 
   void summary() const {
     const std::chrono::duration<double> took = Clock::now() - began_;
-    // The rate uses processor time, so that other programs on the machine do not lower it.
+    // The rate uses CPU time, so that other programs on the machine do not lower it.
     const double busy = static_cast<double>(std::clock()) / CLOCKS_PER_SEC;
     const std::string kind = args_.expect.empty() || args_.expect == "any" ? "" : " of the kind expected";
     const std::string faults =
         found_ == 0 ? "without a fault" + kind : "with faults in " + std::to_string(found_);
-    std::printf("%llu seeds %s, %llu calls, %llu grants, %.1f s, %.0f calls/s of processor time\n",
-                number(done_), faults.c_str(), number(calls_), number(grants_), took.count(),
+    std::printf("%llu seeds %s, %llu calls, %llu grants, %.1f s, %.0f calls/s of CPU time\n", number(done_),
+                faults.c_str(), number(calls_), number(grants_), took.count(),
                 static_cast<double>(calls_) / busy);
     say(exemptions_.report());
-    if (args_.ring) std::printf("nobody was overtaken more than %zu times\n", most_overtaken_);
+    if (args_.ring) std::printf("nobody was overtaken more than %zu times\n", max_overtaken_);
   }
 
   const Arguments& args_;
@@ -131,7 +131,7 @@ class Sweep {
   std::uint64_t grants_ = 0;
   std::uint64_t found_ = 0;
   Exemptions exemptions_;
-  std::size_t most_overtaken_ = 0;
+  std::size_t max_overtaken_ = 0;
 };
 
 }  // namespace

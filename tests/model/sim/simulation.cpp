@@ -59,18 +59,18 @@ class Simulation {
     // A client remembers a node that is switched off for ten minutes.
     rest(
         "clean-up", [this] { return quiet(); }, world_.swarm.replace_every > 0us ? kRest + 10min : kRest);
-    world_.queue.run_until(world_.queue.now() + world_.swarm.delay_most * 2);
+    world_.queue.run_until(world_.queue.now() + world_.swarm.delay_max * 2);
     observer_.check_leftovers(servers_);
     observer_.check_history();
-    for (const std::string& fault : changes_.faults()) observer_.fault(fault);
-    for (auto& fault : agent_history_.faults(world_.swarm, truth_, observer_.history()))
-      observer_.fault(std::move(fault));
+    for (const std::string& violation : changes_.violations()) observer_.violation(violation);
+    for (auto& violation : agent_history_.violations(world_.swarm, truth_, observer_.history()))
+      observer_.violation(std::move(violation));
     return outcome();
   }
 
  private:
   void add_server(int i) {
-    const Micros apart = world_.swarm.most_apart();
+    const Micros apart = world_.swarm.max_apart();
     const SkewedClock clock{world_.swarm.nodes_in_step
                                 ? Micros{1800000000} + Micros{dice_.between(0, apart.count())}
                                 : Micros{dice_.between(0, 3600000000)},
@@ -154,8 +154,8 @@ class Simulation {
     return all && idle();
   }
 
-  void rest(const std::string& what, const std::function<bool()>& at_rest, Micros most = kRest) {
-    const auto limit = world_.queue.now() + most;
+  void rest(const std::string& what, const std::function<bool()>& at_rest, Micros max = kRest) {
+    const auto limit = world_.queue.now() + max;
     while (!at_rest()) {
       if (world_.queue.now() > limit || !world_.queue.run_one()) {
         return observer_.progress().stuck(what);
@@ -224,13 +224,13 @@ class Simulation {
 
   Outcome outcome() {
     Outcome out;
-    out.faults = observer_.faults();
+    out.violations = observer_.violations();
     out.two_holders = observer_.two_holders();
     out.trace_hash = world_.trace.hash();
     out.calls = observer_.calls().count() + agent_history_.entries.size();
     out.grants = observer_.grants();
     out.events = world_.queue.done();
-    out.most_overtaken = observer_.crossings().most_overtaken();
+    out.max_overtaken = observer_.crossings().max_overtaken();
     out.exemptions = agent_history_.exemptions;
     out.happened = faults_.happened();
     out.trace = world_.trace.lines();
@@ -266,7 +266,7 @@ std::string report(std::uint64_t seed, const Swarm& swarm, std::size_t last_line
       "seed " + std::to_string(seed) + "\nreplay: " + replay + "\nswarm: " + swarm.describe() + "\n";
   const auto from = outcome.trace.size() > last_lines ? outcome.trace.size() - last_lines : 0;
   for (auto i = from; i < outcome.trace.size(); ++i) out += outcome.trace[i] + "\n";
-  for (const auto& fault : outcome.faults) out += "FAULT " + fault + "\n";
+  for (const auto& violation : outcome.violations) out += "FAULT " + violation + "\n";
   return out;
 }
 

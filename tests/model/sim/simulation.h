@@ -12,14 +12,14 @@
 namespace redlock::sim {
 
 struct Outcome {
-  std::vector<std::string> faults;  // what the checkers report, such as a broken rule
-  bool two_holders = false;         // two clients held one lock (S1); false if only other rules were broken
+  std::vector<std::string> violations;  // what the checkers report, such as a broken rule
+  bool two_holders = false;  // two clients held one lock (S1); false if only other rules were broken
   std::uint64_t trace_hash = 0;
   std::uint64_t calls = 0;
   std::uint64_t grants = 0;
   std::uint64_t events = 0;
   Exemptions exemptions;
-  std::size_t most_overtaken = 0;     // the most times that a call for several locks was overtaken
+  std::size_t max_overtaken = 0;      // the most times that a call for several locks was overtaken
   std::vector<std::string> happened;  // the injected faults, by kind and number, such as crash.0
   std::vector<std::string> trace;     // all events as text; empty without `keep_trace`
 };

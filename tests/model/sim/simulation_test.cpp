@@ -33,7 +33,7 @@ TEST(Simulation, NoSeedBreaksARule) {
     const auto outcome = run(seed, Swarm::draw(seed), false);
     calls += outcome.calls;
     grants += outcome.grants;
-    ASSERT_TRUE(outcome.faults.empty()) << report(seed, Swarm::draw(seed), 40, replay(seed));
+    ASSERT_TRUE(outcome.violations.empty()) << report(seed, Swarm::draw(seed), 40, replay(seed));
   }
   // If there were no calls and grants, the checks would prove nothing.
   EXPECT_GT(calls, count * 20);
@@ -47,8 +47,8 @@ TEST(Simulation, CallsForSeveralLocksBreakNoRule) {  // S9
     Swarm swarm = Swarm::draw(seed);
     swarm.use_several_names(seed);
     const auto outcome = run(seed, swarm, false);
-    ASSERT_TRUE(outcome.faults.empty()) << "sim_run --several --seed " << seed << '\n'
-                                        << outcome.faults.front();
+    ASSERT_TRUE(outcome.violations.empty()) << "sim_run --several --seed " << seed << '\n'
+                                            << outcome.violations.front();
   }
 }
 
@@ -58,8 +58,9 @@ TEST(Simulation, InARingEveryCallerIsServedAndOvertakenByFewOthers) {  // L6
   const auto count = from_environment("REDLOCK_SIM_SEEDS", 5000) * 3 / 50;
   for (std::uint64_t seed = 1; seed <= count; ++seed) {
     const auto outcome = run(seed, Swarm::draw_ring(seed), false);
-    ASSERT_TRUE(outcome.faults.empty()) << "sim_run --ring --seed " << seed << '\n' << outcome.faults.front();
-    most = std::max(most, outcome.most_overtaken);
+    ASSERT_TRUE(outcome.violations.empty()) << "sim_run --ring --seed " << seed << '\n'
+                                            << outcome.violations.front();
+    most = std::max(most, outcome.max_overtaken);
   }
   RecordProperty("most_overtaken", std::to_string(most));
 }
@@ -73,18 +74,18 @@ TEST(Simulation, ComesToRestIfProcessesArePausedAtTheEnd) {
   swarm.backlog = 1000;
   swarm.calls_per_actor = 1000;
   swarm.delay_min = core::Micros{1000};
-  swarm.delay_most = core::Micros{10000};
+  swarm.delay_max = core::Micros{10000};
   swarm.ttl_low = swarm.ttl_high = core::Millis{1000};
   swarm.watchdog_per_million = swarm.try_per_million = 1000000;
   swarm.detach_per_million = 500000;
   swarm.preempt_per_million = 100000;
-  swarm.preempt_most = core::Micros{300000};
-  swarm.think_most = core::Micros{1000};
-  swarm.hold_most = core::Micros{12000};
+  swarm.preempt_max = core::Micros{300000};
+  swarm.think_max = core::Micros{1000};
+  swarm.hold_max = core::Micros{12000};
   swarm.faults_stop = core::Micros{1000000};
   for (std::uint64_t seed = 1; seed <= 1500; ++seed) {
     const auto outcome = run(seed, swarm, false);
-    ASSERT_TRUE(outcome.faults.empty()) << "seed " << seed << ": " << outcome.faults.front();
+    ASSERT_TRUE(outcome.violations.empty()) << "seed " << seed << ": " << outcome.violations.front();
   }
 }
 
@@ -94,11 +95,11 @@ TEST(Simulation, DetachedLeasesStayValidIfClocksStop) {  // S1
     Swarm swarm = Swarm::draw(190223245869928);  // one node, with the guard, and callers that do not wait
     swarm.detach_per_million = 500000;
     swarm.freeze_every = core::Micros{30000};
-    swarm.outage_most = core::Micros{100000};
+    swarm.outage_max = core::Micros{100000};
     swarm.faults_stop = core::Micros{200000};
     if (seed % 4 == 0) swarm.use_several_names(seed);
     const auto outcome = run(seed, swarm, false);
-    ASSERT_TRUE(outcome.faults.empty()) << "seed " << seed << ": " << outcome.faults.front();
+    ASSERT_TRUE(outcome.violations.empty()) << "seed " << seed << ": " << outcome.violations.front();
   }
 }
 

@@ -6,7 +6,7 @@
 
 #include "databases/record/record_text.h"
 #include "databases/sql/database_node.h"
-#include "lock/net/link/components.h"
+#include "lock/net/link/node_link.h"
 #include "tests/support/verify/history.h"
 
 namespace redlock::sim {
@@ -172,10 +172,9 @@ std::unique_ptr<sql::Connection> open_wire(uv_loop_t* loop, const NodeUrl& /*url
 }
 
 template <const sql::Dialect& dialect>
-std::unique_ptr<net::NodeLink> make_node(net::HostContext& shared, const NodeUrl& url,
-                                         net::NodeLink::Events events) {
+std::unique_ptr<net::NodeLink> make_node(net::HostContext& shared, const NodeUrl& url, core::Node node) {
   static const sql::Driver driver{.dialect = &dialect, .connect = open_wire};
-  return std::make_unique<sql::DatabaseNode>(shared, url, std::move(events), driver);
+  return std::make_unique<sql::DatabaseNode>(shared, url, node, driver);
 }
 
 }  // namespace

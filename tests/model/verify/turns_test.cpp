@@ -21,10 +21,10 @@ class TurnsTest : public testing::Test {
     turns_.ended("x", who, to);
   }
   void expect(const std::string& only) {
-    const auto faults = turns_.faults();
-    ASSERT_EQ(faults.size(), only.empty() ? 0U : 1U) << (faults.empty() ? "" : faults.back());
+    const auto violations = turns_.violations();
+    ASSERT_EQ(violations.size(), only.empty() ? 0U : 1U) << (violations.empty() ? "" : violations.back());
     if (!only.empty()) {
-      EXPECT_EQ(faults[0], only);
+      EXPECT_EQ(violations[0], only);
     }
   }
   // Makes all clients wait, each 11 ms after the one before. Each letter of `all` is a client.
@@ -41,7 +41,7 @@ TEST_F(TurnsTest, InOrderIsFine) {
   section("b", 2s, 3s);
   section("c", 3s, 4s);
   expect("");
-  EXPECT_EQ(turns_.most_overtaken(), 0U);
+  EXPECT_EQ(turns_.max_overtaken(), 0U);
   EXPECT_EQ(turns_.sections(), 3U);
 }
 
@@ -51,10 +51,10 @@ TEST_F(TurnsTest, BeingOvertakenWithinTheBoundIsFine) {
   section("a", 2s, 3s);
   section("c", 3s, 4s);
   expect("");
-  EXPECT_EQ(turns_.most_overtaken(), 1U);
+  EXPECT_EQ(turns_.max_overtaken(), 1U);
 }
 
-TEST_F(TurnsTest, BeingOvertakenOnceTooOftenIsAFault) {
+TEST_F(TurnsTest, BeingOvertakenOnceTooOftenIsAViolation) {
   come("abc");
   section("b", 1050ms, 2s);
   section("c", 2s, 3s);
@@ -70,7 +70,7 @@ TEST_F(TurnsTest, ClientsThatComeAtTheSameTimeHaveNoOrder) {
   section("b", 3s, 4s);
   section("a", 4s, 5s);
   expect("");
-  EXPECT_EQ(turns_.most_overtaken(), 0U);
+  EXPECT_EQ(turns_.max_overtaken(), 0U);
 }
 
 // a waits all the time, while b takes the lock again and again.
@@ -81,9 +81,9 @@ TEST_F(TurnsTest, StarvationIsReportedOnce) {
     section("b", at, at + 1s);
   }
   turns_.granted("x", "a", 20s);
-  const auto faults = turns_.faults();
-  ASSERT_EQ(faults.size(), 2U);  // the first fault: the lock was free for 1 s before b came
-  EXPECT_EQ(faults[1], "L5: a waits for x at 2.000000, overtaken 2 times");
+  const auto violations = turns_.violations();
+  ASSERT_EQ(violations.size(), 2U);  // the first fault: the lock was free for 1 s before b came
+  EXPECT_EQ(violations[1], "L5: a waits for x at 2.000000, overtaken 2 times");
 }
 
 TEST_F(TurnsTest, WithManyWaitingClientsTheBoundIsWider) {
@@ -95,7 +95,7 @@ TEST_F(TurnsTest, WithManyWaitingClientsTheBoundIsWider) {
   expect("");
 }
 
-TEST_F(TurnsTest, AFreeLockThatSomebodyWaitsForIsAFault) {
+TEST_F(TurnsTest, AFreeLockThatSomebodyWaitsForIsAViolation) {
   turns_.waits("x", "a", 1s);
   turns_.waits("x", "b", 1s);
   section("a", 1s, 2s);
@@ -112,7 +112,7 @@ TEST_F(TurnsTest, ALockThatNobodyWantsMayBeFree) {
   EXPECT_EQ(turns_.longest_free(), 100ms);
 }
 
-TEST_F(TurnsTest, AClientThatNeverGetsTheLockIsAFault) {
+TEST_F(TurnsTest, AClientThatNeverGetsTheLockIsAViolation) {
   turns_.waits("x", "a", 1s);
   turns_.waits("y", "a", 1s);
   section("a", 1s, 2s);

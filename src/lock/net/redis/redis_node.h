@@ -19,10 +19,11 @@ namespace redlock::net {
 class RedisNode final : public NodeLink {
  public:
   // `survey` is set if the node is a slot of that cluster.
-  RedisNode(HostContext& shared, const NodeUrl& url, Events events, ClusterSurvey* survey);
+  RedisNode(HostContext& shared, const NodeUrl& url, core::Node node, ClusterSurvey* survey);
 
   // Null unless the node is a slot of a cluster.
   [[nodiscard]] Slot* slot() { return slot_.get(); }
+  [[nodiscard]] const redis::Tag& tag() const { return connection_.tag(); }
   [[nodiscard]] HostContext& context() { return shared_; }
 
   void start() override { connection_.start(); }
@@ -37,11 +38,10 @@ class RedisNode final : public NodeLink {
   void subscribe(core::Waiter waiter) override { subscription_.want(waiter); }
   void listen(const std::string& channel, const std::function<void(std::string_view)>& heard) override;
   void announce(std::string_view notice) override;
-  // Sends commands, for administration. `done` is called exactly once.
+  // Sends commands, for administration. Their keys must have tag(). `done` is called exactly once.
   void raw(const std::string& resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done) {
     connection_.raw(resp, replies, timeout, std::move(done));
   }
-  void withdraw(const RequestFilter& remove) override { connection_.withdraw(remove); }
   void drop_needless() override { connection_.drop_needless(); }
   [[nodiscard]] std::string delay() const override { return connection_.delay(); }
   [[nodiscard]] bool idle() const override { return connection_.unanswered() == 0; }
@@ -56,16 +56,15 @@ class RedisNode final : public NodeLink {
   void flush() override { connection_.flush(); }
 
  private:
-  Connection::Events connection_events(HostContext& shared, const NodeUrl& url);
-  Subscription::Events subscription_events(const HostContext& shared);
+  void withdraw(const RequestFilter& remove) override { connection_.withdraw(remove); }
+  Connection::Events connection_events();
+  Subscription::Events subscription_events();
   redis::ReplicaCheck::Events replica_check_events();
 
-  void watch_verifications(std::uint32_t database);
-  void watch_slot();
+  core::Verification completed(core::Verification found);
+  void on_verified(const core::Verification& found);
   void doubt(const core::Reading& reading);
 
-  HostContext& shared_;
-  Events events_;
   std::unique_ptr<Slot> slot_;
   bool closed_ = false;
   bool settles_ = false;  // as of the latest verification

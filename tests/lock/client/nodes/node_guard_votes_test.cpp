@@ -1,6 +1,7 @@
 // Which votes count once the guard, the marks and the list of nodes are combined. Tags such as `// S12` name rules of
 // docs/internals/protocol.md.
 #include "tests/lock/client/nodes/node_guard_driver.h"
+#include "tests/lock/core/printing.h"
 
 namespace redlock::client::test {
 namespace {
@@ -16,7 +17,7 @@ class NodeGuardVotes : public NodeGuardTest {
   core::Reply hand_over(Node node) { return guard->check_hand_over(node, {}, &reading(node), host.time); }
 };
 
-TEST_F(NodeGuardVotes, ARenewalNeedsAListThatWasReadBehindTheVote) {  // S12
+TEST_F(NodeGuardVotes, ARenewalNeedsAListThatWasReadAfterTheVote) {  // S12
   connect();
   EXPECT_TRUE(renews());
   pass(1us);

@@ -27,23 +27,19 @@ class HostOnALoop {
     host_config.nodes = std::move(nodes);
     host_config.connect_timeout = core::Millis{20000};
     host_config.min_node_timeout = core::Millis{20000};
-    host = std::make_unique<UvHost>(&loop, std::move(host_config));
-    client = std::make_unique<client::Client>(*host, std::move(client_config));
-    host->attach(*client);
+    host = std::make_unique<UvHost>(&loop, Configuration{host_config, client_config});
+    client = &host->client();
   }
   ~HostOnALoop() {
-    int closed = 0;
-    host->close([this, &closed] {
-      ++closed;
-      host.reset();  // the callback may destroy the host
-    });
+    host->close();
+    EXPECT_FALSE(host->is_closed());
     uv_run(&loop, UV_RUN_DEFAULT);
-    EXPECT_EQ(closed, 1);
+    EXPECT_TRUE(host->is_closed());
     EXPECT_EQ(uv_loop_close(&loop), 0);
   }
 
   bool run_until(const std::function<bool()>& over) {
-    const auto limit = std::chrono::steady_clock::now() + test::kPatience;
+    const auto limit = std::chrono::steady_clock::now() + test::kWaitTimeout;
     while (!over() && std::chrono::steady_clock::now() < limit) uv_run(&loop, UV_RUN_ONCE);
     return over();
   }
@@ -59,7 +55,7 @@ class HostOnALoop {
       granted = result.has_value();
       if (granted) lease = result->call;
     };
-    EXPECT_TRUE(client->acquire(*LockName::make(name), options, done, {}));
+    EXPECT_TRUE(client->acquire({*LockName::make(name), options}, done, {}));
     EXPECT_FALSE(over) << "a callback before the call returned";
     EXPECT_TRUE(run_until([&] { return over; }));
     if (!granted) return false;
@@ -71,7 +67,7 @@ class HostOnALoop {
 
   uv_loop_t loop{};
   std::unique_ptr<UvHost> host;
-  std::unique_ptr<client::Client> client;
+  client::Client* client = nullptr;
 };
 
 std::ptrdiff_t open_descriptors() {
@@ -104,9 +100,9 @@ TEST(UvHost, NeedsOnlyAMajorityOfTheNodes) {
 // after it has connected.
 TEST(UvHost, ManyCallsAtOnceReachTheNodeOnceEach) {
   std::atomic<int> sets{0};
-  test::FakeServer server(test::after_handshake([&](int, const test::Words& words) {
-    if (words[0] == "SET") ++sets;
-    return test::Act{.bytes = words[0] == "SET" ? "+OK\r\n" : ":1\r\n"};
+  test::FakeServer server(test::after_handshake([&](int, const test::Arguments& arguments) {
+    if (arguments[0] == "SET") ++sets;
+    return test::Act{.bytes = arguments[0] == "SET" ? "+OK\r\n" : ":1\r\n"};
   }));
   HostOnALoop running({test::tcp_url(server.port())});
   running.host->start();
@@ -115,7 +111,7 @@ TEST(UvHost, ManyCallsAtOnceReachTheNodeOnceEach) {
     AcquireOptions options;
     options.watchdog = false;
     const auto done = [&](const expected<client::Granted, Error>& result) { granted += result ? 1 : 0; };
-    EXPECT_TRUE(running.client->acquire(*LockName::make("lock" + std::to_string(i)), options, done, {}));
+    EXPECT_TRUE(running.client->acquire({*LockName::make("lock" + std::to_string(i)), options}, done, {}));
   }
   EXPECT_TRUE(running.run_until([&] { return granted == 20; }));
   EXPECT_EQ(sets, 20);
@@ -128,7 +124,7 @@ TEST(UvHost, RawCommandsToADeadNodeFailWithTheReason) {
   std::string ping;
   redis::append_command(ping, {"PING"});
   const auto keep = [&](RawAnswer answer) { answers.push_back(std::move(answer)); };
-  running.host->raw(core::node_at(0), ping, 1, test::kPatience, keep);
+  running.host->raw(core::node_at(0), ping, 1, test::kWaitTimeout, keep);
   EXPECT_TRUE(running.run_until([&] { return answers.size() == 1; }));
   EXPECT_EQ(answers[0].cause, Cause::not_connected);
   EXPECT_EQ(answers[0].text, "connection refused");

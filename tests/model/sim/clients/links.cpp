@@ -25,9 +25,10 @@ void Process::send(core::Node node, client::RequestTag tag, const core::Request&
   Outstanding o;
   o.tag = tag;
   o.request = request;
-  if (auto* value = std::get_if<core::ValueRequest>(&o.request)) {
+  if (auto value = core::value_request(request)) {
     o.texts = std::make_shared<const core::ValueTexts>(*value->texts);
     value->texts = o.texts.get();
+    o.request = *value;
   }
   o.key = std::string(key);
   o.cap = timeout_cap;
@@ -166,7 +167,7 @@ void Process::handle(const Readable& event) {
       if (link.connection != nullptr && link.connection->id() == event.connection) {
         link.connection.reset();
         drop(event.node, Cause::disconnected);
-        connect(event.node, dice_.skewed(world_.swarm.reconnect_most));
+        connect(event.node, dice_.skewed(world_.swarm.reconnect_max));
       }
       break;
     case Readable::Kind::connected:
@@ -200,7 +201,7 @@ void Process::handle(const Readable& event) {
 void Process::on_reply(int node, const Readable& event) {
   auto& link = links_[static_cast<std::size_t>(node)];
   if (link.outstanding.empty() || link.outstanding.front().order != event.order) {
-    observer_.fault("the simulator lost the order of replies");
+    observer_.violation("the simulator lost the order of replies");
     return;
   }
   const auto o = std::move(link.outstanding.front());
@@ -286,7 +287,7 @@ void Process::connect(int node, Micros delay) {
 // A server that is switched off never comes back. So it gets few attempts, which would otherwise be most of the
 // events of a run.
 Micros Process::until_next_attempt(const Server& server) {
-  return dice_.skewed(world_.swarm.reconnect_most) + Micros{server.is_off() ? 10000000 : 1000};
+  return dice_.skewed(world_.swarm.reconnect_max) + Micros{server.is_off() ? 10000000 : 1000};
 }
 
 // Connects after one round trip, if the server is up.

@@ -1,5 +1,5 @@
 // Clients with different lists of nodes, and nodes that are replaced while locks are in use (rule S11). Plays the
-// person who runs `redlock replace`: takes the steps of lock/core/guard/replacement.h, and may stop after any of them. Also
+// person who runs `redlock replace`: takes the steps of admin/rules/replacement.h, and may stop after any of them. Also
 // gives each new process its list: the present nodes, those of an earlier time, or a list with a wrong server.
 #pragma once
 
@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "lock/core/guard/replacement.h"
-#include "lock/core/lease/node_change.h"
+#include "admin/rules/node_change.h"
+#include "admin/rules/replacement.h"
 #include "tests/model/sim/nodes/server.h"
 #include "tests/model/sim/world/world.h"
 
@@ -33,7 +33,7 @@ class NodeChanges {
   [[nodiscard]] bool enough_in(const std::vector<int>& list) const;
   // Whether the keys on this server count towards the majority of a long lock.
   [[nodiscard]] bool is_member(int server) const;
-  [[nodiscard]] const std::vector<std::string>& faults() const { return faults_; }
+  [[nodiscard]] const std::vector<std::string>& violations() const { return violations_; }
 
  private:
   struct Replacement {
@@ -59,7 +59,7 @@ class NodeChanges {
   std::vector<std::vector<int>> earlier_;  // all lists that were right at some time
   std::vector<int> spare_;
   std::optional<Replacement> now_;
-  std::vector<std::string> faults_;
+  std::vector<std::string> violations_;
 };
 
 }  // namespace redlock::sim
