@@ -1,3 +1,4 @@
+// Combines what the observers of one registry report.
 #include "prometheus/prometheus.h"
 
 #include <algorithm>

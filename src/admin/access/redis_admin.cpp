@@ -108,7 +108,7 @@ KeyPage read_page(const net::RawAnswer& answer, bool is_slot) {
 }
 
 std::string master_of(const net::Slot& slot) {
-  const auto owner = slot.watch.owner(net::read_clocks());
+  const auto owner = slot.watch.owner(os::read_clocks());
   const auto address = owner ? slot.survey.address_of(*owner, core::Micros{0}) : std::nullopt;
   return address ? printable(address->label()) : "";
 }
@@ -116,7 +116,7 @@ std::string master_of(const net::Slot& slot) {
 void add_slot_facts(net::Slot& slot, NodeProbe& probe) {
   slot.watch.complete(probe.found);
   core::Reading& reading = probe.found.reading;
-  reading.sent = reading.received = net::read_clocks();
+  reading.sent = reading.received = os::read_clocks();
   const auto is_recent = [&](const std::optional<core::Instant>& named) {
     return named && core::elapsed(*named, reading.received) <= core::kNamedFor;
   };

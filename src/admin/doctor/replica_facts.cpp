@@ -13,9 +13,9 @@
 
 #include "admin/access/ask.h"
 #include "admin/doctor/doctor_facts.h"
-#include "lock/net/loop/clocks.h"
 #include "lock/net/redis/redis_node.h"
 #include "lock/net/redis/sentinel_query.h"
+#include "lock/os/clocks.h"
 #include "lock/redis/replication/replica_layout.h"
 #include "redlock/node_url.h"
 
@@ -33,10 +33,10 @@ net::SentinelAnswer ask_sentinels(OneShot& shot, std::size_t node) {
   net::SentinelQuery query(
       context, engine.urls()[node], [] {}, net::SentinelDialogue::Topic::replicas);
   net::SentinelAnswer answer;
-  query.ask(net::transport_clock() + context.connect_timeout,
+  query.ask(os::transport_clock() + context.connect_timeout,
             [&answer](net::SentinelAnswer found) { answer = std::move(found); });
   while (!engine.run_until([&query] { return !query.is_asking(); }, kTick))
-    query.expire(net::transport_clock());
+    query.expire(os::transport_clock());
   return answer;
 }
 

@@ -89,8 +89,7 @@ void OldServer::ask(const std::vector<Arguments>& commands, std::function<void(R
       if (reply.type == redis::Value::Type::error) return done(failure(label_ + ": " + reply.text));
     done(std::move(raw.values));
   };
-  host_.raw(core::node_at(0), resp, static_cast<int>(commands.size()), kTimeout,
-                     std::move(answered));
+  host_.raw(core::node_at(0), resp, static_cast<int>(commands.size()), kTimeout, std::move(answered));
 }
 
 Arguments OldServer::select(std::uint32_t database) const {

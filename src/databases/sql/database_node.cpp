@@ -8,7 +8,7 @@
 #include "databases/sql/table/lock_table.h"
 #include "lock/core/messages/needless.h"
 #include "lock/net/link/failure.h"
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 
 namespace redlock::sql {
 
@@ -110,7 +110,7 @@ void DatabaseNode::on_up(const core::Verification& facts) {
   // Requests that have waited for the first connection get their whole timeout from now on.
   for (auto& [key, queue] : requests_) {
     for (const auto& request : queue) {
-      request->deadline = net::transport_clock() + request->timeout;
+      request->deadline = os::transport_clock() + request->timeout;
       arm(request->deadline);
     }
     start(queue.front());
@@ -167,7 +167,7 @@ void DatabaseNode::send(const client::RequestTag& tag, const core::Request& requ
   if (sessions_ && asks_for_lock(request))
     timeout += link_.connections().timeout();  // it may have to connect
   timeout = std::min(timeout, timeout_cap);
-  Request added{tag, request, std::string(key), timeout, net::transport_clock() + timeout};
+  Request added{tag, request, std::string(key), timeout, os::transport_clock() + timeout};
   hand_overs_.on_request(added.key, added.request);
   arm(added.deadline);
   add(std::move(added));
@@ -273,7 +273,7 @@ void DatabaseNode::start(Query query) {
 void DatabaseNode::await_queries() {
   queries_end_.reset();
   if (!queries_.empty())
-    queries_end_ = net::transport_clock() + std::max(kMinTimeout, link_.connections().timeout());
+    queries_end_ = os::transport_clock() + std::max(kMinTimeout, link_.connections().timeout());
   arm(queries_end_);
 }
 
@@ -289,7 +289,7 @@ void DatabaseNode::fail_queries(const Outcome& outcome) {
 void DatabaseNode::arm(std::optional<Micros> at) {
   if (!at || (armed_for_ && *armed_for_ <= *at)) return;
   armed_for_ = at;
-  timer_.set(net::read_clocks() + (*at - net::transport_clock()));
+  timer_.set(os::read_clocks() + (*at - os::transport_clock()));
 }
 
 // A client cannot tell a locked table from a slow server, since its only connection is busy.
@@ -304,7 +304,7 @@ std::string DatabaseNode::delay() const {
 
 void DatabaseNode::check_timers() {
   if (closed_ || !std::exchange(timer_due_, false)) return;
-  const Micros now = net::transport_clock();
+  const Micros now = os::transport_clock();
   link_.expire(now);
   if (!link_.tried()) return arm(link_.deadline());  // only the connect timeout runs
   if (queries_end_ && now >= *queries_end_) fail_queries({End::unknown, Cause::timed_out});
@@ -340,10 +340,10 @@ void DatabaseNode::check(const core::Verification& facts) {
 
 void DatabaseNode::verify() {
   if (link_.connection() == nullptr) return later([this] { client().on_verified(node_, nullptr); });
-  const core::Instant sent = net::read_clocks();
+  const core::Instant sent = os::read_clocks();
   verified_at_ = sent;
   link_.connection()->execute(facts(), {}, [this, sent](const Outcome& outcome) {
-    const auto found = outcome.end == End::done ? facts_of(outcome, sent, net::read_clocks()) : std::nullopt;
+    const auto found = outcome.end == End::done ? facts_of(outcome, sent, os::read_clocks()) : std::nullopt;
     if (found && found->server != server_) return link_.cut(kReplaced);
     if (found && !found->reading.master && link_.leave_standby()) return;
     if (found && found->reading.master && !found->reading.settling && outcome.rows.front()[kFacts - 1])

@@ -17,14 +17,13 @@
 #include "lock/api/happens_before.h"
 #include "lock/api/linked_list.h"
 #include "lock/client/interface/types.h"
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 
 namespace redlock::detail {
 
 // Rounds down, so that the lock is held for at least the returned time.
 inline std::chrono::milliseconds time_until(core::Instant end) {
-  return std::max(std::chrono::floor<core::Millis>(core::remaining(end, net::read_clocks())),
-                  core::Millis{0});
+  return std::max(std::chrono::floor<core::Millis>(core::remaining(end, os::read_clocks())), core::Millis{0});
 }
 
 inline unexpected<Error> empty_lease() {

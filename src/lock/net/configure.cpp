@@ -1,12 +1,8 @@
 #include "lock/net/configure.h"
 
-#include <errno.h>  // program_invocation_short_name
-#include <limits.h>
 #include <openssl/crypto.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <functional>
 #include <optional>
 #include <string_view>
@@ -17,8 +13,8 @@
 #include "lock/config/redis_parameters.h"
 #include "lock/core/messages/holder_note.h"
 #include "lock/net/link/node_link.h"
-#include "lock/net/loop/process_id.h"
 #include "lock/net/socket/tls_context.h"
+#include "lock/os/process.h"
 #include "lock/redis/hiredis_reader.h"
 #include "redlock/node_url.h"
 
@@ -67,18 +63,12 @@ std::optional<Error> tls_error(const ClientOptions& options, const std::vector<N
   return std::nullopt;
 }
 
-std::string machine_name() {
-  std::array<char, HOST_NAME_MAX + 1> name{};
-  ::gethostname(name.data(), name.size() - 1);
-  return name.data();
-}
-
 // Returns the host, program and process id that holder notes show. They are those of this process, unless the options
 // name another one on whose behalf the client works.
 std::string identity_of(const HolderIdentity& holder, const std::string& host) {
   return core::holder_identity(holder.host.empty() ? host : holder.host,
-                               holder.program.empty() ? program_invocation_short_name : holder.program,
-                               holder.process_id == 0 ? process_id() : holder.process_id);
+                               holder.program.empty() ? os::program_name() : holder.program,
+                               holder.process_id == 0 ? os::process_id() : holder.process_id);
 }
 
 }  // namespace
@@ -107,7 +97,7 @@ expected<Configuration, Error> configure(const ClientOptions& options, bool admi
     made.host.connect_timeout = std::max(made.host.connect_timeout, options::connect_timeout_of(url));
   made.host.min_node_timeout = options.min_node_timeout;
   made.host.log = guarded(options.log, options.log_level);
-  made.client.machine = machine_name();
+  made.client.machine = os::machine_name();
   made.client.prefix = options.prefix;
   made.client.max_ttl = options.max_ttl;
   // The guard detects nodes that may have forgotten locks. Session locks need none: they end with their connection, so

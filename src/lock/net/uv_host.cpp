@@ -107,7 +107,7 @@ void UvHost::drain(End end, std::optional<core::Millis> limit) {
   end_ = std::move(end);
   client_->close();
   drain_limit_ = limit.value_or(drain_limit_);
-  drain_ = Drain{transport_clock()};
+  drain_ = Drain{os::transport_clock()};
   uv_timer_start(
       &drain_timer_, [](uv_timer_t* timer) noexcept { static_cast<UvHost*>(timer->data)->check_drained(); },
       0, kCheckEveryMs);
@@ -119,7 +119,7 @@ void UvHost::drain(End end, std::optional<core::Millis> limit) {
 void UvHost::check_drained() {
   if (!drain_) return;
   for (auto& node : nodes_) node->drop_needless();
-  const core::Micros now = transport_clock();
+  const core::Micros now = os::transport_clock();
   drain_->silence += std::min(now - std::exchange(drain_->checked_at, now), kMaxPerCheck);
   if (const auto confirmed = client_->confirmed_removals();
       std::exchange(drain_->confirmed, confirmed) != confirmed)

@@ -26,8 +26,8 @@
 #include "lock/net/configure.h"
 #include "lock/net/link/node_link.h"
 #include "lock/net/link/raw_answer.h"
-#include "lock/net/loop/clocks.h"  // IWYU pragma: export
 #include "lock/net/loop/wake_timer.h"
+#include "lock/os/clocks.h"  // IWYU pragma: export
 
 namespace redlock::net {
 
@@ -70,8 +70,8 @@ class UvHost final : public client::Host {
   [[nodiscard]] bool is_closed() const { return client_ == nullptr; }
 
   // ---- for the client
-  [[nodiscard]] core::Instant now() override { return read_clocks(); }
-  [[nodiscard]] core::Micros wall() override { return wall_clock(); }
+  [[nodiscard]] core::Instant now() override { return os::read_clocks(); }
+  [[nodiscard]] core::Micros wall() override { return os::wall_clock(); }
   [[nodiscard]] client::Random random() override { return shared_.random.draw(); }
   void subscribe(core::Waiter waiter) override;
   void wake_at(std::optional<core::Instant> at) override { wake_.set(at); }

@@ -7,8 +7,8 @@
 #include <mutex>
 #include <string>
 
-#include "lock/net/loop/clocks.h"
 #include "lock/net/socket/stream.h"
+#include "lock/os/clocks.h"
 #include "redlock/node_url.h"
 
 namespace {
@@ -53,8 +53,8 @@ TEST(Dialing, AttemptsShareALookUpThatHangs) {
     };
     Stream stream(context, {.moved = [] {}, .opened = {}, .received = {}, .failed = failed});
     const auto attempt = [&] {
-      stream.open(node, transport_clock());
-      stream.expire(transport_clock());
+      stream.open(node, os::transport_clock());
+      stream.expire(os::transport_clock());
     };
     for (int i = 0; i < 10; ++i) attempt();
     EXPECT_EQ(attempts, 10);
@@ -65,7 +65,7 @@ TEST(Dialing, AttemptsShareALookUpThatHangs) {
       EXPECT_EQ(look_ups, 1);
     }
     // The last attempt gets the answer to the first look-up.
-    stream.open(node, transport_clock() + std::chrono::minutes(1));
+    stream.open(node, os::transport_clock() + std::chrono::minutes(1));
     {
       const std::lock_guard lock(mutex);
       answers = true;

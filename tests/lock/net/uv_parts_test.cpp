@@ -12,12 +12,12 @@
 #include <string>
 #include <string_view>
 
-#include "lock/net/loop/clocks.h"
 #include "lock/net/loop/iteration_end.h"
 #include "lock/net/loop/random_pool.h"
 #include "lock/net/loop/wake_timer.h"
 #include "lock/net/socket/stream.h"
 #include "lock/net/uv_host.h"
+#include "lock/os/clocks.h"
 
 namespace redlock::net {
 namespace {
@@ -103,11 +103,11 @@ TEST_F(WakeTimerTest, WakesOnceAndNeverTooEarly) {
   core::Instant at{};
   WakeTimer timer(&loop_, lifetime_, [&] {
     ++wakes;
-    early = early || !core::passed(at, read_clocks());
+    early = early || !core::passed(at, os::read_clocks());
   });
   for (const auto wait : {milliseconds(0), milliseconds(3), milliseconds(20), milliseconds(400)}) {
     const int before = wakes;
-    at = read_clocks() + wait;
+    at = os::read_clocks() + wait;
     timer.set(at);
     EXPECT_EQ(wakes, before);
     int iterations = 0;
@@ -126,18 +126,18 @@ TEST_F(WakeTimerTest, WakesOnceAndNeverTooEarly) {
 TEST_F(WakeTimerTest, OnlyTheLastInstantCounts) {
   int wakes = 0;
   WakeTimer timer(&loop_, lifetime_, [&] { ++wakes; });
-  timer.set(read_clocks() + milliseconds(1));
+  timer.set(os::read_clocks() + milliseconds(1));
   timer.set(std::nullopt);
   drain();  // returns at once, because no timer is set
   EXPECT_EQ(wakes, 0);
-  timer.set(read_clocks() + std::chrono::hours(1));
-  timer.set(read_clocks() + milliseconds(5));
+  timer.set(os::read_clocks() + std::chrono::hours(1));
+  timer.set(os::read_clocks() + milliseconds(5));
   while (wakes == 0) uv_run(&loop_, UV_RUN_ONCE);
-  timer.set(read_clocks() + milliseconds(5));
-  timer.set(read_clocks() + milliseconds(50));
-  const auto later = read_clocks() + milliseconds(50);
+  timer.set(os::read_clocks() + milliseconds(5));
+  timer.set(os::read_clocks() + milliseconds(50));
+  const auto later = os::read_clocks() + milliseconds(50);
   while (wakes == 1) uv_run(&loop_, UV_RUN_ONCE);
-  EXPECT_LE(core::remaining(later, read_clocks()), milliseconds(1));
+  EXPECT_LE(core::remaining(later, os::read_clocks()), milliseconds(1));
   timer.close();
   drain();
 }
@@ -145,12 +145,12 @@ TEST_F(WakeTimerTest, OnlyTheLastInstantCounts) {
 TEST_F(WakeTimerTest, WakesAsSoonAsEitherClockIsThere) {
   int wakes = 0;
   WakeTimer timer(&loop_, lifetime_, [&] { ++wakes; });
-  core::Instant at = read_clocks() + std::chrono::hours(1);
-  at.raw = read_clocks().raw + milliseconds(5);
+  core::Instant at = os::read_clocks() + std::chrono::hours(1);
+  at.raw = os::read_clocks().raw + milliseconds(5);
   timer.set(at);
   while (wakes == 0) uv_run(&loop_, UV_RUN_ONCE);
-  at = read_clocks() + std::chrono::hours(1);
-  at.boot = read_clocks().boot + milliseconds(5);
+  at = os::read_clocks() + std::chrono::hours(1);
+  at.boot = os::read_clocks().boot + milliseconds(5);
   timer.set(at);
   while (wakes == 1) uv_run(&loop_, UV_RUN_ONCE);
   timer.close();
@@ -181,7 +181,7 @@ TEST_F(StreamTest, DeliversTheLastBytesBeforeAReset) {
                           .received = [&] { stream.next(heard); },
                           .failed = [&](const StreamError&) { ended = true; }});
   stream.open(*parse_node_url("redis://127.0.0.1:" + std::to_string(ntohs(ipv4.sin_port))),
-              transport_clock() + std::chrono::seconds(10));
+              os::transport_clock() + std::chrono::seconds(10));
   const auto run_until = [&](const bool& event) {
     const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
     while (!event && std::chrono::steady_clock::now() < end) uv_run(&loop_, UV_RUN_NOWAIT);
@@ -202,17 +202,17 @@ TEST_F(StreamTest, DeliversTheLastBytesBeforeAReset) {
 }
 
 TEST(Clocks, NeverGoBackwards) {
-  core::Instant last = read_clocks();
+  core::Instant last = os::read_clocks();
   for (int i = 0; i < 10000; ++i) {
-    const core::Instant now = read_clocks();
+    const core::Instant now = os::read_clocks();
     EXPECT_GE(now.boot, last.boot);
     EXPECT_GE(now.raw, last.raw);
     last = now;
   }
-  EXPECT_EQ(timer_ms(core::Micros{-1}), 0U);
-  EXPECT_EQ(timer_ms(core::Micros{1}), 1U);
-  EXPECT_EQ(timer_ms(core::Micros{1000}), 1U);
-  EXPECT_EQ(timer_ms(core::Micros{1001}), 2U);
+  EXPECT_EQ(os::timer_ms(core::Micros{-1}), 0U);
+  EXPECT_EQ(os::timer_ms(core::Micros{1}), 1U);
+  EXPECT_EQ(os::timer_ms(core::Micros{1000}), 1U);
+  EXPECT_EQ(os::timer_ms(core::Micros{1001}), 2U);
 }
 
 TEST(RandomPool, TokensAreDistinctAcrossAFork) {

@@ -5,9 +5,9 @@
 #include <memory>
 #include <utility>
 
+#include "tests/lock/client/node_host.h"
 #include "tests/model/sim/clients/agent_workload.h"
 #include "tests/model/sim/nodes/redis_model.h"
-#include "tests/lock/client/node_host.h"
 
 namespace redlock::agents {
 namespace {

@@ -110,7 +110,7 @@ Loopback::Loopback(int nodes, bool guarded) : guarded_(guarded), peers_(static_c
 }
 
 core::Instant Loopback::now() {
-  return net::read_clocks();
+  return os::read_clocks();
 }
 
 core::Micros Loopback::wall() {

@@ -7,7 +7,7 @@
 #include "databases/sql/access/facts.h"
 #include "databases/sql/access/tables.h"
 #include "lock/net/link/node_credentials.h"
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 #include "redlock/name.h"
 
 namespace redlock::sql {
@@ -58,7 +58,7 @@ void Link::attempt() {
 
 // The connect timeout does not run while the attempt waits for a credentials provider, which has its own.
 void Link::time_attempt(bool awaits_credentials) {
-  const core::Micros now = net::transport_clock();
+  const core::Micros now = os::transport_clock();
   awaits_credentials_ = awaits_credentials;
   deadline_.reset();
   if (!awaits_credentials) deadline_ = now + connections_.timeout();
@@ -79,14 +79,14 @@ const Statement& Link::facts() const {
 void Link::read_facts() {
   const bool session_locks = connections_.url().session_locks;
   if (session_locks && connection_->is_pooled()) return go_down(Cause::other, kPooled);
-  const core::Instant sent = net::read_clocks();
+  const core::Instant sent = os::read_clocks();
   connection_->execute(facts(), {}, [this, sent](const Outcome& outcome) {
     if (outcome.end == End::refused && outcome.cause == Cause::missing && !lacks_tables_)
       return on_missing_tables();
     // The tables are locked. The connect timeout limits the wait.
     if (outcome.end == End::conflict && outcome.cause == Cause::timed_out) return read_facts();
     if (outcome.end != End::done) return refuse(outcome);
-    const auto facts = facts_of(outcome, sent, net::read_clocks());
+    const auto facts = facts_of(outcome, sent, os::read_clocks());
     if (!facts) return fail(Cause::protocol, "the server status query returned no valid result");
     if (const Row& row = outcome.rows.front(); row.size() > kFacts && row[kFacts])
       return fail(Cause::other, *row[kFacts]);
@@ -96,7 +96,7 @@ void Link::read_facts() {
     tables_missing_since_.reset();
     had_tables_ = !lacks_tables_;
     tried_ = up_ = true;
-    up_since_ = net::transport_clock();
+    up_since_ = os::transport_clock();
     deadline_.reset();
     log_.connected({}, {});
     events_.up(*facts);
@@ -106,7 +106,7 @@ void Link::read_facts() {
 void Link::on_missing_tables() {
   lacks_tables_ = connections_.read_only();
   if (lacks_tables_) return read_facts();
-  const core::Micros now = net::transport_clock();
+  const core::Micros now = os::transport_clock();
   if (!tables_missing_since_) tables_missing_since_ = now;
   if (had_tables_ && now - *tables_missing_since_ < kRestoreTime) return fail(Cause::not_connected, kDropped);
   create_tables(*connection_, driver_, [this](const Outcome& created) {
@@ -126,7 +126,7 @@ void Link::fail(Cause cause, const std::string& text) {
   connections_.use_next_host();
   if (++failed_hosts_ % connections_.hosts() == 0) return go_down(cause, std::exchange(failures_, {}));
   drop_connection();
-  deadline_ = net::transport_clock();
+  deadline_ = os::transport_clock();
   events_.moved();
 }
 
@@ -147,7 +147,7 @@ void Link::cut(const std::string& why) {
 }
 
 void Link::go_down(Cause cause, const std::string& text) {
-  const core::Micros now = net::transport_clock();
+  const core::Micros now = os::transport_clock();
   const std::string why = one_line(text);
   const bool was_up = std::exchange(up_, false);
   tried_ = true;

@@ -10,7 +10,7 @@
 
 #include "databases/sql/access/facts.h"
 #include "databases/sql/access/tables.h"
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 
 namespace redlock::sql {
 namespace {
@@ -108,7 +108,7 @@ void SessionLocks::begin(Lock wanted, Answered done) {
   auto lock = std::make_unique<Lock>(std::move(wanted));
   if (auto error = connect(*lock)) return answer_later(done, refused(std::move(*error)));
   lock->done = std::move(done);
-  lock->until = net::read_clocks() + answer_time_;
+  lock->until = os::read_clocks() + answer_time_;
   take(*locks_.emplace_back(std::move(lock)));
   set_timer();
 }
@@ -152,7 +152,7 @@ void SessionLocks::on_taken(Lock& lock, const Outcome& outcome) {
 
 void SessionLocks::wait(Lock& lock) {
   lock.state = State::waiting;
-  lock.until = net::read_clocks() + lock.enter->stay;
+  lock.until = os::read_clocks() + lock.enter->stay;
   lock.connection->execute(dialect_.wait, {Bytes{lock.key}, kMaxWait.count()},
                            [this, &lock](const Outcome& outcome) { on_waited(lock, outcome); });
   set_timer();
@@ -165,7 +165,7 @@ void SessionLocks::on_waited(Lock& lock, const Outcome& outcome) {
   if (outcome.end != End::done) return drop(lock, failure(outcome));
   if (!says(outcome, "1")) return wait(lock);
   lock.state = State::counting;
-  lock.until = net::read_clocks() + answer_time_;
+  lock.until = os::read_clocks() + answer_time_;
   confirm(lock, lock.ttl, [this, &lock] { count(lock, true); });
   set_timer();
 }
@@ -208,7 +208,7 @@ void SessionLocks::count(Lock& lock, bool may_create) {
 
 void SessionLocks::won(Lock& lock) {
   lock.state = State::held;
-  lock.until = net::read_clocks() + lock.ttl;
+  lock.until = os::read_clocks() + lock.ttl;
   set_timer();
   if (const Answered done = std::exchange(lock.done, nullptr)) {
     core::Reply reply{ReplyKind::granted};
@@ -223,7 +223,7 @@ void SessionLocks::renew(Lock& lock, const core::EnterRequest& enter, Answered d
   if (lock.state == State::waiting) {
     lock.enter = enter;
     lock.proposal = enter.proposal;
-    lock.until = net::read_clocks() + enter.stay;
+    lock.until = os::read_clocks() + enter.stay;
     set_timer();
   }
   answer_later(done, held());
@@ -233,10 +233,10 @@ void SessionLocks::renew(Lock& lock, const core::EnterRequest& enter, Answered d
 
 void SessionLocks::extend(Lock& lock, Millis ttl, Answered done) {
   // An extension never shortens a lease, so the server's idle timeout must cover the rest of the present lease.
-  const auto left = std::chrono::ceil<Millis>(core::remaining(lock.until, net::read_clocks()));
+  const auto left = std::chrono::ceil<Millis>(core::remaining(lock.until, os::read_clocks()));
   lock.done = std::move(done);
   confirm(lock, std::max(ttl, left), [this, &lock, ttl] {
-    const core::Instant now = net::read_clocks();
+    const core::Instant now = os::read_clocks();
     lock.until = core::later(lock.until, now + ttl, now);
     set_timer();
     core::Reply reply{ReplyKind::granted};
@@ -267,7 +267,7 @@ void SessionLocks::raise(Lock& lock, const core::RaiseRequest& request, Answered
 void SessionLocks::give(Lock& lock, Answered done) {
   lock.state = State::leaving;
   lock.done = std::move(done);
-  lock.until = net::read_clocks() + answer_time_;
+  lock.until = os::read_clocks() + answer_time_;
   set_timer();
   lock.connection->execute(dialect_.give, {Bytes{lock.key}}, [this, &lock](const Outcome& outcome) {
     if (!says(outcome, "1")) return drop(lock, missing());
@@ -321,7 +321,7 @@ void SessionLocks::keep(const Lock& lock) {
   connection->when_ended([this, raw = connection.get()](Cause, const std::string&) {
     std::erase_if(idle_, [raw](const Idle& idle) { return idle.connection.get() == raw; });
   });
-  idle_.push_back({std::move(connection), net::read_clocks() + kIdle});
+  idle_.push_back({std::move(connection), os::read_clocks() + kIdle});
   set_timer();
 }
 
@@ -330,7 +330,7 @@ void SessionLocks::answer_later(const Answered& done, LockReply answer) {
 }
 
 void SessionLocks::set_timer() {
-  const core::Instant now = net::read_clocks();
+  const core::Instant now = os::read_clocks();
   std::optional<core::Instant> first;
   const auto also = [&](core::Instant at) { first = first ? core::sooner(*first, at, now) : at; };
   for (const auto& lock : locks_) also(lock->until);
@@ -342,7 +342,7 @@ void SessionLocks::set_timer() {
 // answer.
 void SessionLocks::on_timer() {
   connections_.tidy();
-  const core::Instant now = net::read_clocks();
+  const core::Instant now = os::read_clocks();
   const auto is_over = [now](const auto& lock) { return core::passed(lock->until, now); };
   for (auto over = std::find_if(locks_.begin(), locks_.end(), is_over); over != locks_.end();
        over = std::find_if(locks_.begin(), locks_.end(), is_over))

@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "agent/storage/core/value_request.h"
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 
 namespace redlock::sql {
 namespace {
@@ -54,12 +54,12 @@ void Cleaner::begin() {
   auto opened = link_.connections().open(std::move(events));
   if (!opened) return debt_.forgive();
   connection_ = std::move(*opened);
-  timer_.set(net::read_clocks() + kPageTimeout);
+  timer_.set(os::read_clocks() + kPageTimeout);
 }
 
 void Cleaner::next_page() {
   if (!debt_.is_due()) return end();
-  timer_.set(net::read_clocks() + kPageTimeout);
+  timer_.set(os::read_clocks() + kPageTimeout);
   const auto done = [this](Swept swept) {
     if (swept != Swept::page) debt_.forgive();
     next_page();
@@ -70,7 +70,7 @@ void Cleaner::next_page() {
 void Cleaner::end() {
   if (connection_) link_.connections().close(std::move(connection_));
   pauses_ = true;
-  timer_.set(net::read_clocks() + kCleanerPause);
+  timer_.set(os::read_clocks() + kCleanerPause);
 }
 
 void Cleaner::close() {

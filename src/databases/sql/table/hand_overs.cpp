@@ -3,7 +3,7 @@
 #include <variant>
 
 #include "databases/sql/table/hand_over_text.h"
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 
 namespace redlock::sql {
 
@@ -54,7 +54,7 @@ void HandOvers::on_request(const std::string& key, core::Request& request) {
   if (!subscribed_ || !asks_) return;
   if (auto* heartbeat = std::get_if<core::EnterRequest>(&request); heartbeat != nullptr && !listens_)
     heartbeat->polls = true;
-  inquiries_.on_request(key, request, net::transport_clock());
+  inquiries_.on_request(key, request, os::transport_clock());
 }
 
 void HandOvers::on_answer(const std::string& key, const core::Request& request, const LockReply& answer,
@@ -63,7 +63,7 @@ void HandOvers::on_answer(const std::string& key, const core::Request& request, 
   if (heartbeat == nullptr) return;
   const core::Reply& reply = answer.reply;
   if (reply.kind == ReplyKind::held || reply.kind == ReplyKind::missing)
-    return inquiries_.on_refusal(key, *heartbeat, reply, net::transport_clock());
+    return inquiries_.on_refusal(key, *heartbeat, reply, os::transport_clock());
   if (reply.kind != ReplyKind::granted) return;  // the client's next heartbeat finds out more
   inquiries_.end(key, heartbeat->token);
   if (repeated && answer.facts)

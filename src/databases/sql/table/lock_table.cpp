@@ -15,7 +15,7 @@
 #include "databases/sql/table/row_update.h"
 #include "databases/sql/table/value_call.h"
 #include "lock/core/base/hex.h"
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 
 namespace redlock::sql {
 namespace {
@@ -109,7 +109,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
   using Next = void (Call::*)(const Outcome&);
 
   void execute(const Statement& statement, Parameters parameters, Next next) {
-    sent_ = net::read_clocks();
+    sent_ = os::read_clocks();
     connection_.execute(statement, std::move(parameters), [self = shared_from_this(), next](Outcome outcome) {
       if (outcome.end == End::done) return (*self.*next)(outcome);
       if (outcome.end == End::conflict && ++self->tries_ < kMaxTries) return self->read();
@@ -130,7 +130,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     if (outcome.rows.empty()) return read();
     const Row& row = outcome.rows.front();
     LockReply answer{{ReplyKind::granted}};
-    answer.facts = read_facts(row, sent_, net::read_clocks());
+    answer.facts = read_facts(row, sent_, os::read_clocks());
     if (!answer.facts) return done_(strange());
     const auto* acquire = std::get_if<core::AcquireRequest>(&request_);
     if (acquire != nullptr && acquire->proposal != core::kNoFencing)
@@ -154,7 +154,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
   void read() { execute(dialect_.read, {Bytes{key_}}, &Call::on_read); }
 
   void on_read(const Outcome& outcome) {
-    answer_.facts = facts_of(outcome, sent_, net::read_clocks());
+    answer_.facts = facts_of(outcome, sent_, os::read_clocks());
     if (!answer_.facts) return done_(strange());
     if (table_.server_ && answer_.facts->server != *table_.server_)
       return done_({{ReplyKind::failed, Cause::unverified}, {}, answer_.facts});
@@ -165,7 +165,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     if (!update) return finish();
     // Give up storing the queue entry. The next heartbeat stores it, at the same position in the queue.
     if (only_waits_ && tries_ > 0 && update->statement == &dialect_.write &&
-        core::elapsed(began_, net::read_clocks()) > kWaiterYields)
+        core::elapsed(began_, os::read_clocks()) > kWaiterYields)
       return finish();
     execute(*update->statement, std::move(update->parameters), &Call::on_written);
   }
@@ -224,7 +224,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
   const std::string key_;
   const Answered done_;
   core::Instant sent_;  // when the latest statement was sent
-  const core::Instant began_ = net::read_clocks();
+  const core::Instant began_ = os::read_clocks();
   int tries_ = 0;
   bool only_waits_ = false;
   LockReply answer_;  // valid once the row is written
@@ -259,11 +259,11 @@ void LockTable::execute(Connection& connection, const core::Request& request, co
 
 void LockTable::read_hand_over(Connection& connection, const std::string& key,
                                const core::HandOverMessage& message, Answered done) {
-  const core::Instant sent = net::read_clocks();
+  const core::Instant sent = os::read_clocks();
   connection.execute(dialect_.read, {Bytes{key}}, [=, this, done = std::move(done)](const Outcome& outcome) {
     if (outcome.end != End::done) return done(failure(outcome));
     LockReply answer{{ReplyKind::held, Cause::held}};
-    answer.facts = facts_of(outcome, sent, net::read_clocks());
+    answer.facts = facts_of(outcome, sent, os::read_clocks());
     if (!answer.facts) return done(failure(outcome));
     const auto now = std::chrono::floor<core::Millis>(answer.facts->reading.node_time);
     auto row = read_row(outcome.rows.front(), now);

@@ -13,7 +13,7 @@
 #include "databases/sql/table/row.h"
 #include "databases/sql/table/row_update.h"
 #include "lock/core/base/hex.h"
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 
 namespace redlock::sql {
 namespace {
@@ -69,7 +69,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
                      {index_prefix(request_.range.first),
                       index_prefix(request_.range.first + request_.range.count), kMaxIndexRows},
                      &ValueCall::on_index);
-    sent_ = net::read_clocks();
+    sent_ = os::read_clocks();
     execute(
         dialect_.read_value,
         {Bytes{key_}, request_.token == Token{} ? Parameter(nullptr) : Parameter(token_), counter_note(key_)},
@@ -127,7 +127,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   void on_read(const Outcome& outcome) {
     Row cells = outcome.rows.empty() ? Row() : outcome.rows.front();
     answer_.facts =
-        cells.size() > kFacts + kNoteColumns ? read_facts(cells, sent_, net::read_clocks()) : std::nullopt;
+        cells.size() > kFacts + kNoteColumns ? read_facts(cells, sent_, os::read_clocks()) : std::nullopt;
     if (!answer_.facts)
       return done_({{core::ReplyKind::unknown, Cause::protocol},
                     "the query result does not include the server status"});

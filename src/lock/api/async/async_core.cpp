@@ -27,7 +27,7 @@ struct AsyncCore::Waiting {
 };
 
 AsyncCore::AsyncCore(uv_loop_t* loop, ClientOptions options, net::Configuration configuration)
-    : process_(net::process_id()), options_(std::move(options)), host_(loop, std::move(configuration)) {}
+    : process_(os::process_id()), options_(std::move(options)), host_(loop, std::move(configuration)) {}
 
 std::shared_ptr<AsyncCore> AsyncCore::start(uv_loop_t* loop, ClientOptions options,
                                             net::Configuration configuration) {

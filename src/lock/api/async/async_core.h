@@ -15,8 +15,8 @@
 #include <vector>
 
 #include "lock/api/leases.h"
-#include "lock/net/loop/process_id.h"
 #include "lock/net/uv_host.h"
+#include "lock/os/process.h"
 #include "redlock/async_client.h"
 
 namespace redlock::detail {
@@ -36,7 +36,7 @@ class AsyncCore : public std::enable_shared_from_this<AsyncCore> {
 
   [[nodiscard]] const ClientOptions& options() const { return options_; }
   // Also true in a child after fork: the child must not use its copy of the parent's client.
-  [[nodiscard]] bool closing() const { return leases_.is_closed() || net::process_id() != process_; }
+  [[nodiscard]] bool closing() const { return leases_.is_closed() || os::process_id() != process_; }
 
   expected<AsyncCall, Error> acquire(std::string_view name, AcquireOptions&& options, const LockMode& mode,
                                      AsyncClient::AcquireCallback done);

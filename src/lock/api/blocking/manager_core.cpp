@@ -15,8 +15,8 @@
 #include "lock/api/blocking/loop_side.h"
 #include "lock/api/blocking/observer_thread.h"
 #include "lock/net/engine.h"
-#include "lock/net/loop/process_id.h"
 #include "lock/os/calling_thread.h"
+#include "lock/os/process.h"
 
 namespace redlock::detail {
 namespace {
@@ -70,7 +70,7 @@ Error closed_error() {
   return Error{ErrorCode::closed, "the lock manager was destroyed or belongs to another process", {}, {}};
 }
 
-ManagerCore::ManagerCore(ClientOptions options) : options_(std::move(options)), process_(net::process_id()) {}
+ManagerCore::ManagerCore(ClientOptions options) : options_(std::move(options)), process_(os::process_id()) {}
 
 expected<std::shared_ptr<ManagerCore>, Error> ManagerCore::start(ClientOptions options) {
   auto core = std::make_shared<ManagerCore>(std::move(options));
@@ -99,7 +99,7 @@ expected<std::shared_ptr<ManagerCore>, Error> ManagerCore::start(ClientOptions o
 }
 
 bool ManagerCore::in_own_process() const {
-  return net::process_id() == process_;
+  return os::process_id() == process_;
 }
 
 std::optional<Error> ManagerCore::ask(Call& call, const std::stop_token& stop) {

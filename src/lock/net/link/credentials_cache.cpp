@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "lock/config/token_expiry.h"
-#include "lock/net/loop/clocks.h"
-#include "lock/net/loop/process_id.h"
+#include "lock/os/clocks.h"
+#include "lock/os/process.h"
 #include "lock/os/thread.h"
 #include "redlock/duration.h"
 #include "redlock/name.h"

@@ -38,7 +38,9 @@ struct HostConfig {
 };
 
 struct HostContext : HostConfig, StreamContext {
-  explicit HostContext(HostConfig config = {}) : HostConfig(std::move(config)) { tls = TlsContext(tls_options); }
+  explicit HostContext(HostConfig config = {}) : HostConfig(std::move(config)) {
+    tls = TlsContext(tls_options);
+  }
 
   IterationEnd* iteration_end = nullptr;
   client::Client* client = nullptr;  // the links report their events to it

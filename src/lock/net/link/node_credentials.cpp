@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 
 namespace redlock::net {
 
@@ -60,7 +60,7 @@ void NodeCredentials::poll() {
   uv_update_time(shared_.loop);
   uv_timer_start(
       timer_, [](uv_timer_t* timer) noexcept { static_cast<NodeCredentials*>(timer->data)->poll(); },
-      timer_ms(state.poll_at - transport_clock()), 0);
+      os::timer_ms(state.poll_at - os::transport_clock()), 0);
   const bool changed = std::exchange(latest_, state.login) != state.login;
   if (state.usable && !state.error.empty()) warn(state.error + "; still using the previous credentials");
   if (!done_) {

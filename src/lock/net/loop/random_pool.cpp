@@ -8,7 +8,7 @@
 #include <cstring>
 
 #include "lock/core/base/assert.h"
-#include "lock/net/loop/process_id.h"
+#include "lock/os/process.h"
 
 namespace redlock::net {
 
@@ -23,7 +23,7 @@ void RandomPool::refill() {
 }
 
 std::uint64_t RandomPool::bits() {
-  if (const pid_t me = process_id(); me != owner_) {
+  if (const pid_t me = os::process_id(); me != owner_) {
     owner_ = me;
     used_ = bytes_.size();
   }

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 
 namespace redlock::net {
 
@@ -24,19 +24,19 @@ void WakeTimer::set(std::optional<core::Instant> at) {
 void WakeTimer::arm() {
   auto* handle = reinterpret_cast<uv_handle_t*>(&timer_);
   if (uv_is_closing(handle) != 0) return;
-  const core::Micros left = std::clamp<core::Micros>(core::remaining(*at_, read_clocks()), core::Micros{0},
-                                                     core::Micros{kMaxBlind});
-  const core::Micros target = transport_clock() + left;
+  const core::Micros left = std::clamp<core::Micros>(core::remaining(*at_, os::read_clocks()),
+                                                     core::Micros{0}, core::Micros{kMaxBlind});
+  const core::Micros target = os::transport_clock() + left;
   if (uv_is_active(handle) != 0 && armed_for_ <= target) return;
   armed_for_ = target;
   uv_timer_start(
       &timer_, [](uv_timer_t* timer) noexcept { static_cast<WakeTimer*>(timer->data)->on_timer(); },
-      timer_ms(left), 0);
+      os::timer_ms(left), 0);
 }
 
 void WakeTimer::on_timer() {
   if (!at_) return;
-  if (!core::passed(*at_, read_clocks())) return arm();
+  if (!core::passed(*at_, os::read_clocks())) return arm();
   at_.reset();
   wake_();
 }

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "lock/net/loop/clocks.h"
 #include "lock/net/redis/connection.h"
+#include "lock/os/clocks.h"
 
 namespace redlock::net {
 namespace {
@@ -59,7 +59,7 @@ void ClusterSurvey::expire(core::Micros now) {
 void ClusterSurvey::choose_witnesses() {
   members_.update();
   std::vector<NodeUrl::Endpoint> wanted = members_.addresses();
-  const core::Micros now = transport_clock();
+  const core::Micros now = os::transport_clock();
   std::erase_if(dismissed_, [now](const auto& old) { return old->heard_at + kKeepDismissed < now; });
   for (auto& witness : witnesses_) {
     if (std::erase(wanted, witness->address) > 0) continue;
@@ -86,7 +86,7 @@ void ClusterSurvey::ask(Witness& witness) {
   std::string resp;
   redis::append_command(resp, {"CLUSTER", "NODES"});
   witness.connection->raw(resp, 1, std::max(shared_.connect_timeout, kSurveyEvery),
-                          [this, &witness, asked = read_clocks()](const RawAnswer& answer) {
+                          [this, &witness, asked = os::read_clocks()](const RawAnswer& answer) {
                             on_answer(witness, asked, answer);
                           });
 }
@@ -104,7 +104,7 @@ void ClusterSurvey::on_answer(Witness& witness, core::Instant asked, const RawAn
   witness.view = redis::read_cluster_view(value.text);
   if (!witness.view) return on_failure(witness, Cause::protocol, "unexpected reply to CLUSTER NODES");
   witness.failure.reset();
-  witness.heard_at = transport_clock();
+  witness.heard_at = os::transport_clock();
   witness.unpublished = asked;
   members_.answered(witness.address, witness.view->roster());
 }

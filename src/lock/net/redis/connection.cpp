@@ -3,8 +3,8 @@
 
 #include <utility>
 
-#include "lock/net/loop/clocks.h"
 #include "lock/net/redis/slot.h"
+#include "lock/os/clocks.h"
 #include "lock/redis/guard_wire.h"
 
 namespace redlock::net {
@@ -103,7 +103,7 @@ void Connection::drop_needless() {
 void Connection::check_timers() {
   if (!timer_due_ || state_ == State::closed) return;
   timer_due_ = false;
-  const Micros now = transport_clock();
+  const Micros now = os::transport_clock();
   switch (state_) {
     case State::locating:
       locator_.expire(now);
@@ -160,12 +160,12 @@ void Connection::flush() {
   if (!pipeline_.out().empty()) {
     // Start the timeouts even if the kernel cannot accept the bytes yet. A node that does not read must time
     // out like a node that does not answer.
-    pipeline_.sent(transport_clock());
+    pipeline_.sent(os::transport_clock());
     write(pipeline_.out());
     arm(pipeline_.next_deadline());
   }
   if (!stream_.has_write_failed() || write_failed_) return;
-  write_failed_ = transport_clock();
+  write_failed_ = os::transport_clock();
   arm(*write_failed_ + kReadAfterFailure);
 }
 
@@ -186,7 +186,7 @@ void Connection::arm(std::optional<Micros> at) {
     self.armed_for_.reset();
     self.check_timers_soon();
   };
-  uv_timer_start(&timer_, on_timer, timer_ms(*at - transport_clock()), 0);
+  uv_timer_start(&timer_, on_timer, os::timer_ms(*at - os::transport_clock()), 0);
 }
 
 void Connection::check_timers_soon() {
@@ -215,15 +215,15 @@ void Connection::connect(std::optional<Failure> failure) {
   if (failure) return go_down(std::move(*failure));
   state_ = State::connecting;
   // Calls wait for the first attempt, so it keeps the connect timeout. Later handshakes may take longer.
-  stream_.open(locator_.address(), transport_clock() + shared_.connect_timeout,
+  stream_.open(locator_.address(), os::transport_clock() + shared_.connect_timeout,
                tried_ ? reconnect_.handshake_timeout(shared_.connect_timeout) : core::Millis{0});
 }
 
 void Connection::log_in() {
   auto hello = login_.begin(handshake_);
   if (!hello) return go_down(std::move(hello.error()));
-  handshake_sent_ = transport_clock();
-  hello_sent_ = read_clocks();
+  handshake_sent_ = os::transport_clock();
+  hello_sent_ = os::read_clocks();
   write(*hello);
 }
 
@@ -247,7 +247,7 @@ void Connection::on_ready() {
     return go_down({unknown(Cause::no_owner), "this address now belongs to another cluster member"});
   state_ = State::up;
   tried_ = true;
-  up_since_ = transport_clock();
+  up_since_ = os::transport_clock();
   probe_.connected(up_since_);
   reconnect_.connected();
   pipeline_.rtt().sample(up_since_ - handshake_sent_);
@@ -259,7 +259,7 @@ void Connection::on_ready() {
   verification_ = handshake_.verification();
   verification_.reading.sent = hello_sent_;
   pipeline_.verified_at(hello_sent_);
-  verification_.reading.received = read_clocks();
+  verification_.reading.received = os::read_clocks();
   up_event_due_ = true;
   shared_.iteration_end->request();
   locator_.connected();
@@ -274,7 +274,7 @@ void Connection::renew_login() {
 // ---- replies and failures --------------------------------------------------------------------------------
 
 void Connection::on_received() {
-  const Micros now = transport_clock();
+  const Micros now = os::transport_clock();
   probe_.heard(now);
   while (state_ == State::connecting || state_ == State::up) {
     redis::Value& value = state_ == State::connecting ? value_ : pipeline_.slot();
@@ -337,7 +337,7 @@ void Connection::on_protocol_error(const std::string& problem) {
 }
 
 void Connection::go_down(Failure failure) {
-  const Micros now = transport_clock();
+  const Micros now = os::transport_clock();
   const bool was_up = state_ == State::up;
   if (was_up && pipeline_.awaits_answers() && handshake_.identity().client_id != 0)
     leftover_ = handshake_.identity();

@@ -4,8 +4,8 @@
 #include <chrono>
 #include <utility>
 
-#include "lock/net/loop/clocks.h"
 #include "lock/net/redis/slot.h"
+#include "lock/os/clocks.h"
 
 namespace redlock::net {
 
@@ -37,7 +37,7 @@ void MasterLocator::locate(Done done) {
   if (slot_ != nullptr) return locate_owner(std::move(done));
   if (!has_sentinels()) return done(std::nullopt);
   address_.host.clear();
-  asked_at_ = transport_clock();
+  asked_at_ = os::transport_clock();
   query_.ask(asked_at_ + shared_.connect_timeout, [this, done = std::move(done)](SentinelAnswer found) {
     if (!found.master) {
       const bool definite = found.cause == Cause::authentication || found.cause == Cause::permission;
@@ -91,7 +91,7 @@ void MasterLocator::on_replica() {
 
 void MasterLocator::end_iteration() {
   if (slot_ != nullptr && (locating_ || !slot_->watch.is_unrivalled(member_)))
-    follow_owner(transport_clock());
+    follow_owner(os::transport_clock());
   if (std::exchange(is_replica_, false))
     events_.leave({{ReplyKind::failed, Cause::read_only, core::kNoTimeLeft}, "the server is now a replica"});
 }
@@ -143,7 +143,7 @@ void MasterLocator::cancel() {
 void MasterLocator::locate_owner(Done done) {
   address_.host.clear();
   locating_ = std::move(done);
-  const core::Micros now = transport_clock();
+  const core::Micros now = os::transport_clock();
   // Only answers from now on show where the owner is: a stranger may have taken over its address.
   asked_at_ = now;
   // A first search connects twice: to a member, and then to the masters that it names.
@@ -160,7 +160,7 @@ void MasterLocator::follow_owner(core::Micros now) {
   // The time that the witnesses wait for a credentials provider does not count.
   const bool delayed = locating_ && !survey.delay().empty();
   if (std::exchange(was_delayed_, delayed) || delayed) ask_at_ = now + 2 * shared_.connect_timeout;
-  const auto owner = slot_->watch.owner(read_clocks());
+  const auto owner = slot_->watch.owner(os::read_clocks());
   const auto address = owner && (locating_ || *owner != member_) && survey.is_usable()
                            ? survey.address_of(*owner, asked_at_)
                            : std::nullopt;

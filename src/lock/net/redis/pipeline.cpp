@@ -8,7 +8,7 @@
 #include "lock/core/base/assert.h"
 #include "lock/core/guard/guard.h"
 #include "lock/core/messages/needless.h"
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 #include "lock/redis/scripts.h"
 
 namespace redlock::net {
@@ -134,7 +134,7 @@ void Pipeline::push_check() {
   pending.full_script = pending.timed_out = false;
   pending.sent = Micros{0};
   pending.timeout = *std::exchange(vote_cap_, std::nullopt);
-  pending.asked = read_clocks();
+  pending.asked = os::read_clocks();
   ++unsent_;
   const bool whole = on_verified_ && core::elapsed(verified_at_, pending.asked) > core::Guard::kVerifyAgain;
   pending.replies = whole ? redis::kVerificationReplies : redis::check_replies(sections_);

@@ -2,8 +2,8 @@
 #include <iterator>
 #include <utility>
 
-#include "lock/net/loop/clocks.h"
 #include "lock/net/redis/pipeline.h"
+#include "lock/os/clocks.h"
 #include "lock/redis/scripts.h"
 
 namespace redlock::net {
@@ -107,7 +107,7 @@ void Pipeline::finish_check() {
   }
   core::Reading& reading = found->reading;
   reading.sent = pending_.front().asked;
-  reading.received = read_clocks();
+  reading.received = os::read_clocks();
   const bool whole = pending_.front().replies == redis::kVerificationReplies;
   pop();
   // Empty votes_ before the callbacks run. A callback may end the connection, and fail_all() then answers

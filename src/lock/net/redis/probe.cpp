@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 
 namespace redlock::net {
 
@@ -47,7 +47,7 @@ void Probe::on_received() {
 
 void Probe::finish(bool has_answered) {
   stream_.close();
-  const core::Micros now = transport_clock();
+  const core::Micros now = os::transport_clock();
   has_answered ? silence_.answered(now) : silence_.unanswered(now, shared_.random.bits());
   events_.check_soon();
 }

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "lock/core/guard/guard.h"
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 #include "lock/redis/guard_wire.h"
 #include "lock/redis/holder_note.h"
 #include "lock/redis/other_databases.h"
@@ -106,7 +106,7 @@ Subscription::Events RedisNode::subscription_events() {
     connection_.raw(resp, 1, timeout, std::move(done));
   };
   events.hand_over = [this](redis::HeardHandOver heard) {
-    if (heard.reading) heard.reading->received = read_clocks();
+    if (heard.reading) heard.reading->received = os::read_clocks();
     if (heard.reading && slot_) slot_->watch.complete(*heard.reading);
     if (heard.reading && receipt_ && std::ranges::count(heard.receipted_spaces, receipt_->space) == 0)
       heard.reading->failed = Cause::unverified;
@@ -144,7 +144,7 @@ void RedisNode::send(const client::RequestTag& tag, const core::Request& request
 // Asks the node for everything that the guard needs to know about it. If this fails, the guard tries again
 // after a second, or with the next votes.
 void RedisNode::verify() {
-  const core::Instant sent = read_clocks();
+  const core::Instant sent = os::read_clocks();
   if (!receipt_) connection_.verified_at(sent);
   raw(redis::verification_commands(tag()), redis::kVerificationReplies, core::Guard::kVerifyEvery,
       [this, sent](const RawAnswer& answer) {
@@ -156,7 +156,7 @@ void RedisNode::verify() {
         }
         if (found->reading.failed == Cause::none && !found->reading.master) connection_.on_replica();
         found->reading.sent = sent;
-        found->reading.received = read_clocks();
+        found->reading.received = os::read_clocks();
         on_verified(*found);
       });
 }
@@ -165,10 +165,10 @@ void RedisNode::read_clock() {
   std::string resp;
   redis::append_command(resp, {"TIME"});
   core::Reading reading;
-  reading.sent = read_clocks();
+  reading.sent = os::read_clocks();
   raw(resp, 1, core::Guard::kVerifyEvery, [this, reading](const RawAnswer& answer) mutable {
     const auto time = answer.cause == Cause::none ? redis::read_time(answer.values.front()) : std::nullopt;
-    reading.received = read_clocks();
+    reading.received = os::read_clocks();
     reading.node_time = time.value_or(core::Micros{0});
     client().on_clock_read(node_, time ? &reading : nullptr);
   });

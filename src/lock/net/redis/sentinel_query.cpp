@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 
 namespace redlock::net {
 
@@ -42,13 +42,13 @@ SentinelQuery::SentinelQuery(HostContext& shared, const NodeUrl& url, const std:
 void SentinelQuery::ask(Micros limit, Done done) {
   done_ = std::move(done);
   limit_ = limit;
-  share_ = (limit - transport_clock()) / std::ssize(dialogues_);
+  share_ = (limit - os::transport_clock()) / std::ssize(dialogues_);
   begun_ = 0;
   begin_next();
 }
 
 void SentinelQuery::begin_next() {
-  next_at_ = transport_clock() + share_;
+  next_at_ = os::transport_clock() + share_;
   dialogues_[begun_++]->begin(limit_);
 }
 

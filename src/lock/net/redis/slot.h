@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "lock/core/guard/slot_watch.h"
-#include "lock/net/loop/clocks.h"
 #include "lock/net/redis/cluster_survey.h"
+#include "lock/os/clocks.h"
 #include "lock/redis/cluster/tag.h"
 
 namespace redlock::net {
@@ -15,7 +15,7 @@ struct Slot {
   Slot(ClusterSurvey& of, std::string_view name)
       : number(core::slot_of(name)), survey(of), watch(number), tag(name) {
     survey.listen([this](const redis::ClusterView& view, core::Instant asked) {
-      watch.heard(view.about(number, asked), read_clocks());
+      watch.heard(view.about(number, asked), os::read_clocks());
     });
   }
   Slot(const Slot&) = delete;

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "lock/core/base/assert.h"
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 #include "lock/redis/cluster/tag.h"
 
 namespace redlock::net {
@@ -72,11 +72,11 @@ void Subscription::subscribe() {
 // next connection tries again.
 void Subscription::on_refusal(const RawAnswer& answer, std::string_view what) {
   asked_ = false;
-  if (!ask_again_at_) ask_again_at_ = transport_clock() + kAskAgain;
+  if (!ask_again_at_) ask_again_at_ = os::transport_clock() + kAskAgain;
   if (answer.cause != Cause::none) return;
   const redis::Value& said = answer.values.front();
   if (redis::cause_of_error(said.text) == Cause::no_owner) {
-    ask_again_at_ = transport_clock() + kAskAgain / 20;
+    ask_again_at_ = os::transport_clock() + kAskAgain / 20;
     return;
   }
   const bool is_error = said.type == redis::Value::Type::error;
@@ -104,7 +104,7 @@ bool Subscription::on_push(const redis::Value& value) {
   if (items.size() != 3 || channel_.empty() || redis::without_tag(items[1].text) != channel_) return false;
   if (items[0].text == "sunsubscribe") {  // the slot has left this server, and may come back
     set(false);
-    ask_again_at_ = transport_clock();
+    ask_again_at_ = os::transport_clock();
     return true;
   }
   if (items[0].text != "message" && items[0].text != "smessage") return false;
@@ -118,7 +118,7 @@ bool Subscription::on_push(const redis::Value& value) {
 }
 
 void Subscription::end_iteration() {
-  if (!ask_again_at_ || transport_clock() < *ask_again_at_) return;
+  if (!ask_again_at_ || os::transport_clock() < *ask_again_at_) return;
   ask_again_at_.reset();
   ask();
 }

@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 #include "lock/os/descriptors.h"
 
 namespace redlock::net {
@@ -76,7 +76,7 @@ void Stream::on_looked_up(const os::Found& found) {
 
 void Stream::try_next_address() {
   while (!addresses_.empty()) {
-    const core::Micros now = transport_clock();
+    const core::Micros now = os::transport_clock();
     deadline_ = now + (limit_ - now) / std::ssize(addresses_);
     const int status = connect(addresses_.front());
     addresses_.erase(addresses_.begin());
@@ -115,7 +115,7 @@ void Stream::on_connected() {
   }
   is_connected_ = true;
   decoder_.emplace();
-  deadline_ = std::max(limit_, transport_clock() + min_handshake_);
+  deadline_ = std::max(limit_, os::transport_clock() + min_handshake_);
   poll(UV_READABLE);
   events_.moved();
   if (!tls_) return events_.opened();

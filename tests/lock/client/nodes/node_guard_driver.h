@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "lock/client/nodes/node_guard.h"
+#include "tests/lock/client/node_host.h"
 #include "tests/lock/core/shorthand.h"
 #include "tests/support/mentions.h"
-#include "tests/lock/client/node_host.h"
 
 namespace redlock::client::test {
 

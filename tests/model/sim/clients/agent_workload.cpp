@@ -17,7 +17,7 @@ namespace {
 constexpr Millis kKeepsTtl{-1};
 
 keeper::Arguments set_command(const std::string& name, const std::string& value, const char* condition,
-                          Millis ttl) {
+                              Millis ttl) {
   if (ttl == keeper::kEndless) return {"SET", name, value, condition};
   if (ttl == kKeepsTtl) return {"SET", name, value, condition, "KEEPTTL"};
   return {"SET", name, value, condition, "PX", std::to_string(ttl.count())};

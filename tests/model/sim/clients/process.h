@@ -22,13 +22,13 @@
 #include "lock/client/interface/host.h"
 #include "lock/client/nodes/silence.h"
 #include "lock/core/vote/rtt.h"
+#include "tests/lock/client/node_host.h"
 #include "tests/model/sim/clients/observer.h"
 #include "tests/model/sim/nodes/cluster.h"
 #include "tests/model/sim/nodes/server.h"
 #include "tests/model/sim/nodes/subscription.h"
 #include "tests/model/sim/world/clock.h"
 #include "tests/model/sim/world/world.h"
-#include "tests/lock/client/node_host.h"
 
 namespace redlock::sim {
 

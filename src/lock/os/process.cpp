@@ -1,12 +1,15 @@
-#include "lock/net/loop/process_id.h"
+#include "lock/os/process.h"
 
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include <array>
 #include <atomic>
+#include <cerrno>
+#include <climits>
 #include <new>
 
-namespace redlock::net {
+namespace redlock::os {
 namespace {
 
 // Returns a page of memory that the kernel clears in every forked child. So a child finds 0 there, and not
@@ -36,4 +39,14 @@ pid_t process_id() noexcept {
   return id;
 }
 
-}  // namespace redlock::net
+std::string program_name() {
+  return program_invocation_short_name;
+}
+
+std::string machine_name() {
+  std::array<char, HOST_NAME_MAX + 1> name{};
+  ::gethostname(name.data(), name.size() - 1);
+  return name.data();
+}
+
+}  // namespace redlock::os

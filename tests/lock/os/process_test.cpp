@@ -1,12 +1,12 @@
 // process_id() stores the id of the process. A forked child must get its own id instead of the stored one. So
 // must a child of that child.
-#include "lock/net/loop/process_id.h"
+#include "lock/os/process.h"
 
 #include <gtest/gtest.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-namespace redlock::net {
+namespace redlock::os {
 namespace {
 
 // Calls process_id() twice, because only the second call can return a stored id.
@@ -32,4 +32,4 @@ TEST(ProcessId, EqualsGetpidInEveryGeneration) {
 }
 
 }  // namespace
-}  // namespace redlock::net
+}  // namespace redlock::os

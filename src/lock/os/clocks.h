@@ -6,7 +6,7 @@
 
 #include "lock/core/base/time.h"
 
-namespace redlock::net {
+namespace redlock::os {
 
 // Reads CLOCK_BOOTTIME, which also counts while the machine is suspended, and CLOCK_MONOTONIC_RAW, whose
 // speed is never adjusted. A lease is over as soon as one of them says so.
@@ -22,4 +22,4 @@ core::Micros wall_clock();
 // fire too early.
 std::uint64_t timer_ms(core::Micros left);
 
-}  // namespace redlock::net
+}  // namespace redlock::os

@@ -1,13 +1,13 @@
 // No other file reads the clocks for leases, timeouts and fencing tokens. Linux needs no system call for that, so each
 // reading takes only about 20 ns.
-#include "lock/net/loop/clocks.h"
+#include "lock/os/clocks.h"
 
 #include <time.h>
 #include <uv.h>
 
 #include "lock/core/base/assert.h"
 
-namespace redlock::net {
+namespace redlock::os {
 namespace {
 
 core::Micros read(clockid_t clock) {
@@ -35,4 +35,4 @@ std::uint64_t timer_ms(core::Micros left) {
   return left <= core::Micros{0} ? 0 : static_cast<std::uint64_t>((left.count() + 999) / 1000);
 }
 
-}  // namespace redlock::net
+}  // namespace redlock::os
