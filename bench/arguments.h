@@ -17,16 +17,16 @@ namespace redlock::bench {
 struct Arguments {
   // What to run: batch, times, lat, fault, serve, tput, contend, share, hold, wait, idle.
   std::string mode = "lat";
-  // The client to measure. `redlock-async`: AsyncClient with callbacks. `redlock-coroutine`: AsyncClient with co_await.
-  // `redlock-blocking`: LockManager, with one thread per worker. `floor`: the minimal client. `floor-threads`: the
-  // same with a thread per worker, in the mode `times`. `bare-table`,
-  // `bare-session`, `bare-row`, `bare-condition`: statements without this library (bare/database.h).
+  // The client to measure. `redlock-async`: AsyncClient with callbacks. `redlock-coroutine`: AsyncClient with
+  // co_await. `redlock-blocking`: LockManager, with one thread per worker. `floor`: the minimal client.
+  // `floor-threads`: the same with a thread per worker, in the mode `times`. `bare-table`, `bare-session`,
+  // `bare-row`, `bare-condition`: statements without this library (bare/database.h).
   std::string peer = "redlock-async";
   std::string prefix = "k";
   std::string tls;  // file with the certificate authority; empty: connect without TLS
   std::vector<int> ports;
-  // The URL of a single node, such as a database; for the floor, the path of a Unix socket. Then `ports` has no
-  // meaning.
+  // The URL of a single node, such as a database; for the floor, the path of a Unix socket. Then `ports` has
+  // no meaning.
   std::string node;
   // Pairs in total. Mode contend: pairs of each worker; mode hold: leases; mode idle: clients.
   int n = 2000;

@@ -1,6 +1,6 @@
-// Measures LockManager. All workers share one manager, and each worker has its own thread. With more than one worker,
-// the manager does its work in yet another thread, so each call costs two thread switches. The clients in loop_peer.cpp
-// need no switch, so they are faster.
+// Measures LockManager. All workers share one manager, and each worker has its own thread. With more than one
+// worker, the manager does its work in yet another thread, so each call costs two thread switches. The
+// clients in loop_peer.cpp need no switch, so they are faster.
 #include <algorithm>
 #include <atomic>
 #include <cstdio>

@@ -1,5 +1,5 @@
-// bench_hot_lock URL...: for each initialized database in turn, 50 clients compete for one lock and hold it for 10 ms.
-// Put bench_delay_proxy before the server to add latency.
+// bench_hot_lock URL...: for each initialized database in turn, 50 clients compete for one lock and hold it
+// for 10 ms. Put bench_delay_proxy before the server to add latency.
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>

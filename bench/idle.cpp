@@ -26,7 +26,8 @@ class Crowd {
     while (ready_ < arguments_.n) uv_run(loop(), UV_RUN_ONCE);
   }
 
-  // Each client takes and releases its lock once more, all at the same time. Returns how long each waited for it, in µs.
+  // Each client takes and releases its lock once more, all at the same time. Returns how long each waited for
+  // it, in µs.
   std::vector<double> take_all() {
     std::vector<double> waits;
     int done = 0;

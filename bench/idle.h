@@ -5,8 +5,9 @@
 
 namespace redlock::bench {
 
-// At the first line of input, makes arguments.n clients, each of which takes and releases a lock once. Each further line
-// of input is a number of milliseconds for which they do nothing, or TAKE: then all of them take a lock at the same time.
+// At the first line of input, makes arguments.n clients, each of which takes and releases a lock once. Each
+// further line of input is a number of milliseconds for which they do nothing, or TAKE: then all of them take
+// a lock at the same time.
 int run_idle(const Arguments& arguments);
 
 }  // namespace redlock::bench

@@ -1,5 +1,5 @@
-// bench_latency: the latency of an uncontended lock on real nodes, as a Google Benchmark program. Each iteration acquires
-// and releases one lock. bench/gbench starts the nodes and passes their ports.
+// bench_latency: the latency of an uncontended lock on real nodes, as a Google Benchmark program. Each
+// iteration acquires and releases one lock. bench/gbench starts the nodes and passes their ports.
 #include <benchmark/benchmark.h>
 #include <hiredis/hiredis.h>
 #include <unistd.h>

@@ -1,6 +1,6 @@
-// Measures the floor with a thread per worker: the lower bound for LockManager. A single thread runs the event loop with
-// the connections. So, as with any blocking client that shares its connections, each call wakes the loop's thread and
-// then the caller's. The callers are woken together, as LockManager does it.
+// Measures the floor with a thread per worker: the lower bound for LockManager. A single thread runs the
+// event loop with the connections. So, as with any blocking client that shares its connections, each call
+// wakes the loop's thread and then the caller's. The callers are woken together, as LockManager does it.
 #include <uv.h>
 
 #include <atomic>

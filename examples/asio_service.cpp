@@ -10,7 +10,8 @@ namespace {
 using namespace std::chrono_literals;
 using namespace asio::experimental::awaitable_operators;
 
-// Must not throw: after an exception, Asio's || keeps waiting for its other operand, and the lock would stay held.
+// Must not throw: after an exception, Asio's || keeps waiting for its other operand, and the lock would stay
+// held.
 asio::awaitable<void> work() {
   try {
     asio::steady_timer timer(co_await asio::this_coro::executor, 50ms);

@@ -30,8 +30,8 @@ struct TraceParent {
   std::string span;
 };
 
-// Reads a traceparent, such as 00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01. The result is empty if
-// the text is not valid, or if the trace is not recorded. See https://www.w3.org/TR/trace-context/.
+// Reads a traceparent, such as 00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01. The result is empty
+// if the text is not valid, or if the trace is not recorded. See https://www.w3.org/TR/trace-context/.
 inline std::optional<TraceParent> read_traceparent(const std::string& text) {
   static const std::regex form("([0-9a-f]{2})-([0-9a-f]{32})-([0-9a-f]{16})-[0-9a-f]([0-9a-f])(-.*)?");
   std::smatch part;

@@ -1,6 +1,6 @@
-// A database as a program uses it without this library: blocking calls of its C library, and prepared statements.
-// bench/run compares the library's locks with these. Each file next to this one is for one database, and is only
-// compiled if its client library is installed.
+// A database as a program uses it without this library: blocking calls of its C library, and prepared
+// statements. bench/run compares the library's locks with these. Each file next to this one is for one
+// database, and is only compiled if its client library is installed.
 #pragma once
 
 #include <cstddef>
@@ -12,8 +12,8 @@
 
 namespace redlock::bench {
 
-// A statement with the values of its parameters, which stay the same for the whole run. One without parameters begins
-// or ends a transaction.
+// A statement with the values of its parameters, which stay the same for the whole run. One without
+// parameters begins or ends a transaction.
 struct BareStatement {
   std::string text;
   std::vector<std::string> values{};
@@ -25,8 +25,9 @@ struct BareWork {
   std::vector<BareStatement> release;
 };
 
-// The kinds of work, as in the option --peer: `table`, `session`, `row` (SELECT ... FOR UPDATE) and `condition`
-// (UPDATE ... WHERE). `name` is the row or lock of this client. Returns nothing if the database lacks this kind.
+// The kinds of work, as in the option --peer: `table`, `session`, `row` (SELECT ... FOR UPDATE) and
+// `condition` (UPDATE ... WHERE). `name` is the row or lock of this client. Returns nothing if the database
+// lacks this kind.
 using MakeWork = BareWork (*)(const std::string& kind, const std::string& name);
 
 class BareDatabase {

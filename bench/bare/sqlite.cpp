@@ -1,4 +1,5 @@
-// The bare statements in SQLite, with the same durability as the library's: the WAL is not synced at each commit.
+// The bare statements in SQLite, with the same durability as the library's: the WAL is not synced at each
+// commit.
 #include <sqlite3.h>
 
 #include "bare/database.h"

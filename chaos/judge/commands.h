@@ -10,8 +10,8 @@
 
 namespace redlock::chaos {
 
-// Reads every file in the directory. A series without agents has no such directory, and so no commands. The error
-// is one line with file name and line number.
+// Reads every file in the directory. A series without agents has no such directory, and so no commands. The
+// error is one line with file name and line number.
 expected<std::vector<verify::Command>, std::string> read_commands(const std::string& directory);
 
 }  // namespace redlock::chaos

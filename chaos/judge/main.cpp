@@ -5,9 +5,9 @@
 //   chaos_judge SERIES_DIR --expect clean|overlaps|broken|shown [--so-far] [--json]
 //
 // SERIES_DIR is the directory of one series, a part of the test with its own clients. The judge writes its
-// result to verdict.json in that directory. --expect says what it should find: no broken guarantee (clean), two
-// holders at once (overlaps), any broken guarantee (broken), or anything (shown). With --so-far, the clients
-// are still running, so the judge ignores leases whose end is not logged yet.
+// result to verdict.json in that directory. --expect says what it should find: no broken guarantee (clean),
+// two holders at once (overlaps), any broken guarantee (broken), or anything (shown). With --so-far, the
+// clients are still running, so the judge ignores leases whose end is not logged yet.
 //
 // Exit codes: 0 as expected, 1 not as expected, 64 wrong usage, 65 unreadable events, 73 the verdict cannot
 // be written.

@@ -90,8 +90,8 @@ bool to_whole_listener(Listener& listener, const std::string& verb, const Proxy&
   return true;
 }
 
-// Executes a command for these listeners, which are the proxy's ports (listener.h). Returns false if there is no such
-// command.
+// Executes a command for these listeners, which are the proxy's ports (listener.h). Returns false if there is
+// no such command.
 bool to_listeners(const Proxy& proxy, const std::vector<Listener*>& listeners, const Arguments& arguments) {
   if (arguments.size() == 1) {
     for (Listener* const listener : listeners)

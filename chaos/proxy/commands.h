@@ -2,11 +2,11 @@
 // line of its standard input is a command. A line is parsed completely before anything changes.
 //
 //   [listener N] delay up|down|both US [JITTER_US]     delay every byte by this time, and keep the order
-//   [listener N] loss up|down|both PERCENT STALL_US    stall this share of the reads, and everything after them
+//   [listener N] loss up|down|both PERCENT STALL_US    stall this share of the reads, and all later ones
 //   [listener N] throttle up|down|both BYTES_PER_S     limit the rate; 0: no limit
 //   [listener N] hold up|down|both                     keep all bytes, and deliver them when healed
-//   [listener N] drop up|down|both                     discard all bytes; heal resets connections that lost some
-//   [listener N] truncate up|down|both BELOW           cut each connection after a random length below this
+//   [listener N] drop up|down|both                     discard all bytes; heal resets affected connections
+//   [listener N] truncate up|down|both BELOW           cut each connection at a random length below this
 //   [listener N] refuse                                reset new connections
 //   [listener N] reset                                 reset the open connections, once
 //   [listener N] half-open                             close the server's ends without telling the clients
@@ -16,8 +16,8 @@
 //   counters                                           change nothing
 //
 // `up` is the direction from the clients to the node, `down` the direction back. A listener is a port of the
-// proxy, one for each client process. Listeners are numbered from 0. Without a number, the command applies to all
-// listeners. Every answer is one line of JSON with the counters.
+// proxy, one for each client process. Listeners are numbered from 0. Without a number, the command applies to
+// all listeners. Every answer is one line of JSON with the counters.
 #pragma once
 
 #include <memory>

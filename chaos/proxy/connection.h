@@ -1,6 +1,6 @@
 // One connection of a client, which chaos_proxy forwards to a Redis node under simulated network conditions.
-// The conditions belong to the listener that accepted it. A Connection owns its libuv handles, and deletes itself in
-// the close callback of the last one.
+// The conditions belong to the listener that accepted it. A Connection owns its libuv handles, and deletes
+// itself in the close callback of the last one.
 #pragma once
 
 #include <uv.h>

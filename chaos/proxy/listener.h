@@ -1,5 +1,5 @@
-// One listening socket of the proxy, with its network conditions and its open connections. Each client process has its own
-// listener at every node, so a test can cut off one client alone.
+// One listening socket of the proxy, with its network conditions and its open connections. Each client
+// process has its own listener at every node, so a test can cut off one client alone.
 #pragma once
 
 #include <uv.h>

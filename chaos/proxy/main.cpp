@@ -1,6 +1,6 @@
 // chaos_proxy: runs between the clients and one Redis node, and simulates a bad network. It needs no special
-// permissions. It reads commands from standard input, answers on standard output (commands.h), and ends when its
-// input ends.
+// permissions. It reads commands from standard input, answers on standard output (commands.h), and ends when
+// its input ends.
 #include <uv.h>
 
 #include <CLI/CLI.hpp>

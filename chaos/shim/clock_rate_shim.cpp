@@ -2,8 +2,8 @@
 //
 //   REDLOCK_CLOCK_RATES  one error rate per second of the process's run time, such as "0 0.1 -0.1". After the
 //                        last one, the clocks run at the true rate and keep their offset.
-//   REDLOCK_CLOCK_RAW    if set, CLOCK_MONOTONIC_RAW is wrong too, as with a faulty oscillator. Otherwise only
-//                        CLOCK_REALTIME and CLOCK_BOOTTIME are, as when NTP slews them.
+//   REDLOCK_CLOCK_RAW    if set, CLOCK_MONOTONIC_RAW is wrong too, as with a faulty oscillator. Otherwise
+//                        only CLOCK_REALTIME and CLOCK_BOOTTIME are, as when NTP slews them.
 //
 // CLOCK_MONOTONIC stays correct, since the events of a chaos run are timed by it.
 #include <sys/syscall.h>

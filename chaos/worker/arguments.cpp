@@ -112,8 +112,8 @@ Arguments parse_arguments(int argc, char** argv) {
     if (port != 0) a.registers = RegisterAddress{"127.0.0.1", port, {}};
     check(a);
     // Each series, a part of a chaos run, needs a name for its registers (registers.h). All processes of a
-    // series write their events into one directory, which no other series uses. So the name is the path of that
-    // directory.
+    // series write their events into one directory, which no other series uses. So the name is the path of
+    // that directory.
     if (a.registers)
       a.registers->space =
           std::filesystem::weakly_canonical(std::filesystem::absolute(a.events).parent_path()).string();

@@ -86,8 +86,8 @@ class Server {
   struct Known {
     std::shared_ptr<Held> held;
     Us until = 0;
-    // Only one thread at a time may use a lease. look() may report an extension before extend() has returned, and
-    // the release may follow at once.
+    // Only one thread at a time may use a lease. look() may report an extension before extend() has returned,
+    // and the release may follow at once.
     std::shared_ptr<std::mutex> calls;
   };
 

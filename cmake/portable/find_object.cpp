@@ -1,6 +1,6 @@
-// Lets the dynamically linked archive run with glibc 2.34, as on RHEL 9 and Amazon Linux 2023. libgcc finds the unwind
-// tables for an exception with _dl_find_object(), which glibc added in 2.35. This replacement sets the one field that
-// libgcc reads on amd64 and arm64.
+// Lets the dynamically linked archive run with glibc 2.34, as on RHEL 9 and Amazon Linux 2023. libgcc finds
+// the unwind tables for an exception with _dl_find_object(), which glibc added in 2.35. This replacement sets
+// the one field that libgcc reads on amd64 and arm64.
 #include <dlfcn.h>
 #include <link.h>
 

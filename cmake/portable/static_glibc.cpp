@@ -1,5 +1,5 @@
-// Keeps the static binary from loading shared libraries. Those of the host need the host's C library, and a second C
-// library in the process can crash it.
+// Keeps the static binary from loading shared libraries. Those of the host need the host's C library, and a
+// second C library in the process can crash it.
 #include <nss.h>
 
 // nsswitch.conf may name modules such as `resolve` or `myhostname`. These two sources are built into glibc.

@@ -1,4 +1,5 @@
-// Sells. The order of the steps is what keeps the shop right: docs/use/order-service.md explains each of them.
+// Sells. The order of the steps is what keeps the shop right: docs/use/order-service.md explains each of
+// them.
 #pragma once
 
 #include <chrono>

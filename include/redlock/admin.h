@@ -2,8 +2,8 @@
 // know. The program `redlock` uses these calls and shows the same results.
 //
 // Each call connects, asks all nodes in parallel, and returns. That takes at most about twice the connect
-// timeout, or longer for hundreds of locks. break_lock() also waits until the holder can no longer rely on the
-// lock. In the comments below, q is the quorum: a majority of all configured nodes.
+// timeout, or longer for hundreds of locks. break_lock() also waits until the holder can no longer rely on
+// the lock. In the comments below, q is the quorum: a majority of all configured nodes.
 //
 // Errors: any of these calls can also return `overloaded`, if the process has no file descriptor left.
 //
@@ -111,8 +111,8 @@ struct Inspection {
 REDLOCK_API expected<std::vector<Inspection>, Error> inspect(const ClientOptions& options,
                                                              const std::vector<LockName>& names);
 
-// Like inspect(), for more locks than you want to keep in memory. Calls `take` on the caller's thread with a few
-// hundred inspections at a time, in the order of `names`. The call ends early if `take` returns false.
+// Like inspect(), for more locks than you want to keep in memory. Calls `take` on the caller's thread with a
+// few hundred inspections at a time, in the order of `names`. The call ends early if `take` returns false.
 //
 // The nodes serve other clients between two steps. If a node is silent, later steps go on without it until it
 // answers again. Error: invalid.
@@ -142,9 +142,9 @@ struct FoundLocks {
 
 // Finds the locks that clients hold, by their names. Pass the names to inspect() to learn who holds them.
 //
-// A held lock has a key on q nodes. So the call asks only as many nodes as have at least one of them. It reads
-// their keys in small steps (SCAN), and serves other clients between two steps. With a million keys, it takes
-// a few seconds. Error: invalid.
+// A held lock has a key on q nodes. So the call asks only as many nodes as have at least one of them. It
+// reads their keys in small steps (SCAN), and serves other clients between two steps. With a million keys, it
+// takes a few seconds. Error: invalid.
 REDLOCK_API expected<FoundLocks, Error> find_locks(const ClientOptions& options,
                                                    const FindOptions& call = {});
 

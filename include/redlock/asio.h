@@ -4,11 +4,12 @@
 //   auto lease = co_await locks.async_acquire("stock:42", {.wait = 5s}, asio::use_awaitable);
 //   if (lease) co_await locks.async_release(std::move(*lease), asio::use_awaitable);
 //
-// Operations accept any completion token, and count as outstanding work. A handler runs on its associated executor, and
-// never inside the initiating call. Destroying the execution context cancels its operations and destroys their handlers.
+// Operations accept any completion token, and count as outstanding work. A handler runs on its associated
+// executor, and never inside the initiating call. Destroying the execution context cancels its operations and
+// destroys their handlers.
 //
-// This header uses Boost.Asio if you have already included it, or if standalone Asio is not installed. To choose
-// explicitly, define REDLOCK_BOOST_ASIO as 1 or 0.
+// This header uses Boost.Asio if you have already included it, or if standalone Asio is not installed. To
+// choose explicitly, define REDLOCK_BOOST_ASIO as 1 or 0.
 #pragma once
 
 #include "redlock/export.h"  // must come first: checks for C++20
@@ -66,7 +67,8 @@ class PendingOperation {
   virtual void abandon() = 0;
 };
 
-// Owns the pending operations of an execution context, so that the manager's thread never posts to a destroyed one.
+// Owns the pending operations of an execution context, so that the manager's thread never posts to a
+// destroyed one.
 class OperationService : public net::execution_context::service {
  public:
   static inline net::execution_context::id id;
@@ -178,7 +180,8 @@ class Operation final : public PendingOperation,
 // Calls start(operation) when the completion token launches the operation.
 template <class Result, class CompletionToken, class Start>
 auto initiate(const net::any_io_executor& io, CompletionToken&& token, Start start) {
-  // The parameters are values, because another thread may run the handler and free the originals before this returns.
+  // The parameters are values, because another thread may run the handler and free the originals before this
+  // returns.
   auto initiation = [](auto handler, net::any_io_executor executor, Start own_start) {
     const auto operation =
         std::make_shared<Operation<Result, decltype(handler)>>(executor, std::move(handler));
@@ -205,8 +208,8 @@ auto initiate_acquire(const net::any_io_executor& io, const AcquireOptionsView& 
 
 inline namespace REDLOCK_ASIO_NAMESPACE {
 
-// The I/O object for locks. It is cheap to copy, and any thread may use it. The manager must exist whenever an acquisition
-// starts; destroying the manager completes the pending ones with `closed`.
+// The I/O object for locks. It is cheap to copy, and any thread may use it. The manager must exist whenever
+// an acquisition starts; destroying the manager completes the pending ones with `closed`.
 class AsioLocks {
  public:
   using executor_type = detail::REDLOCK_ASIO_NAMESPACE::net::any_io_executor;
@@ -215,8 +218,9 @@ class AsioLocks {
       : executor_(std::move(executor)), manager_(&manager) {}
   [[nodiscard]] executor_type get_executor() const { return executor_; }
 
-  // These work like the calls of LockManager. Completion signature: `void(expected<Lease, Error>)`, with a MultiLease for
-  // async_acquire_all(). Every type of cancellation yields `cancelled`, unless the lock was already granted.
+  // These work like the calls of LockManager. Completion signature: `void(expected<Lease, Error>)`, with a
+  // MultiLease for async_acquire_all(). Every type of cancellation yields `cancelled`, unless the lock was
+  // already granted.
   template <class CompletionToken>
   auto async_acquire(std::string_view name, AcquireOptionsView options, CompletionToken&& token) const {
     auto call = [manager = manager_, name = std::string(name)](AcquireOptions how, auto done) {
@@ -265,8 +269,9 @@ class AsioLocks {
                                                               std::move(start));
   }
 
-  // Waits until a Lease or a MultiLease is lost; an empty one counts as lost. Completion signature: `void(error_code)`.
-  // The code is operation_aborted if you cancel the wait, or release, detach or destroy the lease.
+  // Waits until a Lease or a MultiLease is lost; an empty one counts as lost. Completion signature:
+  // `void(error_code)`. The code is operation_aborted if you cancel the wait, or release, detach or destroy
+  // the lease.
   template <class Held, class CompletionToken>
   auto async_wait_lost(const Held& lease, CompletionToken&& token) const {
     namespace impl = detail::REDLOCK_ASIO_NAMESPACE;

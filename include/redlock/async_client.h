@@ -225,8 +225,8 @@ class REDLOCK_API AsyncClient {
                                             AcquireOptionsView options = {});
   [[nodiscard]] AsyncWait<AsyncLease> adopt(const Detached& lease, AcquireOptionsView options = {});
 
-  // Deletes the lock on every node where `token` holds it, for a caller that has no lease of it. Errors returned at
-  // once: invalid, closed.
+  // Deletes the lock on every node where `token` holds it, for a caller that has no lease of it. Errors
+  // returned at once: invalid, closed.
   expected<void, Error> release(std::string_view name, const Token& token, AsyncLease::ReleaseCallback done);
 
   // Ends a waiting call with `cancelled`. Has no effect if the result of the call is already known, even if
@@ -235,8 +235,8 @@ class REDLOCK_API AsyncClient {
 
   [[nodiscard]] std::size_t nodes() const;
 
-  // The awaitable calls for anything that converts to AcquireOptions. They are templates, so that options in braces select
-  // the overloads above.
+  // The awaitable calls for anything that converts to AcquireOptions. They are templates, so that options in
+  // braces select the overloads above.
   template <class = void>
   AsyncWait<AsyncLease> acquire(std::string_view name, AcquireOptions options) {
     return acquire(name, AcquireOptionsView(options));

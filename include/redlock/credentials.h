@@ -42,16 +42,17 @@ struct CredentialsOptions {
 };
 
 // A function that returns credentials, and its latest results. Copies share these results. So all clients and
-// administration calls with the same options cause one call for each server, however many connections they open.
+// administration calls with the same options cause one call for each server, however many connections they
+// open.
 //
-// The client calls the function again when a third of the credentials' remaining lifetime has passed, and when a server
-// refuses them. It then logs in again on its open connections to Redis.
+// The client calls the function again when a third of the credentials' remaining lifetime has passed, and
+// when a server refuses them. It then logs in again on its open connections to Redis.
 //
-// Each call has a thread of its own and may block. Calls may run at the same time. Nobody waits for the thread, so a call
-// may outlive the client: the function must own everything that it uses.
+// Each call has a thread of its own and may block. Calls may run at the same time. Nobody waits for the
+// thread, so a call may outlive the client: the function must own everything that it uses.
 //
-// The text of a returned error appears in errors and log lines, so it must not contain a secret. The text of an
-// exception never appears.
+// The text of a returned error appears in errors and log lines, so it must not contain a secret. The text of
+// an exception never appears.
 class CredentialsProvider {
  public:
   using Function = std::function<expected<Credentials, std::string>(const CredentialsRequest&)>;
@@ -59,7 +60,7 @@ class CredentialsProvider {
   CredentialsProvider() = default;
   template <class Callable>
   requires std::is_invocable_r_v<Function::result_type, Callable&, const CredentialsRequest&>
-  // NOLINTNEXTLINE(google-explicit-constructor): so that a lambda can be assigned to ClientOptions::credentials
+  // NOLINTNEXTLINE(google-explicit-constructor): lets users assign a lambda to ClientOptions::credentials
   CredentialsProvider(Callable callable, CredentialsOptions options = {}) {
     if (Function function = std::move(callable))
       shared_ = std::make_shared<Shared>(Shared{std::move(function), std::move(options), nullptr});

@@ -16,7 +16,8 @@
 
 namespace redlock {
 
-// Why a call failed. If several codes fit, the call reports the first one in this order (see docs/reference/errors.md).
+// Why a call failed. If several codes fit, the call reports the first one in this order (see
+// docs/reference/errors.md).
 enum class ErrorCode : std::uint8_t {
   // The arguments cannot work. For instance, the ttl is not longer than its drift, a name is too long, or a
   // node is listed twice. Also used if the nodes belong to another deployment, or if two of the listed

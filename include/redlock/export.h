@@ -1,5 +1,5 @@
-// REDLOCK_API marks everything that the shared library exports. All other symbols stay hidden, so that they cannot clash
-// with those of the application. This header also rejects compiler settings that cannot work.
+// REDLOCK_API marks everything that the shared library exports. All other symbols stay hidden, so that they
+// cannot clash with those of the application. This header also rejects compiler settings that cannot work.
 #pragma once
 
 #if __cplusplus < 202002L
@@ -11,8 +11,8 @@
 
 #ifdef _GLIBCXX_DEBUG
 namespace redlock {
-// This macro changes the layout of the standard containers. Only a library that was also compiled with it defines this
-// function, so a mismatch is a linker error that names the remedy.
+// This macro changes the layout of the standard containers. Only a library that was also compiled with it
+// defines this function, so a mismatch is a linker error that names the remedy.
 REDLOCK_API bool rebuild_redlock_with_GLIBCXX_DEBUG_or_use_GLIBCXX_ASSERTIONS();
 namespace detail {
 inline const bool kDebugContainersMatch = rebuild_redlock_with_GLIBCXX_DEBUG_or_use_GLIBCXX_ASSERTIONS();

@@ -9,8 +9,8 @@
 // 64-bit integer, a double and JSON. Tokens of different locks cannot be compared, so protect each resource
 // with one lock only.
 //
-// This header has the check for resources in Redis, PostgreSQL and SQLite. docs/concepts/fencing.md shows how to use
-// it.
+// This header has the check for resources in Redis, PostgreSQL and SQLite. docs/concepts/fencing.md shows how
+// to use it.
 #pragma once
 
 #include "redlock/export.h"  // must come first: checks for C++20

@@ -5,10 +5,10 @@
 // Each call connects, asks all nodes in parallel, and returns. Errors: any of these calls can also return
 // `overloaded`, if the process has no file descriptor left.
 //
-// The guard's mark is a key on each Redis server, and a row in each database. It identifies the server that was
-// ready to vote, and has the settings of the deployment. If the server has lost its data since, the mark no longer
-// fits. A node *settles* while its votes do not count because it may have forgotten locks. Of these calls, only
-// heal(), reconfigure(), and init() with `reconfigure`, make a node settle.
+// The guard's mark is a key on each Redis server, and a row in each database. It identifies the server that
+// was ready to vote, and has the settings of the deployment. If the server has lost its data since, the mark
+// no longer fits. A node *settles* while its votes do not count because it may have forgotten locks. Of these
+// calls, only heal(), reconfigure(), and init() with `reconfigure`, make a node settle.
 //
 // Threads: any thread may call these functions. They share no state, and each call runs its own event loop.
 #pragma once
@@ -46,8 +46,8 @@ enum class GuardState : std::uint8_t {
   off,          // GuardOptions::enabled is false; its votes count even if it has forgotten locks
   refused,      // the node answered with an error, or does not accept the writes that a lock needs
   unreachable,  // the node did not answer
-  // The nodes keep a list of those that vote, and this one is not on it, perhaps because it was replaced. Its votes
-  // do not count.
+  // The nodes keep a list of those that vote, and this one is not on it, perhaps because it was replaced. Its
+  // votes do not count.
   not_listed
 };
 [[nodiscard]] REDLOCK_API std::string_view to_string(GuardState state);
@@ -56,7 +56,8 @@ enum class GuardState : std::uint8_t {
 
 struct InitOptions {
   // Mark nodes as ready without checking whether they may have forgotten a lock. Use this only if no client
-  // acquired or extended a lock on these nodes within the last max_ttl. Otherwise two clients can hold the same lock.
+  // acquired or extended a lock on these nodes within the last max_ttl. Otherwise two clients can hold the
+  // same lock.
   bool force = false;                      // all nodes
   std::vector<std::string> force_nodes{};  // only these, by URL or label; other nodes stay unchanged
   // Write a new number of nodes, max_ttl and deployment name to all nodes, and make them settle. While they
@@ -96,16 +97,17 @@ struct Init {
 // these nodes. Each must answer, be a master, not be `evicting`, and be a separate server.
 //
 // Without options, no node may have a mark yet, as in a new deployment. `force` and `force_nodes` also accept
-// marks of this deployment, and `reconfigure` accepts any mark. These three are refused if a long lock of an agent
-// may be held, but would not be on a majority of the nodes.
+// marks of this deployment, and `reconfigure` accepts any mark. These three are refused if a long lock of an
+// agent may be held, but would not be on a majority of the nodes.
 //
 // It is safe to run two such calls at the same time. Error: invalid.
 REDLOCK_API expected<Init, Error> init(const ClientOptions& options, const InitOptions& call = {});
 
 // The options of reconfigure().
 struct ReconfigureOptions {
-  // The nodes that the new settings leave out are shut down for good. Without this, the call is refused if they are a
-  // majority of the old nodes, since they would keep granting locks to clients with the old settings.
+  // The nodes that the new settings leave out are shut down for good. Without this, the call is refused if
+  // they are a majority of the old nodes, since they would keep granting locks to clients with the old
+  // settings.
   bool old_is_off = false;
 };
 // Like init() with InitOptions::reconfigure. Error: invalid.
@@ -119,8 +121,8 @@ REDLOCK_API expected<Init, Error> heal_nodes(const ClientOptions& options,
 
 namespace detail {
 
-// An overloaded function cannot be passed to std::async or stored in an `auto` variable, but this object can. It converts
-// to a pointer to either signature, and the conversion also serves calls with three arguments.
+// An overloaded function cannot be passed to std::async or stored in an `auto` variable, but this object can.
+// It converts to a pointer to either signature, and the conversion also serves calls with three arguments.
 struct HealFunction {
   using Plain = expected<Init, Error>(const ClientOptions&, const std::vector<std::string>&);
   using WithOptions = decltype(heal_nodes);
@@ -160,15 +162,17 @@ inline expected<Init, Error> detail::HealFunction::call(const ClientOptions& opt
 inline namespace functions {  // so that the name does not clash with the friend above
 
 //   expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes);
-//   expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes, const HealOptions&);
+//   expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes, const
+//   HealOptions&);
 //
-// Gives these nodes, by URL or label, the settings of `options`, and makes them settle. Use it for a corrupt mark, or if a
-// client with other settings has marked an emptied node and no other client repaired that in time. That client may hold a
-// lease there, so the call first closes the node and blocks for that client's max_ttl. If it may hold a long lock, the
-// call fails and leaves the node closed. The other nodes stay as they are.
+// Gives these nodes, by URL or label, the settings of `options`, and makes them settle. Use it for a corrupt
+// mark, or if a client with other settings has marked an emptied node and no other client repaired that in
+// time. That client may hold a lease there, so the call first closes the node and blocks for that client's
+// max_ttl. If it may hold a long lock, the call fails and leaves the node closed. The other nodes stay as
+// they are.
 //
-// Nothing is written unless each of these nodes is `mismatched` and belongs to the deployment, and a majority of all nodes
-// has the settings of `options`. Error: invalid.
+// Nothing is written unless each of these nodes is `mismatched` and belongs to the deployment, and a majority
+// of all nodes has the settings of `options`. Error: invalid.
 inline constexpr detail::HealFunction heal{};
 
 }  // namespace functions
@@ -179,9 +183,9 @@ struct NodeTables {
   std::string sql;   // the statements that make the tables, each with a semicolon, and a comment
 };
 
-// Returns the statements for each database among the nodes, without connecting to it. Clients make missing tables
-// themselves. An administrator needs these statements only if the user of the clients may not do that. Error:
-// invalid, also if none of the nodes is a database.
+// Returns the statements for each database among the nodes, without connecting to it. Clients make missing
+// tables themselves. An administrator needs these statements only if the user of the clients may not do that.
+// Error: invalid, also if none of the nodes is a database.
 REDLOCK_API expected<std::vector<NodeTables>, Error> table_statements(const ClientOptions& options);
 
 // ---- status ----------------------------------------------------------------------------------------------
@@ -204,7 +208,8 @@ struct NodeStatus {
   Cause cause = Cause::none;  // for refused and unreachable; not_listed for a mismatched outsider
   std::string text;           // the server's message, or for mismatched: which settings differ
   std::string product;        // "redis", "valkey", "dragonfly", "postgresql", "mariadb", "sqlite", ...
-  // How many long locks of agents this node lacks. Until agents have repaired them, do not restart another node.
+  // How many long locks of agents this node lacks. Until agents have repaired them, do not restart another
+  // node.
   std::size_t missing_long_locks = 0;
 };
 
@@ -217,7 +222,8 @@ struct Status {
   // If not ready: time until enough nodes have settled. Without a value, the deployment does not become ready
   // by itself, and an operator must act.
   std::optional<std::chrono::milliseconds> ready_in;
-  // The node that is being replaced, and the one that takes its place; see redlock/replace.h. Empty if there is none.
+  // The node that is being replaced, and the one that takes its place; see redlock/replace.h. Empty if there
+  // is none.
   std::string leaving;
   std::string joining;
 };
@@ -244,8 +250,8 @@ enum class Severity : std::uint8_t {
 
 // One problem that doctor() found.
 struct Finding {
-  // A fixed name such as "evicting" or "same-host", which programs can rely on. docs/reference/errors.md lists
-  // them.
+  // A fixed name such as "evicting" or "same-host", which programs can rely on. docs/reference/errors.md
+  // lists them.
   std::string id;
   Severity severity = Severity::note;
   std::vector<std::string> nodes;  // labels; empty if it concerns the whole deployment

@@ -75,8 +75,8 @@ class REDLOCK_API Lease {
   // running may still finish on the loop thread. Destroying its std::stop_callback waits for it.
   [[nodiscard]] std::stop_token lost() const;
 
-  // Returns a stop token that fires when you release, detach or destroy the lease, on the thread that does so. Use it
-  // to stop waiting for lost().
+  // Returns a stop token that fires when you release, detach or destroy the lease, on the thread that does
+  // so. Use it to stop waiting for lost().
   [[nodiscard]] std::stop_token given_up() const;
 
   // Extends the lease to `ttl` from now, and never shortens it. If `ttl` is empty, the ttl with which the
@@ -99,8 +99,9 @@ class REDLOCK_API Lease {
   // work could not start, so that another process can do it.
   Released release_now();
 
-  // Like release(), but does not block. `done` may be empty, and runs like the callback of LockManager::acquire_async().
-  // Errors returned immediately, without a callback: closed, lost (the lease is empty).
+  // Like release(), but does not block. `done` may be empty, and runs like the callback of
+  // LockManager::acquire_async(). Errors returned immediately, without a callback: closed, lost (the lease is
+  // empty).
   expected<void, Error> release_async(std::function<void(Released)> done);
 
   // Gives up the lease without releasing the lock. With a watchdog, the keys are extended to a full ttl from

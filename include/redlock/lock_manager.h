@@ -51,8 +51,8 @@ class REDLOCK_API LockManager {
   LockManager& operator=(LockManager&&) noexcept;
   // Calls that wait in other threads return `closed`. Leases that are still held become lost, and the manager
   // releases their locks. The destructor waits until the nodes have confirmed the releases. It gives up
-  // when the nodes have confirmed nothing for twice min_node_timeout, or for 1 s, and after 10 s in any case. On the
-  // manager's own loop thread it does not wait. A Lease may exist longer than its manager.
+  // when the nodes have confirmed nothing for twice min_node_timeout, or for 1 s, and after 10 s in any case.
+  // On the manager's own loop thread it does not wait. A Lease may exist longer than its manager.
   ~LockManager();
 
   // Like acquire() with options.wait = 0. Errors: invalid, contended, settling, denied, too_slow, no_quorum,
@@ -113,9 +113,9 @@ class REDLOCK_API LockManager {
   // Non-blocking forms of the calls above, for thread pools and event loops; Lease::release_async() is their
   // counterpart. Any thread may call them, even from a callback, and may cancel them through options.stop.
   //
-  // `done` runs exactly once on the manager's loop thread, possibly before the call has returned. It must not block,
-  // because that thread extends all leases. If it throws an exception, the process terminates. Destroying the manager
-  // completes pending calls with `closed`.
+  // `done` runs exactly once on the manager's loop thread, possibly before the call has returned. It must not
+  // block, because that thread extends all leases. If it throws an exception, the process terminates.
+  // Destroying the manager completes pending calls with `closed`.
   //
   // Errors returned immediately, without a callback: invalid, cancelled, closed.
   [[nodiscard]] expected<void, Error> acquire_async(std::string_view name, AcquireOptions options,
@@ -138,8 +138,8 @@ class REDLOCK_API LockManager {
                                              const detail::LockMode& mode);
   expected<void, Error> start_acquire(std::string_view name, AcquireOptions&& options,
                                       const detail::LockMode& mode, AcquireCallback done);
-  // Returns a function for Mutex, SharedMutex and Semaphore. Each call of it tries to acquire the lock. Its two
-  // arguments are used as options.wait and mode.patient.
+  // Returns a function for Mutex, SharedMutex and Semaphore. Each call of it tries to acquire the lock. Its
+  // two arguments are used as options.wait and mode.patient.
   [[nodiscard]] std::function<expected<Lease, Error>(std::chrono::milliseconds, bool)> acquirer(
       std::string name, AcquireOptions options, const detail::LockMode& mode) const;
   explicit LockManager(std::shared_ptr<detail::ManagerCore> core);

@@ -22,20 +22,22 @@
 // With redis+cluster://, the node is the hash slot of the tag, and the hosts are some members of the cluster
 // (docs/operate/cluster.md).
 //
-// A database, which keeps the locks in a table (docs/operate/databases.md). The program must be linked with the
-// component redlock::postgresql, redlock::mariadb or redlock::sqlite:
+// A database, which keeps the locks in a table (docs/operate/databases.md). The program must be linked with
+// the component redlock::postgresql, redlock::mariadb or redlock::sqlite:
 //
-//   postgresql://[user[:password]@][host[:port]]/database[?parameters]   port PGPORT or 5432; also postgres://
-//   mariadb://[user[:password]@]host[:port]/database[?parameters]        port 3306; also mysql://
+//   postgresql://[user[:password]@][host[:port]]/database[?parameters]   port PGPORT or 5432; or postgres://
+//   mariadb://[user[:password]@]host[:port]/database[?parameters]        port 3306; or mysql://
 //   sqlite:/path/to/file                                                 for the processes of one machine
 //
 // For a server's Unix socket, leave the host out and append ?host=/run/postgresql (its folder), or
-// ?socket=/run/mysqld/mysqld.sock. PostgreSQL has a default for this, too. User, password and port may be parameters
-// as well. ?lock=session takes the locks of the database's sessions instead of a table (docs/operate/databases.md). It
-// needs a connection for each lock; ?lock=session&connections=50 allows up to 50 at a time.
+// ?socket=/run/mysqld/mysqld.sock. PostgreSQL has a default for this, too. User, password and port may be
+// parameters as well. ?lock=session takes the locks of the database's sessions instead of a table
+// (docs/operate/databases.md). It needs a connection for each lock; ?lock=session&connections=50 allows up to
+// 50 at a time.
 //
-// The forms of other client libraries are read as well: jdbc:postgresql://, postgresql+psycopg2://, several hosts with
-// ?target_session_attrs=read-write, and connection strings such as Host=db;Database=shop;Username=app.
+// The forms of other client libraries are read as well: jdbc:postgresql://, postgresql+psycopg2://, several
+// hosts with ?target_session_attrs=read-write, and connection strings such as
+// Host=db;Database=shop;Username=app.
 //
 // Every part may be percent-encoded. The default port of Redis is 6379, or 26379 for a Sentinel. Its default
 // database is 0.
@@ -78,8 +80,8 @@ struct REDLOCK_API NodeUrl {
 
   Transport transport = Transport::tcp;
   bool tls = false;  // for rediss:// and rediss+sentinel://, and for a database if its parameters ask for TLS
-  // Without brackets; only for Transport::tcp and databases. For a database it may be empty, or the absolute path
-  // of a Unix socket; PostgreSQL has the path of its folder.
+  // Without brackets; only for Transport::tcp and databases. For a database it may be empty, or the absolute
+  // path of a Unix socket; PostgreSQL has the path of its folder.
   std::string host;
   std::uint16_t port = 6379;
   std::string path;  // of the Unix socket
@@ -96,9 +98,9 @@ struct REDLOCK_API NodeUrl {
   // ---- only for databases
   std::string database_name;   // for SQLite, `path` has the file
   bool session_locks = false;  // ?lock=session: the locks belong to connections, and are not in a table
-  // Further parameters of the URL, in their order. validate() refuses those that are not understood. If the URL has
-  // several hosts, the first one is `host`, and the others are the parameter further_hosts. A Redis node has here
-  // what it asks of the client's TLS settings and connect timeout.
+  // Further parameters of the URL, in their order. validate() refuses those that are not understood. If the
+  // URL has several hosts, the first one is `host`, and the others are the parameter further_hosts. A Redis
+  // node has here what it asks of the client's TLS settings and connect timeout.
   std::vector<std::pair<std::string, std::string>> parameters;
   // With session_locks: how many connections the client may have for locks that it holds or waits for.
   std::uint16_t connections = 20;

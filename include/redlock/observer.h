@@ -86,8 +86,8 @@ struct NodeEvent {
 // at the same time:
 //   - AsyncClient calls them on its loop's thread. They must not block.
 //   - LockManager calls them on a thread of their own. So a slow observer delays no lock. If it falls behind
-//     by more than 10 000 events, the manager drops events, and reports their number. The manager's destructor
-//     waits for the observer to finish, but at most 200 ms.
+//     by more than 10 000 events, the manager drops events, and reports their number. The manager's
+//     destructor waits for the observer to finish, but at most 200 ms.
 class REDLOCK_API Observer {
  public:
   Observer() = default;

@@ -32,8 +32,8 @@ class Observer;
 enum class LogLevel : std::uint8_t { trace, info, warning, error };
 
 // TLS settings for rediss:// and rediss+sentinel://, and for databases whose URL asks for it, such as with
-// ?sslmode=verify-full. All files are in PEM format. For each new connection, the client reads files that have
-// changed. So you can replace certificates without a restart. TLS 1.2 or later is required.
+// ?sslmode=verify-full. All files are in PEM format. For each new connection, the client reads files that
+// have changed. So you can replace certificates without a restart. TLS 1.2 or later is required.
 struct TlsOptions {
   std::string ca_file{};           // certificates of the accepted authorities; empty: those of the system
   std::string certificate_file{};  // the client's certificate and its chain, if nodes require one
@@ -46,8 +46,8 @@ struct TlsOptions {
 
 // Settings of the guard. A node may have forgotten a lock if it was restarted, promoted or flushed, if it
 // evicts keys, or if its clock was changed. The guard ignores the node's votes until every such lock has
-// expired; see docs/concepts/safety.md. All clients of a deployment must use the same guard settings, number of nodes
-// and max_ttl.
+// expired; see docs/concepts/safety.md. All clients of a deployment must use the same guard settings, number
+// of nodes and max_ttl.
 struct GuardOptions {
   bool enabled = true;
   // The name of the deployment, which is all clients and nodes that share locks: 1 to 32 letters, digits,
@@ -60,8 +60,8 @@ struct GuardOptions {
 };
 
 // Who holds the locks of a client, as `redlock inspect` and `redlock list` show it to other people. Set it
-// only if the client works for another process than its own. Others see it once a lock was extended. With `program`, they
-// see it at once for the client's first 16 locks.
+// only if the client works for another process than its own. Others see it once a lock was extended. With
+// `program`, they see it at once for the client's first 16 locks.
 struct HolderIdentity {
   std::string host{};           // empty: this machine's name
   std::string program{};        // empty: the name of this process's executable file
@@ -69,8 +69,8 @@ struct HolderIdentity {
 };
 
 struct ClientOptions {
-  // The URLs of the N independent nodes, at most 15; see node_url.h. Use an odd N, usually 5 Redis masters. An
-  // even N works, but causes a warning. With N = 1 the lock depends on a single node, which is usual for a
+  // The URLs of the N independent nodes, at most 15; see node_url.h. Use an odd N, usually 5 Redis masters.
+  // An even N works, but causes a warning. With N = 1 the lock depends on a single node, which is usual for a
   // database. Two URLs with the same address are refused. "host:port" is short for "redis://host:port".
   std::vector<std::string> nodes{};
   std::string prefix = "lock:";  // the key of a lock is this prefix and the lock's name; may be empty
@@ -84,8 +84,9 @@ struct ClientOptions {
   GuardOptions guard{};
 
   std::chrono::milliseconds max_ttl{30000};  // the longest ttl that any client of this deployment may use
-  // The time limit for connecting and logging in. After a connection was lost, a server that accepts a new one
-  // may take eight times as long for the login, since it may be busy with many clients. No call waits for that.
+  // The time limit for connecting and logging in. After a connection was lost, a server that accepts a new
+  // one may take eight times as long for the login, since it may be busy with many clients. No call waits for
+  // that.
   std::chrono::milliseconds connect_timeout{1000};
   // The lower limit of the node timeout, which is how long the client waits for a node's reply. The node
   // timeout is four round trips, but at least this long, and at most ttl/4.
@@ -96,8 +97,8 @@ struct ClientOptions {
   //
   // If false, the client tries again after a random pause, which grows up to 250 ms. Clients with and without
   // this setting can use the same lock. But a client that does not join the queue may never find the lock
-  // free while others wait in it. If the nodes do not permit the queue's commands (docs/operate/acl.md), the client
-  // works as if this were false.
+  // free while others wait in it. If the nodes do not permit the queue's commands (docs/operate/acl.md), the
+  // client works as if this were false.
   bool waiting_line = true;
 
   // Limits for waiting calls. A call that exceeds one of them gets `overloaded`.
@@ -108,8 +109,8 @@ struct ClientOptions {
   // contain a password. Set this function to learn why calls wait, for instance because a node's name is
   // misspelled.
   std::function<void(LogLevel, std::string_view)> log{};
-  // The least important lines that `log` gets. By default it gets one for each step of each lock, which takes longer
-  // than the lock itself. If you do not need these lines, choose `info` or `warning`.
+  // The least important lines that `log` gets. By default it gets one for each step of each lock, which takes
+  // longer than the lock itself. If you do not need these lines, choose `info` or `warning`.
   LogLevel log_level = LogLevel::trace;
 
   // Gets an event whenever a lock is acquired, refused, released or lost, and the state of the nodes. Use an
@@ -117,8 +118,8 @@ struct ClientOptions {
   std::shared_ptr<Observer> observer{};
   HolderIdentity holder{};
 
-  // Use this instead of `password` if credentials expire: a function that returns user and password, for nodes whose
-  // URL contains no password. See credentials.h.
+  // Use this instead of `password` if credentials expire: a function that returns user and password, for
+  // nodes whose URL contains no password. See credentials.h.
   CredentialsProvider credentials{};
 };
 
@@ -129,7 +130,8 @@ struct AcquireOptions {
   static constexpr std::chrono::milliseconds kDefaultTtl{10000};
 
   // How long the lock stays on the nodes if its holder dies. While the holder runs, the watchdog extends the
-  // lock. At most ClientOptions::max_ttl. If that is below the default and the watchdog is on, it replaces the default.
+  // lock. At most ClientOptions::max_ttl. If that is below the default and the watchdog is on, it replaces
+  // the default.
   std::chrono::milliseconds ttl = kDefaultTtl;
 
   // How long to wait if another client holds the lock, or if too few nodes vote. Without a value (the
@@ -162,8 +164,8 @@ struct AcquireOptions {
   // ClientOptions::holder, when it extends or detaches the lease for the first time. So other people see it
   // after a third of the ttl.
   ShortText note{};
-  // Any bytes of yours that the nodes store together with the lock, at most 200. Unlike the note, they are there from
-  // the beginning. Whoever inspects the lock can read them (admin::HolderInfo::value).
+  // Any bytes of yours that the nodes store together with the lock, at most 200. Unlike the note, they are
+  // there from the beginning. Whoever inspects the lock can read them (admin::HolderInfo::value).
   ShortText value{};
   // An id of yours that the log lines and events of this call contain, such as the id of the web request, or
   // a W3C traceparent. At most 200 bytes. It is not stored on the nodes.
@@ -172,11 +174,11 @@ struct AcquireOptions {
   operator AcquireOptionsView() const;  // NOLINT(google-explicit-constructor)
 };
 
-// The parameter type of calls that are used with co_await. Pass an AcquireOptions, or its members in braces. A view only
-// refers to its stop token, so do not store it.
+// The parameter type of calls that are used with co_await. Pass an AcquireOptions, or its members in braces.
+// A view only refers to its stop token, so do not store it.
 //
-// In a co_await expression, g++ 12 destroys the members of a temporary aggregate twice. That frees the state of a
-// std::stop_token while it is in use, but is harmless for this type, which has no destructor.
+// In a co_await expression, g++ 12 destroys the members of a temporary aggregate twice. That frees the state
+// of a std::stop_token while it is in use, but is harmless for this type, which has no destructor.
 struct AcquireOptionsView {
   // Refers to a stop token without owning it.
   class StopTokenRef {

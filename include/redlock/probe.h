@@ -1,5 +1,5 @@
-// Finds out whether one node votes, and lets it begin to settle if it has to. The command `redlock probe` calls this.
-// Use it between the steps of a rolling restart: a node answers PING long before it votes again.
+// Finds out whether one node votes, and lets it begin to settle if it has to. The command `redlock probe`
+// calls this. Use it between the steps of a rolling restart: a node answers PING long before it votes again.
 #pragma once
 
 #include <chrono>
@@ -28,7 +28,8 @@ struct Probed {
   // The node has no mark, and is the only one in ClientOptions::nodes. It needs ProbeOptions::single.
   bool needs_single = false;
 
-  // The node has settled, but agents have yet to repair long locks on it. `votes` stays false until they have.
+  // The node has settled, but agents have yet to repair long locks on it. `votes` stays false until they
+  // have.
   [[nodiscard]] bool awaits_repair() const {
     return !votes && state == GuardState::ready && votes_in == std::chrono::milliseconds{0};
   }
@@ -46,10 +47,10 @@ struct ProbeOptions {
   std::function<void(const Probed&)> progress{};  // called about every second, on this thread
 };
 
-// Writes to no other node. It writes nothing if a node that answers has other settings than `options`, or if the
-// nodes' list lacks this one. Before it marks an empty node, it waits for a majority of the nodes, but no longer than
-// the connect timeout. The other nodes need not run yet. If they do, a majority must show that this one lacks no long
-// locks. Errors: invalid, overloaded.
+// Writes to no other node. It writes nothing if a node that answers has other settings than `options`, or if
+// the nodes' list lacks this one. Before it marks an empty node, it waits for a majority of the nodes, but no
+// longer than the connect timeout. The other nodes need not run yet. If they do, a majority must show that
+// this one lacks no long locks. Errors: invalid, overloaded.
 REDLOCK_API expected<Probed, Error> probe(const ClientOptions& options, const ProbeOptions& call);
 
 }  // namespace redlock::admin

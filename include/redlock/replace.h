@@ -1,7 +1,7 @@
 // Exchanges one node for another while locks are in use. The command `redlock replace` calls this.
 //
-// Clients may name the old node or the new one, and change their settings at any time, before or after. The nodes
-// themselves know which of them vote, and no client counts the votes of any other.
+// Clients may name the old node or the new one, and change their settings at any time, before or after. The
+// nodes themselves know which of them vote, and no client counts the votes of any other.
 #pragma once
 
 #include <chrono>
@@ -34,12 +34,12 @@ struct ReplaceProgress {
 
 // The options of replace().
 struct ReplaceOptions {
-  // URLs as in ClientOptions::nodes, or addresses such as "redis9:6379", which get the login of the other nodes. The
-  // settings need not name them.
+  // URLs as in ClientOptions::nodes, or addresses such as "redis9:6379", which get the login of the other
+  // nodes. The settings need not name them.
   std::string old_node;
   std::string new_node;
-  // The old node does not answer, and is switched off for good. If it went on to vote, two clients could hold one
-  // lock.
+  // The old node does not answer, and is switched off for good. If it went on to vote, two clients could hold
+  // one lock.
   bool old_is_off = false;
   std::stop_token stop{};  // ends the call with `cancelled`; another call goes on from there
   std::function<void(const ReplaceProgress&)> progress{};  // called every 0.2 s, on this thread
@@ -49,17 +49,19 @@ struct ReplaceOptions {
 struct Replaced {
   std::vector<std::string> nodes;  // those that vote now
   bool changed = true;             // false if the new node voted already, and the old one did not
-  // The nodes store long locks. Agents copy them to the new node once their node list names it; probe() waits for that.
+  // The nodes store long locks. Agents copy them to the new node once their node list names it; probe() waits
+  // for that.
   bool has_long_locks = false;
 };
 
-// Returns when the new node votes, after little more than max_ttl. If the call is interrupted, the other nodes go on
-// to serve all clients, and the same call completes the replacement.
+// Returns when the new node votes, after little more than max_ttl. If the call is interrupted, the other
+// nodes go on to serve all clients, and the same call completes the replacement.
 //
-// If a long lock of an agent needs the old node for its majority, the call first waits for agents to repair it.
+// If a long lock of an agent needs the old node for its majority, the call first waits for agents to repair
+// it.
 //
-// Errors: invalid, also if the old node does not answer and `old_is_off` is not set, or if no agent repairs such a
-// lock; cancelled.
+// Errors: invalid, also if the old node does not answer and `old_is_off` is not set, or if no agent repairs
+// such a lock; cancelled.
 REDLOCK_API expected<Replaced, Error> replace(const ClientOptions& options, const ReplaceOptions& call);
 
 }  // namespace redlock::admin

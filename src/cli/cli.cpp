@@ -1,5 +1,6 @@
-// A command line is handled in two steps. The first checks everything, reports any mistake as one line with exit code
-// 64, and starts no thread. The second blocks signals if the command handles them, and only then prints and executes.
+// A command line is handled in two steps. The first checks everything, reports any mistake as one line with
+// exit code 64, and starts no thread. The second blocks signals if the command handles them, and only then
+// prints and executes.
 #include "cli/cli.h"
 
 #include <fmt/format.h>
@@ -47,8 +48,8 @@ ParseResult read_command_line(const std::vector<std::string>& arguments, Output&
   const bool has_dashes = dashes != arguments.end();
   ParseResult parsed = parse_arguments({arguments.begin(), dashes});
   const bool starts_program = parsed.command != nullptr && parsed.command->starts_program();
-  // What follows "--" was not parsed, since it may be a program to start. For other commands it is names, which may
-  // begin with a dash.
+  // What follows "--" was not parsed, since it may be a program to start. For other commands it is names,
+  // which may begin with a dash.
   if (has_dashes && !starts_program) parsed = parse_arguments(arguments);
   CommandLine& line = parsed.line;
   if (has_dashes && starts_program) line.program.assign(dashes + 1, arguments.end());
@@ -57,7 +58,8 @@ ParseResult read_command_line(const std::vector<std::string>& arguments, Output&
   const std::optional<ConfigFile> no_file;
   const auto wrong_color = set_color(output, Settings(line, no_file).find("color"));
   if (!parsed.text.empty()) return parsed;
-  // Without "--", the parser took the program for names and options. Report the cause, and not the errors that follow.
+  // Without "--", the parser took the program for names and options. Report the cause, and not the errors
+  // that follow.
   if (starts_program && !has_dashes && line.repeated.size() > 1)
     reject(fmt::format("{0}: '--' is missing before the command; usage: redlock {0} NAME -- {1} ...",
                        line.command, printable(line.repeated[1])));
@@ -70,7 +72,8 @@ ParseResult read_command_line(const std::vector<std::string>& arguments, Output&
   return parsed;
 }
 
-// Reads the settings that the command needs, and lets it check its arguments. Sets the warnings even if it throws.
+// Reads the settings that the command needs, and lets it check its arguments. Sets the warnings even if it
+// throws.
 void prepare_command(const Command& command, const CommandLine& line, Invocation& invocation,
                      Output& output) {
   std::optional<ConfigFile> file;

@@ -1,8 +1,8 @@
-// The CLI, `redlock`. It runs programs under a lock, inspects and administers nodes, and starts the agent and the
-// exporter. Like any application, it acquires locks through the public headers in include/redlock.
+// The CLI, `redlock`. It runs programs under a lock, inspects and administers nodes, and starts the agent and
+// the exporter. Like any application, it acquires locks through the public headers in include/redlock.
 //
-// Start with cli.cpp, which takes a command line from parsing to the exit code. Then read a short command, such as
-// commands/release.cpp. The directories, in reading order:
+// Start with cli.cpp, which takes a command line from parsing to the exit code. Then read a short command,
+// such as commands/release.cpp. The directories, in reading order:
 //
 //   commands   one file per command: its help text, arguments, checks, execution and output
 //   parse      the Command type, the parser, --help, and the options for the library's client
@@ -26,8 +26,8 @@
 
 namespace redlock::cli {
 
-// Executes a command line and returns the exit code. `arguments` is argv without the name of the executable. Call it
-// once, before any thread has started.
+// Executes a command line and returns the exit code. `arguments` is argv without the name of the executable.
+// Call it once, before any thread has started.
 int run_command_line(const std::vector<std::string>& arguments, Output& output);
 
 }  // namespace redlock::cli

@@ -1,8 +1,8 @@
 // Keeps the drivers with which the application was linked.
 //
-// Drivers add themselves while static objects are initialized, in any order, or with a plug-in, while other threads take
-// locks. So the table is atomic and constant-initialized. Its entries are never destroyed, since a lock manager in a
-// static object may still use a driver when the process exits.
+// Drivers add themselves while static objects are initialized, in any order, or with a plug-in, while other
+// threads take locks. So the table is atomic and constant-initialized. Its entries are never destroyed, since
+// a lock manager in a static object may still use a driver when the process exits.
 #include "databases/databases.h"
 
 #include <array>

@@ -1,5 +1,5 @@
-// The quorum lock: a lock that a majority of independent Redis masters keeps, with its public API. This directory
-// builds alone, as redlock::lock. docs/internals/design.md follows one acquisition through it.
+// The quorum lock: a lock that a majority of independent Redis masters keeps, with its public API. This
+// directory builds alone, as redlock::lock. docs/internals/design.md follows one acquisition through it.
 //
 // The directories, in reading order:
 //   core     the protocol, as state machines without input, output or clocks. Start at core/session.h.

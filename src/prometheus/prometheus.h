@@ -1,8 +1,9 @@
-// Client metrics for Prometheus (redlock/prometheus.h). They plug into the lock as an Observer, and use only public
-// names. Start reading at observer.cpp, which counts a client's events. kind.cpp decides which locks share a label.
+// Client metrics for Prometheus (redlock/prometheus.h). They plug into the lock as an Observer, and use only
+// public names. Start reading at observer.cpp, which counts a client's events. kind.cpp decides which locks
+// share a label.
 //
-// This header has the metrics of all observers that share a registry and have the same labels. An observer adds what its
-// client did. What several clients report about one node is combined here.
+// This header has the metrics of all observers that share a registry and have the same labels. An observer
+// adds what its client did. What several clients report about one node is combined here.
 #pragma once
 
 #include <prometheus/counter.h>
@@ -53,8 +54,8 @@ class SharedMetrics {
 
   SharedMetrics(std::shared_ptr<::prometheus::Registry> registry, const Options& options);
 
-  // Returns the metrics of this kind of locks. Returns those of the kind `other` if there are already `max_kinds`
-  // kinds, or if the name is empty.
+  // Returns the metrics of this kind of locks. Returns those of the kind `other` if there are already
+  // `max_kinds` kinds, or if the name is empty.
   const KindMetrics& kind(std::string_view name, std::size_t max_kinds);
 
   // Shows the state of a node. `client` identifies the observer that reports it.

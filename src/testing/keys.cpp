@@ -1,4 +1,5 @@
-// The keys that the simulated nodes of model.h store, and whether these leave room for a call to get its lock.
+// The keys that the simulated nodes of model.h store, and whether these leave room for a call to get its
+// lock.
 #include <algorithm>
 
 #include "testing/testing.h"
@@ -55,8 +56,8 @@ bool Model::must_wait(const Held& lease) const {
   });
 }
 
-// Makes the error `contended`. With `with_time`, it has the time until the last holder's key expires or, for a permit,
-// the first holder's.
+// Makes the error `contended`. With `with_time`, it has the time until the last holder's key expires or, for
+// a permit, the first holder's.
 Error Model::refusal(const Held& lease, bool with_time) const {
   Error error = error_of(ErrorCode::contended);
   const auto keys = keys_.find(lease.name);

@@ -1,5 +1,5 @@
-// The simulated nodes of the lock manager for unit tests. Public functions lock the mutex. Private functions expect
-// that it is locked.
+// The simulated nodes of the lock manager for unit tests. Public functions lock the mutex. Private functions
+// expect that it is locked.
 #include "testing/testing.h"
 
 #include <algorithm>

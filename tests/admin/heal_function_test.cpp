@@ -1,4 +1,5 @@
-// admin::heal was a single function in version 0.3, and a pair of overloads later. Code for either must compile.
+// admin::heal was a single function in version 0.3, and a pair of overloads later. Code for either must
+// compile.
 #include <gtest/gtest.h>
 
 #include <functional>

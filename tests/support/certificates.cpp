@@ -1,5 +1,5 @@
-// The keys use elliptic curves, because such keys are made quickly. Each call that can fail is checked: an incomplete
-// certificate would make a test fail, or pass, for the wrong reason.
+// The keys use elliptic curves, because such keys are made quickly. Each call that can fail is checked: an
+// incomplete certificate would make a test fail, or pass, for the wrong reason.
 #include "tests/support/certificates.h"
 
 #include <openssl/evp.h>

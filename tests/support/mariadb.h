@@ -1,5 +1,5 @@
-// A MariaDB or MySQL server for a test, whichever is first on PATH: a new data directory, and a free port of 127.0.0.1. It
-// ends with the test.
+// A MariaDB or MySQL server for a test, whichever is first on PATH: a new data directory, and a free port of
+// 127.0.0.1. It ends with the test.
 #pragma once
 
 #include <cstdint>

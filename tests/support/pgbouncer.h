@@ -1,5 +1,5 @@
-// The pooler pgbouncer in front of a PostgreSQL server. Each transaction may run in another session of the server,
-// which is the pooler's mode `transaction`.
+// The pooler pgbouncer in front of a PostgreSQL server. Each transaction may run in another session of the
+// server, which is the pooler's mode `transaction`.
 #pragma once
 
 #include <signal.h>

@@ -1,6 +1,6 @@
-// A PostgreSQL server for a test: a new cluster in its own directory. It is reachable through a Unix socket there
-// and a free port of 127.0.0.1, and ends with the test. PostgreSQL refuses to run as root, so a test that runs as
-// root starts it as another user.
+// A PostgreSQL server for a test: a new cluster in its own directory. It is reachable through a Unix socket
+// there and a free port of 127.0.0.1, and ends with the test. PostgreSQL refuses to run as root, so a test
+// that runs as root starts it as another user.
 #pragma once
 
 #include <sys/types.h>
@@ -13,7 +13,8 @@ namespace redlock::test {
 
 class Postgres {
  public:
-  // `settings` are lines of postgresql.conf, such as "max_connections=20". Throws if the server does not start.
+  // `settings` are lines of postgresql.conf, such as "max_connections=20". Throws if the server does not
+  // start.
   explicit Postgres(std::vector<std::string> settings = {});
   // A replica of this server.
   struct ReplicaOf {

@@ -1,5 +1,5 @@
-// The program writes to a file and not to a pipe. So the test need not read while the program runs, and the output of a
-// killed program is complete.
+// The program writes to a file and not to a pipe. So the test need not read while the program runs, and the
+// output of a killed program is complete.
 #include "tests/support/program.h"
 
 #include <fcntl.h>

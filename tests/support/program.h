@@ -10,7 +10,8 @@
 
 namespace redlock::test {
 
-// Returns the first directory of PATH that has one of these programs, or an empty text. scripts/servers chooses a server so.
+// Returns the first directory of PATH that has one of these programs, or an empty text. scripts/servers
+// chooses a server so.
 std::string directory_on_path(const std::vector<std::string>& programs);
 
 class Program {

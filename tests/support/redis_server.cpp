@@ -1,5 +1,5 @@
-// Another program may take a free port before the server does. So a server that does not start is tried on another
-// port.
+// Another program may take a free port before the server does. So a server that does not start is tried on
+// another port.
 #include "tests/support/redis_server.h"
 
 #include <arpa/inet.h>
@@ -125,8 +125,8 @@ std::string ask(redisContext* context, const std::vector<std::string>& words) {
   return text;
 }
 
-// Reserves the port among all tests on this machine, until this process ends. The reservation is the name of an
-// abstract unix socket, as in scripts/shared/ports.py.
+// Reserves the port among all tests on this machine, until this process ends. The reservation is the name of
+// an abstract unix socket, as in scripts/shared/ports.py.
 bool reserve(std::uint16_t port) {
   const std::string name = "redlock-test-port-" + std::to_string(port);
   sockaddr_un address{};
@@ -170,8 +170,8 @@ void RedisServer::write_clock(int field, std::chrono::microseconds value) const 
 }
 
 // Takes a port below the range from which the kernel chooses ports for outgoing connections. So no such
-// connection takes the port of a server that restarts. The order is random, so that tests do not get ports that
-// were just in use.
+// connection takes the port of a server that restarts. The order is random, so that tests do not get ports
+// that were just in use.
 std::uint16_t free_port() {
   std::random_device random;
   std::uniform_int_distribution<std::uint16_t> ports(12000, 31999);

@@ -1,5 +1,5 @@
-// A cut closes the connections to the client and to the server at once. What the client sent before the cut still
-// reaches the server, but replies under way are lost.
+// A cut closes the connections to the client and to the server at once. What the client sent before the cut
+// still reaches the server, but replies under way are lost.
 #include "tests/support/relay.h"
 
 #include <arpa/inet.h>

@@ -1,6 +1,6 @@
-// For tests that depend on a real deadline, which no virtual time can replace. The name of their suite ends in
-// Timed, so that ctest runs them alone. A machine can still stall, so a meter runs alongside them: a run that has
-// missed its deadline is repeated only if the meter saw a stall that explains it.
+// For tests that depend on a real deadline, which no virtual time can replace. The name of their suite ends
+// in Timed, so that ctest runs them alone. A machine can still stall, so a meter runs alongside them: a run
+// that has missed its deadline is repeated only if the meter saw a stall that explains it.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -1,4 +1,5 @@
-// At the end of each loop iteration, Transport delivers replies and writes requests, as UvHost does in a real client.
+// At the end of each loop iteration, Transport delivers replies and writes requests, as UvHost does in a real
+// client.
 #include "tests/support/transport.h"
 
 #include <thread>

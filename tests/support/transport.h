@@ -1,5 +1,5 @@
-// One connection of src/lock/net on a loop of its own, without a client. It records what the connection reports.
-// The destructor checks that no handle is left.
+// One connection of src/lock/net on a loop of its own, without a client. It records what the connection
+// reports. The destructor checks that no handle is left.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -69,9 +69,10 @@ class Transaction {
   bool open_;
 };
 
-// `url` is sqlite:PATH, postgresql://USER@HOST:PORT/NAME or the same with mariadb:// or mysql://. The password comes
-// from the environment variable ORDER_DATABASE_PASSWORD, since every user of the machine can read a command
-// line. Throws std::invalid_argument if the URL is wrong, and Interrupted if the database does not answer.
+// `url` is sqlite:PATH, postgresql://USER@HOST:PORT/NAME or the same with mariadb:// or mysql://. The
+// password comes from the environment variable ORDER_DATABASE_PASSWORD, since every user of the machine can
+// read a command line. Throws std::invalid_argument if the URL is wrong, and Interrupted if the database does
+// not answer.
 std::unique_ptr<Database> connect(const std::string& url);
 
 std::unique_ptr<Database> connect_sqlite(const std::string& path);

@@ -31,8 +31,8 @@ class Sqlite final : public Database {
     if (code != SQLITE_OK) throw Interrupted(path + ": " + sqlite3_errstr(code));
     sqlite3_busy_timeout(file, kPatienceMs);
     run("PRAGMA journal_mode = WAL", {});  // readers do not wait for the writer
-    // Before version 3.51.3, SQLite's own checkpoints can lose a commit of another process. These keep others from
-    // committing meanwhile.
+    // Before version 3.51.3, SQLite's own checkpoints can lose a commit of another process. These keep others
+    // from committing meanwhile.
     sqlite3_wal_hook(
         file,
         [](void*, sqlite3* database, const char* name, int pages) {

@@ -9,7 +9,8 @@
 namespace redlock::admin {
 namespace {
 
-// Whether the argument at this index is a key, or a pattern of keys. List every command with keys that is asked.
+// Whether the argument at this index is a key, or a pattern of keys. List every command with keys that is
+// asked.
 bool is_key(const std::vector<std::string>& command, std::size_t index) {
   const std::string& name = command.front();
   if (name == "GET" || name == "SET" || name == "TYPE" || name == "PTTL" || name == "PEXPIRE")

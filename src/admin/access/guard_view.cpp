@@ -1,6 +1,7 @@
-// Finds out how a client treats each node, by passing the probes to the classes that a client uses: core::Guard, Voters
-// and Marks. So `status`, `doctor` and `probe` agree with a real attempt to lock. But they read a node only once, whereas
-// a client checks every vote and watches the clocks, so it may detect more.
+// Finds out how a client treats each node, by passing the probes to the classes that a client uses:
+// core::Guard, Voters and Marks. So `status`, `doctor` and `probe` agree with a real attempt to lock. But
+// they read a node only once, whereas a client checks every vote and watches the clocks, so it may detect
+// more.
 #include <algorithm>
 #include <utility>
 
@@ -23,8 +24,8 @@ core::Guard make_guard(const ClientOptions& options) {
   return core::Guard({options.guard.enabled, settings_of(options), options.guard.grace});
 }
 
-// The first address to connect keeps a server's vote. That order is up to chance, so blame the address that the server
-// does not answer to.
+// The first address to connect keeps a server's vote. That order is up to chance, so blame the address that
+// the server does not answer to.
 void find_aliases(std::vector<NodeProbe>& probes, const std::vector<std::string>& names,
                   const ClientOptions& options) {
   const auto at = [](core::Node node) { return static_cast<std::size_t>(core::index(node)); };

@@ -11,8 +11,8 @@
 
 namespace redlock::admin {
 
-// The nodes to skip, by index. If a node's entry is set, it is reported as that node's answer. A node without an
-// entry is asked.
+// The nodes to skip, by index. If a node's entry is set, it is reported as that node's answer. A node without
+// an entry is asked.
 using LeftOut = std::vector<std::optional<NodeKey>>;
 
 std::vector<Inspection> probe_keys(OneShot& shot, const ClientOptions& options,

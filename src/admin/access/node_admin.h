@@ -1,9 +1,9 @@
-// The interface through which administration calls talk to one node. It is implemented with commands for Redis
-// servers (redis_admin.h), and with SQL statements for databases (src/databases/admin).
+// The interface through which administration calls talk to one node. It is implemented with commands for
+// Redis servers (redis_admin.h), and with SQL statements for databases (src/databases/admin).
 //
-// Each call returns at once. `done` is called exactly once, perhaps from inside the call. If the node does not answer
-// within the connect timeout, the answer passed to `done` has a Cause that says so. Requests to one node are executed
-// in the order of the calls.
+// Each call returns at once. `done` is called exactly once, perhaps from inside the call. If the node does
+// not answer within the connect timeout, the answer passed to `done` has a Cause that says so. Requests to
+// one node are executed in the order of the calls.
 #pragma once
 
 #include <cstddef>
@@ -81,13 +81,13 @@ struct MarkOrder {
   std::optional<core::GuardOrder> repair;
   core::Mark mark;
   std::string expected;  // the mark that the node has now, as NodeProbe::mark; empty if it has none
-  // If true, overwrite the mark whatever deployment settings it has, and make the node settle. If false, the node is
-  // ready at once.
+  // If true, overwrite the mark whatever deployment settings it has, and make the node settle. If false, the
+  // node is ready at once.
   bool reconfigure = false;
   core::Millis grace{0};     // with reconfigure: the guard's grace, or 0 if the node needs none
   core::Millis settling{0};  // with reconfigure: how long the node settles, the grace included
-  // With reconfigure: the node was once replaced, and therefore settles for ever. Give it a normal settling time
-  // instead.
+  // With reconfigure: the node was once replaced, and therefore settles for ever. Give it a normal settling
+  // time instead.
   bool settles_anew = false;
   std::string voters{};  // with reconfigure: the list of nodes to store; empty: none
   std::optional<core::Receipt> receipt{};
@@ -108,7 +108,8 @@ struct Written {
   std::string refusal{};  // the node's error if it refused the write, for example because its disk is full
 };
 
-// Who checks for writes. An operator may be logged in as a read-only user, which says nothing about the clients' user.
+// Who checks for writes. An operator may be logged in as a read-only user, which says nothing about the
+// clients' user.
 enum class CheckAs : bool { operator_user, lock_client };
 
 class NodeAdmin {
@@ -127,12 +128,13 @@ class NodeAdmin {
   // Returns one answer for each question, or none at all if the node did not answer.
   virtual void describe(std::vector<HolderQuestion> questions, Done<std::vector<HolderAnswer>> done) = 0;
   virtual void take_over(const std::string& key, const TakeOver& request, Done<TakenOver> done) = 0;
-  // Frees the lock if `token` has it, and hands it to the first client that waits. `done` gets true if the token
-  // certainly no longer holds the lock.
+  // Frees the lock if `token` has it, and hands it to the first client that waits. `done` gets true if the
+  // token certainly no longer holds the lock.
   virtual void remove(const std::string& key, Token token, Done<bool> done) = 0;
 
   // ---- search. Patterns are for the whole key (pattern.h).
-  // The answer of count_keys(). `keys` is the approximate number of keys on the node, or 0 if that is unknown.
+  // The answer of count_keys(). `keys` is the approximate number of keys on the node, or 0 if that is
+  // unknown.
   struct Size {
     Cause cause = Cause::none;
     std::string text{};
@@ -140,36 +142,39 @@ class NodeAdmin {
     core::Micros elapsed{0};
   };
   virtual void count_keys(Done<Size> done) = 0;
-  // Reads about kKeysPerPage keys, and returns those that match, except redlock's internal keys. A search begins with
-  // an empty `from`, and goes on with KeyPage::next. A key may be returned twice.
+  // Reads about kKeysPerPage keys, and returns those that match, except redlock's internal keys. A search
+  // begins with an empty `from`, and goes on with KeyPage::next. A key may be returned twice.
   virtual void find_keys(const std::string& pattern, const std::string& from, Done<KeyPage> done) = 0;
   // Reads a page of the index of long locks, with the locks of all prefixes.
   virtual void read_index(core::IndexRange range, Done<IndexAnswer> done) = 0;
 
   // ---- the node itself
-  // Reads the node's state. Leaves NodeProbe::node to the caller, and sets `state` only if the node cannot be read.
-  // `guarded` says whether the guard is on. If so, a server whose INFO lacks fields that the guard needs counts as
-  // refused.
+  // Reads the node's state. Leaves NodeProbe::node to the caller, and sets `state` only if the node cannot be
+  // read. `guarded` says whether the guard is on. If so, a server whose INFO lacks fields that the guard
+  // needs counts as refused.
   virtual void probe(bool guarded, Done<NodeProbe> done) = 0;
-  // Finds out whether the node would store a lock, without changing any data. If writes are paused, later requests on
-  // the node's connection are blocked as well, so run this check last.
+  // Finds out whether the node would store a lock, without changing any data. If writes are paused, later
+  // requests on the node's connection are blocked as well, so run this check last.
   virtual void check_writes(CheckAs user, Done<WriteError> done) = 0;
-  // Checks a database user's privileges, which takes three statements. On Redis, check_writes() covers the ACL.
+  // Checks a database user's privileges, which takes three statements. On Redis, check_writes() covers the
+  // ACL.
   virtual void check_privileges(CheckAs /*user*/, Done<WriteError> done) { done({}); }
   // Returns the GRANT statements that the user of a database still needs, or an empty text.
   virtual void missing_grants(const NodeProbe& /*probe*/, Done<std::string> done) { done({}); }
-  // Returns why the database's missing tables would not be created, or why its tables are ambiguous, or an empty text.
+  // Returns why the database's missing tables would not be created, or why its tables are ambiguous, or an
+  // empty text.
   virtual void table_conflict(Done<std::string> done) { done({}); }
   virtual void read_clock(Done<ClockAnswer> done) = 0;
   virtual void write_mark(const MarkOrder& order, Done<MarkAnswer> done) = 0;
-  // write_voters() and settle_for_ever() work only on Redis servers. A database keeps no list of the nodes that vote.
+  // write_voters() and settle_for_ever() work only on Redis servers. A database keeps no list of the nodes
+  // that vote.
   virtual void write_voters(const core::Voters::Write& /*write*/, Done<Written> done) { done({}); }
   // Makes the node settle for ever. `now` is the time on the node's clock.
   virtual void settle_for_ever(core::Micros /*now*/, Done<Written> done) { done({}); }
 };
 
-// About how many keys find_keys() reads at once. That takes a Redis server about 0.4 ms, in which it serves nobody
-// else. A reply with so many keys is never too large for the decoder of replies.
+// About how many keys find_keys() reads at once. That takes a Redis server about 0.4 ms, in which it serves
+// nobody else. A reply with so many keys is never too large for the decoder of replies.
 inline constexpr std::size_t kKeysPerPage = 500;
 
 }  // namespace redlock::admin

@@ -15,9 +15,9 @@ core::Micros wall_clock() {
   return std::chrono::duration_cast<core::Micros>(std::chrono::system_clock::now().time_since_epoch());
 }
 
-// Asks a node for its time, and computes the offset of its clock. The node read its clock at some moment between
-// the request and the reply, so only a lower and an upper limit are known. Returns their middle, and half their
-// distance as the uncertainty.
+// Asks a node for its time, and computes the offset of its clock. The node read its clock at some moment
+// between the request and the reply, so only a lower and an upper limit are known. Returns their middle, and
+// half their distance as the uncertainty.
 void read(NodeAdmin& node, const std::function<void(std::optional<NodeClock>)>& done) {
   node.read_clock([done, asked = wall_clock()](const ClockAnswer& answer) {
     if (!answer.time) return done(std::nullopt);

@@ -1,5 +1,5 @@
-// Asks each node for its state, and finds out how a client's guard treats the node (guard_view.cpp). `redlock init`, `status`
-// and `doctor` begin with this.
+// Asks each node for its state, and finds out how a client's guard treats the node (guard_view.cpp). `redlock
+// init`, `status` and `doctor` begin with this.
 #pragma once
 
 #include <chrono>
@@ -67,7 +67,8 @@ struct NodeProbe {
 std::vector<NodeProbe> probe_nodes(OneShot& shot, const ClientOptions& options);
 // The second half of probe_nodes(): sets the names and states of nodes that NodeAdmin::probe() has read.
 void set_states(std::vector<NodeProbe>& probes, const ClientOptions& options, const net::Engine& engine);
-// Checks whether those of `nodes` that will vote also accept writes, and sets the state of each one that does not.
+// Checks whether those of `nodes` that will vote also accept writes, and sets the state of each one that does
+// not.
 void check_writes(OneShot& shot, core::NodeSet nodes, std::vector<NodeProbe>& probes);
 // Whether a node in this state votes now, or will after settling.
 bool will_vote(GuardState state);
@@ -76,7 +77,8 @@ expected<std::size_t, Error> find_node(const std::string& name, const std::vecto
 // Returns for each node whether `names` lists it. If `names` is empty, that means all nodes. Error: invalid.
 expected<std::vector<bool>, Error> find_nodes(const std::vector<std::string>& names,
                                               const std::vector<std::string>& labels);
-// How a client's guard treats a node that answered, if the node is on the list of those that vote and is no alias.
+// How a client's guard treats a node that answered, if the node is on the list of those that vote and is no
+// alias.
 GuardState state_of(const NodeProbe& probe, const ClientOptions& options);
 // What a client would know about the list of the nodes that vote.
 core::Voters voters_of(const std::vector<NodeProbe>& probes, const ClientOptions& options,

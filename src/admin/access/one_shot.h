@@ -35,7 +35,8 @@ class OneShot {
   // Starts the client. The error is `invalid` if an option is wrong, or `overloaded` if the system lacks
   // resources.
   static expected<OneShot, Error> open(const ClientOptions& options) { return open(options, false); }
-  // Like open(), for a call that only reads. It turns the guard off, and creates no SQLite file and no tables.
+  // Like open(), for a call that only reads. It turns the guard off, and creates no SQLite file and no
+  // tables.
   static expected<OneShot, Error> open_read_only(const ClientOptions& options) {
     return open(without_guard(options), true);
   }
@@ -48,8 +49,8 @@ class OneShot {
   [[nodiscard]] std::size_t size() const { return nodes_.size(); }
   NodeAdmin& node(std::size_t i) { return *nodes_[i]; }
 
-  // Calls `ask(i, done)` for each node `i`, and returns the answers once every `done` has been called. To skip a
-  // node, `ask` calls `done` directly.
+  // Calls `ask(i, done)` for each node `i`, and returns the answers once every `done` has been called. To
+  // skip a node, `ask` calls `done` directly.
   template <class Answer, class Ask>
   std::vector<Answer> ask_all(Ask&& ask) {
     std::vector<Answer> answers(size());

@@ -1,7 +1,7 @@
 // Commands that belong together are sent in one write.
 //
-// A Redis user with few permissions may be refused some of the commands. The answer then lacks only the information
-// from those commands.
+// A Redis user with few permissions may be refused some of the commands. The answer then lacks only the
+// information from those commands.
 #include "admin/access/redis_admin.h"
 
 #include <algorithm>
@@ -41,9 +41,9 @@ std::size_t number_of_keys(std::string_view info, std::uint32_t database) {
   return redis::parse_number<std::size_t>(line.substr(0, line.find(','))).value_or(0);
 }
 
-// Returns the node's time from its reply to TIME, or this machine's time if TIME was refused. The time only serves to
-// skip expired queue entries. Those expire four seconds after their client has died, so a small offset does not
-// matter.
+// Returns the node's time from its reply to TIME, or this machine's time if TIME was refused. The time only
+// serves to skip expired queue entries. Those expire four seconds after their client has died, so a small
+// offset does not matter.
 Millis clock_or_ours(const redis::Value& time) {
   if (time.type == Type::array && !time.items.empty())
     if (const auto seconds = redis::parse_number<std::int64_t>(time.items.front().text))
@@ -145,8 +145,8 @@ class RedisAdmin final : public NodeAdmin {
 
   // Each node gets the three commands for a key in one write, but not as a transaction. So the key may change
   // between two commands. The result may then combine one owner with the time left of the next owner. That is
-  // acceptable, since any result may be outdated when it is printed. A transaction (MULTI) would cost two more
-  // replies. A Lua script would need a permission that a read-only operator does not have.
+  // acceptable, since any result may be outdated when it is printed. A transaction (MULTI) would cost two
+  // more replies. A Lua script would need a permission that a read-only operator does not have.
   void read_key(const std::string& key, Done<NodeKey> done) override {
     const Question question = Question().add({"TYPE", key}).add({"GET", key}).add({"PTTL", key});
     send(question, [done = std::move(done)](const net::RawAnswer& answer) {

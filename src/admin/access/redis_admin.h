@@ -23,7 +23,8 @@ void read_redis_index(net::UvHost& host, core::Node node, core::IndexRange range
 
 void check_redis_writes(net::UvHost& host, core::Node node, const std::string& prefix, CheckAs user,
                         core::Millis timeout, NodeAdmin::Done<WriteError> done);
-// The commands that a client needs to acquire, extend and release a lock. They have no effect unless `key` exists.
+// The commands that a client needs to acquire, extend and release a lock. They have no effect unless `key`
+// exists.
 std::vector<std::vector<std::string_view>> lock_commands(std::string_view key);
 
 }  // namespace redlock::admin

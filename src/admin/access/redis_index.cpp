@@ -1,5 +1,5 @@
-// The agents' script reads the index together with the keys. A read-only user may run no script, so it reads only the
-// index, and trusts its entries.
+// The agents' script reads the index together with the keys. A read-only user may run no script, so it reads
+// only the index, and trusts its entries.
 #include "admin/access/redis_admin.h"
 
 #include <algorithm>

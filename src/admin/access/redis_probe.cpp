@@ -1,5 +1,5 @@
-// Decodes the state of a Redis server, such as its mark, role, version and memory. Administration sends the same
-// commands by which a client's guard verifies a node, so both see the same facts.
+// Decodes the state of a Redis server, such as its mark, role, version and memory. Administration sends the
+// same commands by which a client's guard verifies a node, so both see the same facts.
 #include "admin/access/redis_admin.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Redis decides whether to accept a write command before it looks at the key. So a conditional write to a key that
-// does not exist meets the same obstacles as a lock: the ACL, MISCONF, NOREPLICAS, OOM and CLIENT PAUSE.
+// Redis decides whether to accept a write command before it looks at the key. So a conditional write to a key
+// that does not exist meets the same obstacles as a lock: the ACL, MISCONF, NOREPLICAS, OOM and CLIENT PAUSE.
 #include <string>
 #include <utility>
 
@@ -40,8 +40,8 @@ WriteError first_write_error(const net::RawAnswer& answer) {
   return {};
 }
 
-// What a user can ask who may write neither of the unused keys. Only the last command is a write: it tells such a user from
-// one who merely lacks SET.
+// What a user can ask who may write neither of the unused keys. Only the last command is a write: it tells
+// such a user from one who merely lacks SET.
 Question read_only_check(const std::string& unused_name) {
   return Question()
       .add({"INFO", "persistence"})
@@ -128,7 +128,8 @@ void check_redis_writes(net::UvHost& host, core::Node node, const std::string& p
                         core::Millis timeout, NodeAdmin::Done<WriteError> done) {
   // Random, so that no lock has this name. Constant, so that error messages that quote it do not change.
   static const std::string name = "redlock:line:check:" + host.random().token.to_string();
-  // A user may be limited to some of the lock names, which it cannot look up. So try a key of redlock's own first.
+  // A user may be limited to some of the lock names, which it cannot look up. So try a key of redlock's own
+  // first.
   WriteCheck{host, node, timeout, user, name, prefix + name, std::move(done)}.send(writes_to(name),
                                                                                    &WriteCheck::on_own_key);
 }

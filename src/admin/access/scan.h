@@ -1,4 +1,5 @@
-// Finds the keys of locks, in steps of some hundred keys, since a Redis server serves no other client during a step.
+// Finds the keys of locks, in steps of some hundred keys, since a Redis server serves no other client during
+// a step.
 #pragma once
 
 #include <string>

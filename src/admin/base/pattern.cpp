@@ -7,8 +7,8 @@
 namespace redlock::admin {
 namespace {
 
-// The result of matching one character against the first element of a pattern: a literal, `?` or a set. `size` is the
-// element's length in the pattern.
+// The result of matching one character against the first element of a pattern: a literal, `?` or a set.
+// `size` is the element's length in the pattern.
 struct Part {
   std::size_t size = 1;
   bool fits = false;
@@ -55,7 +55,8 @@ std::string key_pattern(std::string_view prefix, std::string_view rest) {
   return pattern.append(rest);
 }
 
-// On a mismatch, backtrack: the latest `*` consumes one more character. Earlier stars never need to be retried.
+// On a mismatch, backtrack: the latest `*` consumes one more character. Earlier stars never need to be
+// retried.
 bool matches(std::string_view pattern, std::string_view text) {
   std::string_view after_star, left;  // what followed the latest `*`, and the text that it did not take
   bool star = false;

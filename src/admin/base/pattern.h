@@ -1,6 +1,6 @@
-// The patterns by which administration searches for locks. They are those of Redis: `*` stands for any characters,
-// `?` for one, `[abc]`, `[a-z]` and `[^a]` for one of a set. A backslash makes the next character an ordinary one.
-// Characters are bytes.
+// The patterns by which administration searches for locks. They are those of Redis: `*` stands for any
+// characters, `?` for one, `[abc]`, `[a-z]` and `[^a]` for one of a set. A backslash makes the next character
+// an ordinary one. Characters are bytes.
 #pragma once
 
 #include <string>
@@ -8,8 +8,8 @@
 
 namespace redlock::admin {
 
-// Returns the pattern that finds the keys with this prefix whose rest matches `rest`. Characters of the prefix that
-// have a meaning in patterns are escaped.
+// Returns the pattern that finds the keys with this prefix whose rest matches `rest`. Characters of the
+// prefix that have a meaning in patterns are escaped.
 std::string key_pattern(std::string_view prefix, std::string_view rest = "*");
 
 // Returns whether the whole `text` matches. Only databases need this: a Redis server matches patterns itself.

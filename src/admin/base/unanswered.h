@@ -7,8 +7,8 @@
 
 namespace redlock::admin {
 
-// The error is `denied` if missing permissions are the cause: a quorum answered, but some of these nodes refused
-// the credentials or the command. Otherwise the error is `no_quorum`.
+// The error is `denied` if missing permissions are the cause: a quorum answered, but some of these nodes
+// refused the credentials or the command. Otherwise the error is `no_quorum`.
 Error unanswered(std::vector<NodeReport> nodes);
 
 }  // namespace redlock::admin

@@ -1,5 +1,5 @@
-// Finds out who holds a lock, and what is abnormal about its keys. Only a quorum of all configured nodes can tell
-// who holds the lock: silent nodes may store any key.
+// Finds out who holds a lock, and what is abnormal about its keys. Only a quorum of all configured nodes can
+// tell who holds the lock: silent nodes may store any key.
 //
 // Inspection::faults lists states that no client leaves behind:
 // - a key that never expires

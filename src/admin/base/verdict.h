@@ -17,7 +17,8 @@ inline constexpr int kInspectReplies = 3;
 // Sets the key's state, owner, type and time left, or its error, from the replies of one node.
 void read_key(const std::vector<redis::Value>& values, NodeKey& key);
 
-// Sets the state, owner and time left of a string key, and the holders if it is a shared lock. `ttl` is from PTTL.
+// Sets the state, owner and time left of a string key, and the holders if it is a shared lock. `ttl` is from
+// PTTL.
 void read_owner(NodeKey& key, const std::string& value, std::chrono::milliseconds ttl);
 
 // ---- for any node

@@ -1,6 +1,7 @@
 // The checks of `redlock doctor`. Each one examines the facts that were read from the nodes, and adds its
 // findings to a list. A healthy deployment, such as the one in docs/operate/redis.md, has at most one kind of
-// finding. This is a note that a server's version number does not show whether a known vulnerability is fixed.
+// finding. This is a note that a server's version number does not show whether a known vulnerability is
+// fixed.
 #pragma once
 
 #include <algorithm>

@@ -26,8 +26,9 @@ bool speaks_tls(const Findings& out, const NodeFacts& node) {
                              [&](const NodeUrl& url) { return url.tls && url.label() == node.probe.node; });
 }
 
-// Reports known vulnerabilities of the server's version. Linux distributions fix vulnerabilities without changing the
-// version number. So for a version that they ship, the finding is only a note: the vulnerability may be fixed.
+// Reports known vulnerabilities of the server's version. Linux distributions fix vulnerabilities without
+// changing the version number. So for a version that they ship, the finding is only a note: the vulnerability
+// may be fixed.
 void check_vulnerabilities(const NodeFacts& node, Via via, const std::string& what, Findings& out) {
   const Product& product = node.probe.product;
   const auto vulnerabilities = known_vulnerabilities(product, via);

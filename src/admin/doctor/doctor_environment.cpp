@@ -66,8 +66,8 @@ void check_distance(const NodeFacts& node, Findings& out) {
             "find the cause (SLOWLOG, LATENCY), or raise the node timeout if the node is far away");
 }
 
-// Warns at 80 % of maxclients. A client that the node turns away gets no vote from it. After a network failure, many
-// clients reconnect at once, so the limit needs headroom.
+// Warns at 80 % of maxclients. A client that the node turns away gets no vote from it. After a network
+// failure, many clients reconnect at once, so the limit needs headroom.
 void check_connections(const NodeFacts& node, Findings& out) {
   if (node.max_connections == 0 || node.connections < node.max_connections * 8LL / 10) return;
   out.add(Severity::warning, "connections", node,

@@ -76,8 +76,8 @@ void check_lag(const NodeFacts& node, Findings& out) {
   }
 }
 
-// A slot needs no minimum, because its votes count only while most masters confirm the owner (rules C2 and C3). An
-// operator who sets one nevertheless should know if it is too low.
+// A slot needs no minimum, because its votes count only while most masters confirm the owner (rules C2 and
+// C3). An operator who sets one nevertheless should know if it is too low.
 void check_cluster_minimum(const NodeFacts& node, const redis::ReplicaLayout& layout, Findings& out) {
   if (layout.min_replicas == 0 || redis::split_brain(layout) != redis::SplitBrain::possible) return;
   out.add(

@@ -1,5 +1,5 @@
-// Checks for `redlock doctor`: does a database number or a mistyped prefix separate this client's locks from those of
-// the other clients?
+// Checks for `redlock doctor`: does a database number or a mistyped prefix separate this client's locks from
+// those of the other clients?
 #include <algorithm>
 #include <cstdint>
 #include <string>

@@ -1,7 +1,8 @@
 // Reads the facts that only Redis servers have: settings, permissions, and the TTLs of keys.
 //
-// Reading the facts takes a few round trips, each to all nodes at once. If a node refuses a command, the refusal is
-// recorded as a fact. It is no error, since a Redis user that only needs locks may lack the permission.
+// Reading the facts takes a few round trips, each to all nodes at once. If a node refuses a command, the
+// refusal is recorded as a fact. It is no error, since a Redis user that only needs locks may lack the
+// permission.
 #include <algorithm>
 #include <array>
 #include <cstddef>
@@ -113,8 +114,8 @@ class Gathering {
   }
 
  private:
-  // Sends commands to each Redis server that answered probe_nodes(). For each node, `make` adds the commands to a
-  // Question. Returns the nodes for which it added any, with their answers.
+  // Sends commands to each Redis server that answered probe_nodes(). For each node, `make` adds the commands
+  // to a Question. Returns the nodes for which it added any, with their answers.
   template <class Make>
   std::vector<std::pair<NodeFacts&, net::RawAnswer>> ask_each(Make make) {
     std::vector<Question> questions(nodes_.size());
@@ -226,8 +227,8 @@ class Gathering {
         node.limited_keys = tagged(node, options_.prefix) + "*";
   }
 
-  // check_writes() only covers the user that doctor connects as. A command that is denied only for the lock's key shows a
-  // user who is limited to other names.
+  // check_writes() only covers the user that doctor connects as. A command that is denied only for the lock's
+  // key shows a user who is limited to other names.
   void ask_lock_permissions() {
     const auto dry_runs = [this](const NodeFacts& node, Question& question) {
       for (const std::string& key : {tagged(node, options_.prefix + "name"), tagged(node, "redlock:guard")})

@@ -1,8 +1,8 @@
-// Finds the replicas that a master does not list, because they are down or follow another replica, and reads the
-// settings that a replica would apply after its promotion.
+// Finds the replicas that a master does not list, because they are down or follow another replica, and reads
+// the settings that a replica would apply after its promotion.
 //
-// Only replicas that a Sentinel can reach are contacted. Clients would send them the password after a failover anyway,
-// whereas an address from a master's INFO may belong to a stranger in our own network.
+// Only replicas that a Sentinel can reach are contacted. Clients would send them the password after a
+// failover anyway, whereas an address from a master's INFO may belong to a stranger in our own network.
 #include <algorithm>
 #include <array>
 #include <optional>
@@ -86,7 +86,8 @@ void add_sentinel_replicas(const ClientOptions& options, OneShot& shot, std::siz
   node.known_replicas = static_cast<int>(known.size());
 }
 
-// In the reply to CLUSTER NODES, each line begins with a member's ID, and a replica's line also has its master's.
+// In the reply to CLUSTER NODES, each line begins with a member's ID, and a replica's line also has its
+// master's.
 int count_cluster_replicas(std::string_view members) {
   const auto myself = members.find(" myself,");
   if (myself == std::string_view::npos) return 0;

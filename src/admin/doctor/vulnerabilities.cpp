@@ -1,5 +1,6 @@
-// The table of vulnerabilities in Redis and Valkey. Each entry has a name and the first fixed version of each release
-// line, such as 7.2. A release line without a fixed version is affected if it is older than the newest fixed version.
+// The table of vulnerabilities in Redis and Valkey. Each entry has a name and the first fixed version of each
+// release line, such as 7.2. A release line without a fixed version is affected if it is older than the
+// newest fixed version.
 //
 // Some vulnerabilities are left out on purpose. To use them, an attacker needs a replica, or a command that
 // docs/operate/acl.md grants to no user.
@@ -41,7 +42,8 @@ constexpr std::array<Vulnerability, 9> kVulnerabilities = {{
     {"CVE-2026-56684", "valkey", Via::tls, {v(7, 2, 14), v(8, 0, 10), v(8, 1, 9), v(9, 0, 5), v(9, 1, 1)}},
 }};
 
-// A version that Linux distributions ship, and in which they fix vulnerabilities without changing the version number.
+// A version that Linux distributions ship, and in which they fix vulnerabilities without changing the version
+// number.
 struct Shipped {
   std::string_view product;
   Version version;

@@ -9,15 +9,17 @@
 // - The holder may have extended its lease on a quorum of the nodes just before the takeover. Two quorums
 //   share at least one node. On that node, the takeover finds a key that lives at least as long as the lease.
 //   So the wait lasts for the longest TTL that the takeover found on any node, plus the drift.
-// - A node that settles may have lost that key, so the wait then lasts for max_ttl. A holder can also renew its vote on a
-//   node that loses the new token. So unless a quorum still has that token after the wait, the steps are repeated.
-// - A long lock of an agent counts as max_ttl. That outlasts the lease under which an agent may set its keys again.
+// - A node that settles may have lost that key, so the wait then lasts for max_ttl. A holder can also renew
+//   its vote on a node that loses the new token. So unless a quorum still has that token after the wait, the
+//   steps are repeated.
+// - A long lock of an agent counts as max_ttl. That outlasts the lease under which an agent may set its keys
+//   again.
 // - The clock of the wait stops while this machine is suspended. That only makes the wait longer.
 // - The new keys live longer than the wait, so no other client gets a majority before the wait ends. If this
 //   process is killed, the new keys expire by themselves.
 //
-// If the takeover succeeds on fewer nodes than a quorum, the holder may still rely on the keys that were replaced.
-// Deleting them could give another client a majority, so they are left to expire.
+// If the takeover succeeds on fewer nodes than a quorum, the holder may still rely on the keys that were
+// replaced. Deleting them could give another client a majority, so they are left to expire.
 #include <algorithm>
 #include <chrono>
 #include <optional>
@@ -175,8 +177,8 @@ std::optional<Error> Breaker::doubt_absence() {
                {}};
 }
 
-// The nodes' max_ttl applies, not this client's: too long a one would block the lock for everybody (rule I1). One server
-// must not count twice, either.
+// The nodes' max_ttl applies, not this client's: too long a one would block the lock for everybody (rule I1).
+// One server must not count twice, either.
 void Breaker::read_marks() {
   std::vector<Millis> marked;
   std::vector<core::ServerId> servers;
@@ -281,8 +283,8 @@ expected<Break, Error> Breaker::run() {
   const Millis ttl = with_drift(options_.max_ttl) + kMargin;
   for (int takeovers = 0; takeovers < kMaxTakeovers; ++takeovers) {
     take_over(ttl);
-    // The new keys must outlive the holder's lease. The holder may have other settings than this client, and a
-    // TTL above our max_ttl. Then take the keys over again, with a longer TTL.
+    // The new keys must outlive the holder's lease. The holder may have other settings than this client, and
+    // a TTL above our max_ttl. Then take the keys over again, with a longer TTL.
     if (!call_.now && with_drift(longest()) + kMargin > ttl) take_over(with_drift(longest()) + kMargin);
     if (number_broken() < quorum()) {
       Error error = not_enough();
@@ -304,8 +306,8 @@ expected<Break, Error> Breaker::run() {
                  "the lock may still be held, because the nodes lost data during every attempt to break it");
 }
 
-// Returns an error if the only node is a database without redlock's tables. Otherwise a mistyped URL would create the
-// tables in the wrong database, and `break` would report that nobody holds the lock.
+// Returns an error if the only node is a database without redlock's tables. Otherwise a mistyped URL would
+// create the tables in the wrong database, and `break` would report that nobody holds the lock.
 std::optional<Error> missing_tables(const ClientOptions& options) {
   const auto url = parse_node_url(options.nodes.size() == 1 ? options.nodes.front() : "");
   auto shot = url && url->is_database() ? std::optional(OneShot::open_read_only(options)) : std::nullopt;

@@ -15,8 +15,8 @@
 namespace redlock::admin {
 namespace {
 
-// A credentials provider may take longer than an extension or a release waits. So first wait until a majority of the
-// nodes has answered some other request, or all have failed.
+// A credentials provider may take longer than an extension or a release waits. So first wait until a majority
+// of the nodes has answered some other request, or all have failed.
 void await_logins(OneShot& shot, const ClientOptions& options) {
   if (!options.credentials) return;
   struct Count {

@@ -1,8 +1,8 @@
 // Finds the locks that clients hold, by their keys on some of the nodes.
 //
-// A held lock has a key on a quorum q of the N nodes. So any N - q + 1 nodes together have a key of every held lock,
-// and the other nodes need not be searched. The search uses the nodes that answer first. If one of them fails,
-// another takes its place, and is searched from the beginning.
+// A held lock has a key on a quorum q of the N nodes. So any N - q + 1 nodes together have a key of every
+// held lock, and the other nodes need not be searched. The search uses the nodes that answer first. If one of
+// them fails, another takes its place, and is searched from the beginning.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -103,7 +103,8 @@ void Search::begin(std::size_t i) {
   step(i, {});
 }
 
-// Asks for one page of keys, and for the next only when it has arrived. So the node serves other clients in between.
+// Asks for one page of keys, and for the next only when it has arrived. So the node serves other clients in
+// between.
 void Search::step(std::size_t i, const std::string& from) {
   shot_.node(i).find_keys(pattern_, from, [this, i](KeyPage page) {
     SearchedNode& node = nodes_[i];

@@ -1,7 +1,7 @@
 // Finds out who holds locks. Many locks are read in steps, so that the nodes serve other clients in between.
 //
-// All steps use the same connections, since a TLS handshake costs a node more than a step does. A silent node would
-// delay each step by the timeout. So it is left out until it answers again.
+// All steps use the same connections, since a TLS handshake costs a node more than a step does. A silent node
+// would delay each step by the timeout. So it is left out until it answers again.
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -20,8 +20,8 @@ namespace {
 
 // A node gets a few commands for each lock, so the requests of a step stay below 100 KB.
 constexpr std::size_t kLocksPerStep = 250;
-// A step in which no quorum answers tells nothing about its locks. The next step then reconnects and asks all nodes
-// again. This is the limit for such reconnects in a row.
+// A step in which no quorum answers tells nothing about its locks. The next step then reconnects and asks all
+// nodes again. This is the limit for such reconnects in a row.
 constexpr int kFreshStarts = 3;
 
 // Calls `fn(token, info)` for each holder of the lock.
@@ -37,7 +37,8 @@ bool has_answered(const NodeKey& key) {
 }
 
 // Fills in Inspection::info, Holder::info and Inspection::waiting from the holders' notes
-// (lock/core/messages/holder_note.h) and the wait queues. Each node that has answered about the keys is asked once.
+// (lock/core/messages/holder_note.h) and the wait queues. Each node that has answered about the keys is asked
+// once.
 void describe_holders(OneShot& shot, const std::string& prefix, std::vector<Inspection>& inspections) {
   const auto answers = shot.ask_all<std::vector<HolderAnswer>>([&](std::size_t n, auto done) {
     std::vector<HolderQuestion> questions;
@@ -108,8 +109,8 @@ class Inspector {
   }
 
  private:
-  // Sends a request to each node that is left out, without waiting for the answer. A node that answers is included
-  // again.
+  // Sends a request to each node that is left out, without waiting for the answer. A node that answers is
+  // included again.
   void ask_silent_nodes(const std::string& key) {
     for (std::size_t n = 0; n < left_out_.size(); ++n) {
       if (!left_out_[n] || asked_[n]) continue;

@@ -1,5 +1,5 @@
-// Compares the nodes' indexes of long locks for the administration calls. It only reads. It covers all prefixes, since
-// they share the nodes.
+// Compares the nodes' indexes of long locks for the administration calls. It only reads. It covers all
+// prefixes, since they share the nodes.
 #pragma once
 
 #include <cstddef>

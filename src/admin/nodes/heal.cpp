@@ -1,8 +1,12 @@
-// The library's part of `redlock init --heal`: gives single nodes the settings of the majority. A client with the other
-// settings may hold a lease there (rule I5 in docs/internals/protocol.md), so there are three steps:
-// 1. Close the node with a mark that fits no client. That lease can no longer be extended, and our clients still refuse.
-// 2. Wait until the lease must be over. A long lock would outlast the wait, so the call stops if it finds one.
-// 3. Write our mark. The node is then like one that restarted empty: it settles, and clients store their list on it.
+// The library's part of `redlock init --heal`: gives single nodes the settings of the majority. A client with
+// the other settings may hold a lease there (rule I5 in docs/internals/protocol.md), so there are three
+// steps:
+// 1. Close the node with a mark that fits no client. That lease can no longer be extended, and our clients
+//    still refuse.
+// 2. Wait until the lease must be over. A long lock would outlast the wait, so the call stops if it finds
+//    one.
+// 3. Write our mark. The node is then like one that restarted empty: it settles, and clients store their list
+//    on it.
 // If clients could still repair the node, there is no such lease, and the call repairs it in the same way.
 #include <algorithm>
 #include <chrono>

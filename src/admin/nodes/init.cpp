@@ -136,8 +136,8 @@ std::vector<core::Verification> InitCall::found() const {
   return all;
 }
 
-// Nodes that the new settings leave out keep serving clients with the old ones. This call does not close them: their
-// addresses come from a server, and after a typo they would be those of another deployment.
+// Nodes that the new settings leave out keep serving clients with the old ones. This call does not close
+// them: their addresses come from a server, and after a typo they would be those of another deployment.
 bool InitCall::may_drop_nodes(const net::Engine& engine) {
   const core::DroppedNodes dropped =
       core::dropped_nodes(found(), core::names_on_list(engine.labels(), engine.machine()));
@@ -207,9 +207,9 @@ std::string InitCall::list_for(std::size_t i) const {
       {probes_[i].found.server, i, core::Deployment(options_.guard.deployment), list_});
 }
 
-// Stores the list of the nodes that vote on each node of a new deployment, so that no client uses one of them for
-// another deployment. Clients may be storing a list at the same moment. So write to one node at a time, in the order
-// of the server ids as clients do (core::Voters::first_write), and stop if a client was faster.
+// Stores the list of the nodes that vote on each node of a new deployment, so that no client uses one of them
+// for another deployment. Clients may be storing a list at the same moment. So write to one node at a time,
+// in the order of the server ids as clients do (core::Voters::first_write), and stop if a client was faster.
 void InitCall::store_lists(OneShot& shot) {
   const auto is_new = [](const NodeProbe& probe) { return probe.known() && probe.found.voters == ""; };
   if (probes_.size() < 2 || !std::all_of(probes_.begin(), probes_.end(), is_new)) return;

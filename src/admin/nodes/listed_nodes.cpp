@@ -12,7 +12,8 @@
 namespace redlock::admin {
 namespace {
 
-// Returns the first of the node's listed names that this machine can use as a network address, if there is one.
+// Returns the first of the node's listed names that this machine can use as a network address, if there is
+// one.
 std::optional<std::string> address_of(const core::VoterNode& node, const std::string& machine) {
   for (const std::string& name : node.names) {
     const std::string address = core::without_host(name, machine);

@@ -1,7 +1,7 @@
-// The library's part of `redlock probe`. An ordinary client runs, and its guard makes the node settle and decides
-// whether it votes. But this client may write to one server only, and only after a *survey* of all nodes has found
-// no problem. The survey is that of `redlock status`, and also explains why a node does not vote. It can only turn the
-// guard's yes into a no.
+// The library's part of `redlock probe`. An ordinary client runs, and its guard makes the node settle and
+// decides whether it votes. But this client may write to one server only, and only after a *survey* of all
+// nodes has found no problem. The survey is that of `redlock status`, and also explains why a node does not
+// vote. It can only turn the guard's yes into a no.
 #include "redlock/probe.h"
 
 #include <algorithm>
@@ -24,7 +24,8 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-// If the probed node has a mark: how long to wait for the answers of a majority, and then for those of the rest.
+// If the probed node has a mark: how long to wait for the answers of a majority, and then for those of the
+// rest.
 constexpr milliseconds kMajorityAnswersIn{200};
 constexpr milliseconds kStragglers{50};
 constexpr milliseconds kMaxVerification{1000};
@@ -37,8 +38,8 @@ std::optional<core::VoterRecord> copy_of_list(const NodeProbe& probe) {
   return probe.known() ? core::parse_voters(probe.found.voters.value_or("")) : std::nullopt;
 }
 
-// Returns why no client with these options gets the vote of node `ours`, however long it waits. Empty if there is no
-// such reason.
+// Returns why no client with these options gets the vote of node `ours`, however long it waits. Empty if
+// there is no such reason.
 std::string refusal_of_state(const std::vector<NodeProbe>& probes, std::size_t ours,
                              const ClientOptions& options) {
   const NodeProbe& node = probes[ours];
@@ -60,8 +61,9 @@ std::string refusal_of_state(const std::vector<NodeProbe>& probes, std::size_t o
   return {};
 }
 
-// Returns why the server that answered as node `ours` may be another one, as when DNS still has an old address. Empty
-// if its copy of the list of nodes fits, or if it has none for this run. `name` is the node's name on that list.
+// Returns why the server that answered as node `ours` may be another one, as when DNS still has an old
+// address. Empty if its copy of the list of nodes fits, or if it has none for this run. `name` is the node's
+// name on that list.
 std::string refusal_of_identity(const std::vector<NodeProbe>& probes, std::size_t ours,
                                 const std::string& name) {
   const auto copy = copy_of_list(probes[ours]);
@@ -129,8 +131,8 @@ class NodeWatch {
     return result;
   }
 
-  // A node that votes is ready only when it has its long locks again. A probe that stays has no deadline, so without an
-  // agent it only warns: it would block a rollout for ever.
+  // A node that votes is ready only when it has its long locks again. A probe that stays has no deadline, so
+  // without an agent it only warns: it would block a rollout for ever.
   Probed with_repairs(Probed found) {
     if (!found.votes) repairs_.reset();
     const auto backlog = found.votes ? repairs_.check(shot_, node()) : RepairWatch::Backlog{};
@@ -159,8 +161,8 @@ class NodeWatch {
     return found;
   }
 
-  // Whether a name may have led to the wrong server. A connection stays with its server, so only a new client would
-  // see that the name has got another address.
+  // Whether a name may have led to the wrong server. A connection stays with its server, so only a new client
+  // would see that the name has got another address.
   [[nodiscard]] bool doubts_addresses() const { return doubts_addresses_; }
 
   // A connection outlives its certificate. Only a new one shows whether the node has a renewed certificate.

@@ -7,7 +7,8 @@
 namespace redlock::admin {
 namespace {
 
-// An agent audits all locks five times per max_ttl, but only 500 in a second. The wait allows for two such passes.
+// An agent audits all locks five times per max_ttl, but only 500 in a second. The wait allows for two such
+// passes.
 constexpr core::Millis kTimePerLock{4};
 constexpr core::Millis kMinRepairTimeout{5000};
 

@@ -1,5 +1,5 @@
-// Holds up a step of `redlock replace` until agents have repaired the long locks that depend on the old node, and gives
-// up if they do not. An agent that runs may still be of no help: its node list may be outdated.
+// Holds up a step of `redlock replace` until agents have repaired the long locks that depend on the old node,
+// and gives up if they do not. An agent that runs may still be of no help: its node list may be outdated.
 #pragma once
 
 #include <chrono>
@@ -13,12 +13,13 @@ namespace redlock::admin {
 
 class RepairWait {
  public:
-  // `voters` names the nodes that vote, for messages. `old_votes` is false if the old node is down or has left.
+  // `voters` names the nodes that vote, for messages. `old_votes` is false if the old node is down or has
+  // left.
   RepairWait(const ClientOptions& options, std::string voters, bool old_votes)
       : options_(options), voters_(std::move(voters)), old_votes_(old_votes) {}
 
-  // Returns true if the step is safe now. A lock counts only if it has been in danger ever since the first call, so
-  // locks that clients are just changing delay nothing.
+  // Returns true if the step is safe now. A lock counts only if it has been in danger ever since the first
+  // call, so locks that clients are just changing delay nothing.
   bool is_over(OneShot& shot, const core::NodeChange& change);
   // If waiting is pointless: why, and what to do.
   [[nodiscard]] const std::string& refusal() const { return refusal_; }

@@ -17,7 +17,8 @@ RepairWatch::Backlog RepairWatch::check(OneShot& shot, core::Node node) {
   if (!pending_) backlog_ = compare(shot, node);
   if (!pending_) return backlog_;
   if (pending_->empty()) return {};
-  // Reading all indexes is much work for the nodes if they have many locks, so it takes a quarter of the time at most.
+  // Reading all indexes is much work for the nodes if they have many locks, so it takes a quarter of the time
+  // at most.
   if (const auto began = Clock::now(); began >= next_comparison_) {
     backlog_ = compare(shot, node);
     next_comparison_ = began + 4 * (Clock::now() - began);
@@ -50,8 +51,8 @@ bool RepairWatch::has_majority() const {
   return listed_.count() > std::ssize(pages_) / 2;
 }
 
-// Whether waiting for a majority is pointless. A node that is merely slow may have locks that the probed one lacks.
-// Only a spot check goes on without it, and only if another node is absent.
+// Whether waiting for a majority is pointless. A node that is merely slow may have locks that the probed one
+// lacks. Only a spot check goes on without it, and only if another node is absent.
 bool RepairWatch::may_go_unchecked() const {
   if (pending_) return false;
   const core::NodeSet missing = core::NodeSet::first(static_cast<int>(pages_.size())) - listed_ - denied_;

@@ -1,5 +1,6 @@
-// Tells `redlock probe` whether a node still lacks long locks that the other nodes have, or has leftovers of ended
-// ones. Agents repair both. Until then, the restart of another node could lose these locks. It only reads.
+// Tells `redlock probe` whether a node still lacks long locks that the other nodes have, or has leftovers of
+// ended ones. Agents repair both. Until then, the restart of another node could lose these locks. It only
+// reads.
 #pragma once
 
 #include <chrono>
@@ -25,11 +26,11 @@ class RepairWatch {
 
   RepairWatch(bool probe_stays, core::Millis max_ttl) : max_ttl_(max_ttl), is_spot_check_(!probe_stays) {}
 
-  // This object must outlive `shot`, which must be the same in each call. A lock counts only if it has needed a repair
-  // ever since the first call, so locks that clients are just changing delay nothing.
+  // This object must outlive `shot`, which must be the same in each call. A lock counts only if it has needed
+  // a repair ever since the first call, so locks that clients are just changing delay nothing.
   Backlog check(OneShot& shot, core::Node node);
-  // Call this for each node that has answered, or hangs. Nodes that have refused every connection are *absent*. They do
-  // not keep the first node of a new deployment from becoming ready.
+  // Call this for each node that has answered, or hangs. Nodes that have refused every connection are
+  // *absent*. They do not keep the first node of a new deployment from becoming ready.
   void note_present(core::Node node) { present_.add(node); }
   // Call this when the node may have lost data again.
   void reset() {

@@ -87,8 +87,8 @@ class ReplaceCall {
     if (old_ == probes_.size()) probes_.emplace_back().fail(Cause::not_connected, {});
     for (NodeProbe& probe : probes_)
       if (probe.known()) probe.state = state_of(probe, options_);
-    // Forget the refusals from time to time, so that those nodes are asked again. Do not do so while waiting for the
-    // old node's last leases to end: normally nothing is written then.
+    // Forget the refusals from time to time, so that those nodes are asked again. Do not do so while waiting
+    // for the old node's last leases to end: normally nothing is written then.
     if (rounds_++ % kAskAgain == 0 && !left_at_) refusals_.assign(probes_.size(), {});
     seen_.clear();
     for (std::size_t i = 0; i < probes_.size(); ++i) {
@@ -105,7 +105,8 @@ class ReplaceCall {
     }
   }
 
-  // An address that leads to another node's server counts as silent. Otherwise that healthy server would be retired.
+  // An address that leads to another node's server counts as silent. Otherwise that healthy server would be
+  // retired.
   void ignore_aliases() {
     for (std::size_t i = 0; i < probes_.size(); ++i) {
       const core::Verification& found = probes_[i].found;
@@ -122,7 +123,8 @@ class ReplaceCall {
     return probes_[i].known() && probes_[i].found.reading.settling_left > core::kSettlesForEver / 2;
   }
 
-  // Returns why the replacement cannot go on, if it cannot. A node that is only temporarily silent does not stop it.
+  // Returns why the replacement cannot go on, if it cannot. A node that is only temporarily silent does not
+  // stop it.
   [[nodiscard]] std::optional<std::string> refusal() const {
     for (std::size_t i = 0; i < probes_.size(); ++i) {
       const NodeProbe& probe = probes_[i];
@@ -199,7 +201,8 @@ class ReplaceCall {
     return names;
   }
 
-  // Writes the step's lists to the nodes in parallel. Then, if the step says so, makes the old node settle for ever.
+  // Writes the step's lists to the nodes in parallel. Then, if the step says so, makes the old node settle
+  // for ever.
   void carry_out(const core::ReplacementStep& step) {
     begun_ = true;
     std::vector<const core::Voters::Write*> writes(shot_.size());
@@ -220,7 +223,8 @@ class ReplaceCall {
       if (!answers[i].refusal.empty()) refusals_[i] = answers[i].refusal;
   }
 
-  // Marks the new node and makes it settle, unless that is done already. It can settle while the old node leaves.
+  // Marks the new node and makes it settle, unless that is done already. It can settle while the old node
+  // leaves.
   void mark_new() {
     const NodeProbe& probe = probes_[new_];
     const bool fits = probe.state == GuardState::ready || probe.state == GuardState::settling;
@@ -259,8 +263,9 @@ class ReplaceCall {
   }
 
   [[nodiscard]] core::Micros elapsed() const { return core::elapsed(*left_at_, shot_.engine().host().now()); }
-  // Returns how long to wait for the leases that counted the old node's vote. This includes the guard's grace unless
-  // the node is known to have no replication: a former master may serve clients for a while after a failover.
+  // Returns how long to wait for the leases that counted the old node's vote. This includes the guard's grace
+  // unless the node is known to have no replication: a former master may serve clients for a while after a
+  // failover.
   [[nodiscard]] core::Micros longest() const {
     const core::Reading& reading = probes_[old_].found.reading;
     const bool alone = probes_[old_].known() && !reading.needs_grace();

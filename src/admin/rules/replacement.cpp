@@ -22,7 +22,8 @@ class Planner {
       if (record && record->deployment != deployment) record.reset();
       records_.push_back(std::move(record));
     }
-    // Ignore the new node's copy when choosing the list: that server may have been used in another deployment.
+    // Ignore the new node's copy when choosing the list: that server may have been used in another
+    // deployment.
     for (std::size_t i = 0; i < nodes.size(); ++i)
       if (i != new_ && records_[i]) copies.push_back(&*records_[i]);
     if (const VoterList* const newest = newest_list(copies)) {
@@ -66,10 +67,10 @@ class Planner {
       return leaves;
     }
     ReplacementStep left = spread(size, StepKind::wait);
-    // Make the old node settle for ever only after a majority has marked it as leaving, because clients cut such a
-    // long settling short for a node that votes according to their list (Why::endless). If the old node settles for
-    // ever, that therefore proves that a majority had the mark. So the replacement can go on even if another node
-    // fails now.
+    // Make the old node settle for ever only after a majority has marked it as leaving, because clients cut
+    // such a long settling short for a node that votes according to their list (Why::endless). If the old
+    // node settles for ever, that therefore proves that a majority had the mark. So the replacement can go on
+    // even if another node fails now.
     left.retire = left.kind == StepKind::wait && nodes_[old_].answers && !nodes_[old_].settles;
     if (left.retire) left.kind = StepKind::write;
     if (nodes_[old_].settles) left.kind = left.writes.empty() ? StepKind::wait : StepKind::write;
@@ -86,8 +87,8 @@ class Planner {
     return step;
   }
 
-  // Makes a list from all nodes but the new one. That is needed if none stores a list, for example because only
-  // clients of an older version have used them.
+  // Makes a list from all nodes but the new one. That is needed if none stores a list, for example because
+  // only clients of an older version have used them.
   void make_list() {
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
       if (i == new_) continue;
@@ -101,9 +102,9 @@ class Planner {
     return has_list(i) && records_[i]->server == nodes_[i].server;
   }
 
-  // Returns the position in the list of `nodes_[i]`. The node's own copy is the best source, since clients may know
-  // a node under several names. The new node is found only by its name, because its copy may come from another
-  // deployment.
+  // Returns the position in the list of `nodes_[i]`. The node's own copy is the best source, since clients
+  // may know a node under several names. The new node is found only by its name, because its copy may come
+  // from another deployment.
   [[nodiscard]] std::optional<std::size_t> place_of(std::size_t i) const {
     if (is_of_this_run(i) && i != new_) {
       const VoterRecord& own = *records_[i];
@@ -115,8 +116,8 @@ class Planner {
   }
 
   // Returns a step that writes the list to all answering nodes that lack it. Once they all have it and are a
-  // majority, the step has the kind `then` instead. Before `done`, the new node must have the list, too: a client
-  // with an outdated list may reach no other node that names the new one.
+  // majority, the step has the kind `then` instead. Before `done`, the new node must have the list, too: a
+  // client with an outdated list may reach no other node that names the new one.
   ReplacementStep spread(std::size_t size, StepKind then) {
     ReplacementStep step{StepKind::write};
     step.list = {list_.id, list_.changes};

@@ -1,10 +1,10 @@
-// Plans the steps by which `redlock replace` exchanges one node for another while locks are in use. Two majorities
-// must always have a server in common. So the old and the new node must never vote at the same time, and `max_ttl`
-// must pass between the last vote of the old node and the first vote of the new one. Each node stores a copy of the
-// list of voting nodes (voter_list.h), and the replacement changes this list:
+// Plans the steps by which `redlock replace` exchanges one node for another while locks are in use. Two
+// majorities must always have a server in common. So the old and the new node must never vote at the same
+// time, and `max_ttl` must pass between the last vote of the old node and the first vote of the new one. Each
+// node stores a copy of the list of voting nodes (voter_list.h), and the replacement changes this list:
 //
-//   1. The old node stops voting. The copies on a majority of the nodes mark it as leaving. Then the old node is
-//      made to settle for ever.
+//   1. The old node stops voting. The copies on a majority of the nodes mark it as leaving. Then the old node
+//      is made to settle for ever.
 //   2. The command waits until all leases that counted the old node's votes have ended.
 //   3. The list names the new node instead of the old one.
 //
@@ -23,8 +23,8 @@
 
 namespace redlock::core {
 
-// The settling time of the old node, which in practice never ends. It also stops clients of older versions, which
-// do not read the list, from counting that node's votes.
+// The settling time of the old node, which in practice never ends. It also stops clients of older versions,
+// which do not read the list, from counting that node's votes.
 inline constexpr Millis kSettlesForEver = std::chrono::hours(10000);
 
 // What `redlock replace` has read from one node.
@@ -60,9 +60,10 @@ struct ReplacementStep {
   bool replaced = false;  // the list has the new node in place of the old one
 };
 
-// Returns the next step. `nodes` contains the old node, the new node and all other nodes of the list, in any order.
-// `old_node` and `new_node` are indexes into it. After a step `wait`, the caller waits for the time of step 2, and
-// then passes that step's `list` as `waited`. The wait counts only if nobody has changed the list meanwhile.
+// Returns the next step. `nodes` contains the old node, the new node and all other nodes of the list, in any
+// order. `old_node` and `new_node` are indexes into it. After a step `wait`, the caller waits for the time of
+// step 2, and then passes that step's `list` as `waited`. The wait counts only if nobody has changed the list
+// meanwhile.
 ReplacementStep next_step(const Deployment& deployment, const std::vector<SeenNode>& nodes,
                           std::size_t old_node, std::size_t new_node, std::optional<ListState> waited);
 

@@ -1,5 +1,6 @@
-// Decides what `redlock init --heal` and `--reconfigure` must wait for or refuse, so that clients with the old and the new
-// settings never hold a lock at the same time. It is specified in docs/internals/protocol.md, "Isolation"; rule I5.
+// Decides what `redlock init --heal` and `--reconfigure` must wait for or refuse, so that clients with the
+// old and the new settings never hold a lock at the same time. It is specified in docs/internals/protocol.md,
+// "Isolation"; rule I5.
 #pragma once
 
 #include <span>
@@ -11,13 +12,14 @@
 
 namespace redlock::core {
 
-// The settings of a mark that fits no client. They keep the longest max_ttl found on `nodes`, so that settling outlasts
-// the old leases even on a node that is new, and even if the command is interrupted and repeated.
+// The settings of a mark that fits no client. They keep the longest max_ttl found on `nodes`, so that
+// settling outlasts the old leases even on a node that is new, and even if the command is interrupted and
+// repeated.
 [[nodiscard]] DeploymentSettings closed_settings(const DeploymentSettings& ours,
                                                  std::span<const Verification> nodes);
 
-// How long a node with other settings must stay closed before it is healed: until the leases granted under its mark are
-// over. Zero if those leases cannot overlap ours.
+// How long a node with other settings must stay closed before it is healed: until the leases granted under
+// its mark are over. Zero if those leases cannot overlap ours.
 [[nodiscard]] Millis wait_before_healing(const Verification& node, const DeploymentSettings& ours,
                                          const VoterList* list);
 

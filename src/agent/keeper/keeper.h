@@ -1,6 +1,6 @@
-// The logic of `redlock agent`, without input and output. The agent accepts Redis commands from its clients, and
-// this layer turns them into taking, extending and releasing locks on the nodes. It runs on a client::Client, so it
-// also runs in the simulator. docs/internals/agent-protocol.md has the rules.
+// The logic of `redlock agent`, without input and output. The agent accepts Redis commands from its clients,
+// and this layer turns them into taking, extending and releasing locks on the nodes. It runs on a
+// client::Client, so it also runs in the simulator. docs/internals/agent-protocol.md has the rules.
 #pragma once
 
 #include <functional>
@@ -13,9 +13,11 @@
 
 namespace redlock::keeper {
 
-// Call nodes.close() before the client is destroyed. This object must exist until the client's host has closed.
+// Call nodes.close() before the client is destroyed. This object must exist until the client's host has
+// closed.
 struct Keeper {
-  // LockContext (jobs/lock.h) describes `noted_value` and `lost`. `lost` is also called for the leases in `leases`.
+  // LockContext (jobs/lock.h) describes `noted_value` and `lost`. `lost` is also called for the leases in
+  // `leases`.
   Keeper(client::Client& client, std::function<std::string(const std::string&)> noted_value,
          const Leases::Lost& lost)
       : nodes(client), locks({nodes, std::move(noted_value), lost}), leases(nodes, locks, lost) {

@@ -45,8 +45,8 @@ bool Connection::is_full() const {
   return answers_.size() >= kMaxUnanswered || pending_ >= kMaxBytes || unread_ >= kMaxUnread;
 }
 
-// Stops or resumes reading from the socket. A client that does not read its answers is paused, which bounds its
-// memory.
+// Stops or resumes reading from the socket. A client that does not read its answers is paused, which bounds
+// its memory.
 void Connection::pause_or_go_on() {
   const bool wanted = !closed_ && !over_ && !is_full();
   if (wanted == reading_) return;
@@ -136,8 +136,8 @@ void Connection::answer(std::uint64_t number, Reply reply, std::optional<core::I
   write_later();
 }
 
-// A message passes commands that still wait, so that a client hears of a lost lock in time. It never passes the answer
-// to a subscription, or an earlier message.
+// A message passes commands that still wait, so that a client hears of a lost lock in time. It never passes
+// the answer to a subscription, or an earlier message.
 void Connection::push(Reply message) {
   if (closed_) return;
   // As Redis does with a subscriber that reads nothing.

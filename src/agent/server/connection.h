@@ -23,8 +23,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   static constexpr std::size_t kMaxUnanswered = 1000;
   static constexpr std::size_t kMaxBytes = 32U << 20U;  // memory of unanswered commands, by cost_of()
   static constexpr std::size_t kMaxUnread = 1U << 20U;  // bytes of answers that the client has not read
-  // The memory that a connection may still use while the agent is short of memory (Server::is_short()). It is plenty
-  // for commands on locks.
+  // The memory that a connection may still use while the agent is short of memory (Server::is_short()). It is
+  // plenty for commands on locks.
   static constexpr std::size_t kSureBytes = 12U << 10U;
 
   Connection(Server& server, Shared& shared, bool is_local, bool says_unavailable);

@@ -1,5 +1,6 @@
-// Protects applications that send the agent more than their locks. The agent treats every key as a lock, so a cache or
-// a rate limiter gets wrong results. With --keys, other keys are refused. Without it, such traffic is logged.
+// Protects applications that send the agent more than their locks. The agent treats every key as a lock, so a
+// cache or a rate limiter gets wrong results. With --keys, other keys are refused. Without it, such traffic
+// is logged.
 #pragma once
 
 #include <optional>
@@ -18,8 +19,8 @@ class KeyPolicy {
   KeyPolicy(std::vector<std::string> patterns, Journal& journal)
       : patterns_(std::move(patterns)), journal_(journal) {}
 
-  // Returns the error for a command that names a key outside the patterns. A script is checked call by call, because
-  // it may use keys that it does not declare, and declare channels as keys.
+  // Returns the error for a command that names a key outside the patterns. A script is checked call by call,
+  // because it may use keys that it does not declare, and declare channels as keys.
   [[nodiscard]] std::optional<std::string> refusal(const Arguments& args) const;
   // Logs a warning if the command is typical of a cache or a counter. `name` is in upper case.
   void warn_of_misuse(const std::string& name, const Arguments& args);

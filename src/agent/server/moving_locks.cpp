@@ -38,15 +38,15 @@ void MovingLocks::make(const Change& change, Made done) {
   });
 }
 
-// Lengthens the TTL, so that the key on the old server outlasts the keys on the nodes. While the nodes have a lock,
-// it is then never free on the old server.
+// Lengthens the TTL, so that the key on the old server outlasts the keys on the nodes. While the nodes have a
+// lock, it is then never free on the old server.
 Change MovingLocks::for_old(Change change) const {
   if (change.ttl != keeper::kEndless) change.ttl += change.ttl / 50 + 2 * keeper_.nodes.margin();
   return change;
 }
 
-// Extends or releases a lock that exists only on the old server, because it was taken there without the agent. An
-// extension also takes the lock on the nodes, so that it survives the end of the migration.
+// Extends or releases a lock that exists only on the old server, because it was taken there without the
+// agent. An extension also takes the lock on the nodes, so that it survives the end of the migration.
 void MovingLocks::take_over(const Change& change, const Made& done) {
   if (change.kind == Change::Kind::release)
     return old_->release(change.name, change.before,
@@ -63,8 +63,8 @@ void MovingLocks::take(const Change& change, const Made& done) {
     const auto given_back = [done, outcome](const auto& /*result*/) { done(outcome); };
     old_->release(change.name, change.value, then(given_back, given_back));
   };
-  // If the old server gives no answer, do not delete the key, although it may have been set. The key could belong to
-  // another holder with the same value.
+  // If the old server gives no answer, do not delete the key, although it may have been set. The key could
+  // belong to another holder with the same value.
   old_->take(for_old(change), then(done, [=, this](bool is_ours) {
                is_ours ? keeper_.locks.make(change, on_nodes) : done(Outcome{});
              }));

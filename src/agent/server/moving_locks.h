@@ -1,8 +1,10 @@
-// The lock store for `redlock agent --also`. While a running system migrates to the agent, each lock is kept both on
-// the nodes and on the Redis server that the system used before. A client holds a lock only if it holds it on both.
+// The lock store for `redlock agent --also`. While a running system migrates to the agent, each lock is kept
+// both on the nodes and on the Redis server that the system used before. A client holds a lock only if it
+// holds it on both.
 //
-// A lock is taken on the old server first, and released there last. So a client never holds a lock on the nodes, even
-// briefly, while somebody else holds it on the old server. That would hide the true holder from readers.
+// A lock is taken on the old server first, and released there last. So a client never holds a lock on the
+// nodes, even briefly, while somebody else holds it on the old server. That would hide the true holder from
+// readers.
 #pragma once
 
 #include <memory>

@@ -97,8 +97,8 @@ void Multi::execute(std::uint32_t database, Respond answer) {
     return answer(Reply::error("EXECABORT Transaction discarded because of previous errors."), {});
   if (!watched->empty() && watched_database_ != database)
     return answer(Reply::error("ERR the watched keys are not in the currently selected database"), {});
-  // A pipelined WATCH may not have filled in `watched` yet. It does so before this program runs, since programs on
-  // the same key run in order.
+  // A pipelined WATCH may not have filled in `watched` yet. It does so before this program runs, since
+  // programs on the same key run in order.
   std::set<std::string> keys;
   for (const auto& [key, state] : *watched) keys.insert(key);
   for (const Program& part : *parts) keys.insert(part.keys.begin(), part.keys.end());

@@ -1,5 +1,5 @@
-// MULTI, EXEC and WATCH for one client. EXEC turns the queued commands into one program, which does nothing if a watched
-// lock has changed.
+// MULTI, EXEC and WATCH for one client. EXEC turns the queued commands into one program, which does nothing
+// if a watched lock has changed.
 #pragma once
 
 #include <cstddef>

@@ -68,8 +68,8 @@ OldServer::OldServer(uv_loop_t* loop, net::Configuration configuration, std::uin
       database_(database),
       host_(loop, std::move(configuration)) {
   host_.start();
-  // Detects that --also names a redlock agent by mistake. Each lock would then be taken twice on the same nodes, and
-  // the second attempt would always fail.
+  // Detects that --also names a redlock agent by mistake. Each lock would then be taken twice on the same
+  // nodes, and the second attempt would always fail.
   ask({{"INFO", "server"}}, [this](const Replies& replies) {
     if (replies && replies->front().text.find("redlock_version:") != std::string::npos)
       mistake_ = "this server is a redlock agent; specify the Redis server that you are migrating from";

@@ -1,6 +1,6 @@
-// The Redis server that clients used before the agent (--also). While a running system moves to the agent, some of
-// its instances still lock there. So a lock of the agent is taken there as well, with the client's own value. Clients
-// of the agent can also extend and release locks that others have taken there.
+// The Redis server that clients used before the agent (--also). While a running system moves to the agent,
+// some of its instances still lock there. So a lock of the agent is taken there as well, with the client's
+// own value. Clients of the agent can also extend and release locks that others have taken there.
 //
 // Its connection works like that to a node: it takes the same URLs, logs in, and reconnects when it breaks.
 #pragma once
@@ -32,7 +32,8 @@ class OldServer {
   static expected<std::unique_ptr<OldServer>, Error> connect(uv_loop_t* loop, const ClientOptions& client,
                                                              const std::string& url);
 
-  // These functions identify a lock by its name on the nodes. `before` is the value that its key must have now.
+  // These functions identify a lock by its name on the nodes. `before` is the value that its key must have
+  // now.
   void take(const Change& change, const Done& done);
   // A lock that has gone is taken again if `may_be_gone` is set.
   void extend(const Change& change, bool may_be_gone, const Done& done);
@@ -57,8 +58,8 @@ class OldServer {
   std::string mistake_;  // why this cannot be the server that clients used before
 };
 
-// Asks the server at `url` whether it belongs to a Redis Cluster, and blocks until it answers. Returns false if it does not
-// answer within the connect timeout.
+// Asks the server at `url` whether it belongs to a Redis Cluster, and blocks until it answers. Returns false
+// if it does not answer within the connect timeout.
 bool is_cluster_member(const ClientOptions& client, const std::string& url);
 
 }  // namespace redlock::agent

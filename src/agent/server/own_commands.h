@@ -1,7 +1,7 @@
 // The commands that do not run on a Transaction, since they wait or need the nodes' fencing counters:
 //
-//   REDLOCK.ACQUIRE name ttl [option ...]   waits in the nodes' queue, and extends the lock until it is released or the
-//                                           connection ends
+//   REDLOCK.ACQUIRE name ttl [option ...]   waits in the nodes' queue, and extends the lock until it is
+//                                           released or the connection ends
 //   REDLOCK.RELEASE name token
 //   REDLOCK.FENCE name value                a fencing token for a lock that is held
 //   REDLOCK.INSPECT name                    who has the lock, since when, and how long it lasts
@@ -24,7 +24,8 @@ class OwnCommands {
     std::uint32_t database;
   };
 
-  // `old_server` is true with --also. Locks and fencing tokens are refused then, because the old server would not know of them.
+  // `old_server` is true with --also. Locks and fencing tokens are refused then, because the old server would
+  // not know of them.
   OwnCommands(keeper::Keeper& keeper, ClientOptions options, bool old_server)
       : keeper_(keeper), options_(std::move(options)), old_server_(old_server) {}
 

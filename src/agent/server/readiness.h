@@ -1,5 +1,5 @@
-// Tracks whether the agent could acquire a lock, and logs why not. A node counts if the guard accepts its votes and it
-// passes a write check. Both use the agent's own connections, once a second.
+// Tracks whether the agent could acquire a lock, and logs why not. A node counts if the guard accepts its
+// votes and it passes a write check. Both use the agent's own connections, once a second.
 #pragma once
 
 #include <uv.h>

@@ -92,8 +92,8 @@ std::optional<Arguments> RequestParser::command() {
   return std::exchange(args_, {});
 }
 
-// Removes parsed bytes from the buffer. Many commands often arrive together, so to avoid moving the rest after each
-// one, this waits until half of the buffer, or kMaxLine bytes, are parsed.
+// Removes parsed bytes from the buffer. Many commands often arrive together, so to avoid moving the rest
+// after each one, this waits until half of the buffer, or kMaxLine bytes, are parsed.
 void RequestParser::drop_read() {
   if (at_ < bytes_.size() / 2 && at_ < kMaxLine) return;
   bytes_.erase(0, at_);

@@ -1,4 +1,5 @@
-// Reads the commands of a client: arrays of strings in Redis' protocol, or inline commands as people type them.
+// Reads the commands of a client: arrays of strings in Redis' protocol, or inline commands as people type
+// them.
 #pragma once
 
 #include <cstddef>
@@ -13,8 +14,8 @@ namespace redlock::agent {
 
 class RequestParser {
  public:
-  // The limits are far above what clients send to take a lock. A larger request is refused as soon as its header
-  // gives its size.
+  // The limits are far above what clients send to take a lock. A larger request is refused as soon as its
+  // header gives its size.
   static constexpr std::size_t kMaxArguments = 10'000;
   static constexpr std::size_t kMaxBytes = 1024 * 1024;  // of one command
   static constexpr std::size_t kMaxLine = 64 * 1024;
@@ -24,8 +25,8 @@ class RequestParser {
   [[nodiscard]] std::size_t held() const {
     return bytes_.capacity() + args_.capacity() * sizeof(std::string) + (args_.empty() ? 0 : size_);
   }
-  // Returns the next command, or nothing if it has not arrived completely. After an error, the rest of the input has no
-  // meaning. The error is the text for the client.
+  // Returns the next command, or nothing if it has not arrived completely. After an error, the rest of the
+  // input has no meaning. The error is the text for the client.
   expected<std::optional<Arguments>, std::string> next();
 
  private:

@@ -40,8 +40,8 @@ namespace {
 
 constexpr int kBacklog = 511;
 
-// Whether `path` is a socket on which nobody listens. An agent that crashed leaves such a file, and it makes bind()
-// fail.
+// Whether `path` is a socket on which nobody listens. An agent that crashed leaves such a file, and it makes
+// bind() fail.
 bool is_stale(const std::string& path) {
   struct stat found {};
   if (stat(path.c_str(), &found) != 0 || !S_ISSOCK(found.st_mode)) return false;
@@ -76,8 +76,8 @@ std::uint16_t port_of(const uv_tcp_t& tcp) {
                                           : reinterpret_cast<const sockaddr_in&>(name).sin_port);
 }
 
-// Returns a hook for the guard that logs when no lock can be granted because nodes settle. The level is `error`, as for
-// all that the agent logs without -v.
+// Returns a hook for the guard that logs when no lock can be granted because nodes settle. The level is
+// `error`, as for all that the agent logs without -v.
 auto settling_logger(const ClientOptions& client) {
   return [log = client.log, watch = SettlingWatch(client.nodes.size())](core::Node node,
                                                                         core::NodeVerdict verdict) mutable {
@@ -144,7 +144,8 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
   redis::install_value_codec();
   keeper_.leases.released_for_another = std::bind_front(&Channels::announce_release, &channels_);
   operations_.signalled = [this](const std::string& name) { channels_.signal(name); };
-  // The channel is among those that the documented users may use. Deployments with other prefixes have other ones.
+  // The channel is among those that the documented users may use. Deployments with other prefixes have other
+  // ones.
   keeper_.nodes.all().each([&](core::Node node) {
     host_.link(node).listen("redlock:line:agents:" + core::hex(client.prefix),
                             [this](std::string_view notice) { channels_.on_notice(notice); });

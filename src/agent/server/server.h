@@ -38,7 +38,8 @@ class Connection;
 
 class Server {
  public:
-  // The error says what is wrong, for instance which address cannot be used. `statistics` must outlive the server.
+  // The error says what is wrong, for instance which address cannot be used. `statistics` must outlive the
+  // server.
   static expected<std::unique_ptr<Server>, std::string> start(uv_loop_t* loop, const ServerOptions& options,
                                                               const ClientOptions& client,
                                                               Statistics& statistics);
@@ -48,8 +49,8 @@ class Server {
 
   // The addresses on which the server listens. A port 0 is replaced by the port that the system chose.
   [[nodiscard]] const std::vector<Address>& addresses() const { return addresses_; }
-  // Ends all connections. The locks stay with their clients. The server may be destroyed when the loop has closed all
-  // handles.
+  // Ends all connections. The locks stay with their clients. The server may be destroyed when the loop has
+  // closed all handles.
   void close();
 
  private:

@@ -118,10 +118,10 @@ void Session::on_program_ended(std::uint64_t number) {
   }
 }
 
-// Answers are sent in order. So if an earlier command still waits for a lock, a lock taken now could expire before
-// the client gets the answer. Therefore postpone a program that would take a lock, and all later programs on its
-// keys. Programs that extend or release other locks run at once. A program on the key of an earlier INCR is postponed
-// too, since it must find the counter.
+// Answers are sent in order. So if an earlier command still waits for a lock, a lock taken now could expire
+// before the client gets the answer. Therefore postpone a program that would take a lock, and all later
+// programs on its keys. Programs that extend or release other locks run at once. A program on the key of an
+// earlier INCR is postponed too, since it must find the counter.
 void Session::run(Program program, Respond answer) {
   running_.insert(++programs_);
   answer = [weak = weak_from_this(), number = programs_, inner = std::move(answer)](Reply reply,

@@ -1,5 +1,5 @@
-// The library's call blocks, so it runs in a thread of its own. Meanwhile the main thread reads signals and shows how
-// long it has been waiting.
+// The library's call blocks, so it runs in a thread of its own. Meanwhile the main thread reads signals and
+// shows how long it has been waiting.
 #include "cli/acquire/acquire_locks.h"
 
 #include <fmt/format.h>
@@ -69,8 +69,8 @@ std::string reason_to_wait(ClientOptions client, const std::vector<LockName>& lo
   return advice && !held->info ? reason + "; " + who + " holds it" : reason;
 }
 
-// `client` must be the options with which `manager` was created. If the lock is granted and a signal arrives at the
-// same time, the signal wins, and the lock is released.
+// `client` must be the options with which `manager` was created. If the lock is granted and a signal arrives
+// at the same time, the signal wins, and the lock is released.
 Waited wait_for_lock(const ClientOptions& client, LockManager& manager, const AcquireArguments& arguments,
                      Signals& signals, const Output& output) {
   const Descriptor done = opened(::eventfd(0, EFD_CLOEXEC), "eventfd");
@@ -97,8 +97,8 @@ Waited wait_for_lock(const ClientOptions& client, LockManager& manager, const Ac
     using Clock = std::chrono::steady_clock;
     const auto start = Clock::now();
     pollfd events[] = {{done.number(), POLLIN, 0}, {signals.descriptor(), POLLIN, 0}};
-    // When to find out next why the call waits, in seconds since its start. On a terminal, the result is shown
-    // after the progress. Elsewhere it gets a line of its own, after 10 s and then each minute.
+    // When to find out next why the call waits, in seconds since its start. On a terminal, the result is
+    // shown after the progress. Elsewhere it gets a line of its own, after 10 s and then each minute.
     std::int64_t next_look = progress.seen() ? 2 : 10;
     const auto reason = std::make_shared<Synchronized<std::string>>();
     while (waited.signal == 0) {
@@ -162,8 +162,8 @@ bool failed_with(const Waited& waited, ErrorCode code) {
   return waited.signal == 0 && !*waited.result && waited.result->error().code == code;
 }
 
-// Repeats single attempts until the nodes either grant the lock or report a holder. It never joins the queue: there, each
-// host of a scheduled job would get the lock in turn.
+// Repeats single attempts until the nodes either grant the lock or report a holder. It never joins the queue:
+// there, each host of a scheduled job would get the lock in turn.
 Waited wait_out_settling(const ClientOptions& client, LockManager& manager, const AcquireArguments& arguments,
                          Signals& signals, const Output& output) {
   using Clock = std::chrono::steady_clock;
@@ -198,7 +198,8 @@ Acquired acquire_locks(const ClientOptions& client, const AcquireArguments& argu
   AcquireArguments look = arguments;
   look.try_once = true;
   Waited waited = wait_for_lock(client, *manager, look, signals, output);
-  // An attempt that waited for the password command may have used up its TTL. It does not count as the one try.
+  // An attempt that waited for the password command may have used up its TTL. It does not count as the one
+  // try.
   for (bool again = static_cast<bool>(client.credentials);
        again && failed_with(waited, ErrorCode::too_slow);) {
     again = blames_password_command(waited.result->error());

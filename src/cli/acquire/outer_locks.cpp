@@ -1,5 +1,5 @@
-// Reads and writes the variable REDLOCK_OUTER. It is a list of TOKEN:NAME, separated by spaces. In a name, all bytes
-// but letters, digits and a few signs are written as %XX.
+// Reads and writes the variable REDLOCK_OUTER. It is a list of TOKEN:NAME, separated by spaces. In a name,
+// all bytes but letters, digits and a few signs are written as %XX.
 #include "cli/acquire/outer_locks.h"
 
 #include <fmt/format.h>

@@ -20,9 +20,9 @@ struct OuterLock {
 // Reads the locks from the environment: REDLOCK_NAME and REDLOCK_TOKEN are the innermost lock, REDLOCK_OUTER
 // lists the others.
 std::vector<OuterLock> outer_locks();
-// Returns the value of REDLOCK_OUTER for the command that this process starts; empty if `locks` is empty. The last
-// `own` of `locks` are held by this process, the others by outer `redlock run` processes. Of those others, only the 16
-// innermost are listed.
+// Returns the value of REDLOCK_OUTER for the command that this process starts; empty if `locks` is empty. The
+// last `own` of `locks` are held by this process, the others by outer `redlock run` processes. Of those
+// others, only the 16 innermost are listed.
 std::string format_outer(const std::vector<OuterLock>& locks, std::size_t own = 0);
 
 // Returns a failure if an outer `redlock run` holds this lock. Asks the nodes whether it still does. The

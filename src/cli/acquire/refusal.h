@@ -1,5 +1,5 @@
-// Tells the user of `run` and `acquire` why there is no lock. It asks the nodes for details that the library's error
-// lacks, such as who holds the lock.
+// Tells the user of `run` and `acquire` why there is no lock. It asks the nodes for details that the
+// library's error lacks, such as who holds the lock.
 #pragma once
 
 #include <optional>
@@ -12,7 +12,8 @@
 
 namespace redlock::cli {
 
-// Returns a failure if another program's data under the key of a lock caused `error`. Then nobody ever gets the lock.
+// Returns a failure if another program's data under the key of a lock caused `error`. Then nobody ever gets
+// the lock.
 std::optional<Failure> blocked(const ClientOptions& client, const AcquireArguments& arguments,
                                const Error& error);
 
@@ -24,9 +25,9 @@ struct Refusal {
 Refusal explain_refusal(const ClientOptions& client, const AcquireArguments& arguments, const Error& error,
                         bool verbose);
 
-// Returns a failure if any node has another application's data under the lock's key. A lock's key is a string with an
-// expiry. While a node has any other value there, no client gets its vote for this lock, and redlock must not delete
-// the value. `seen` is what `inspect` found. `remedy` is the end of the message.
+// Returns a failure if any node has another application's data under the lock's key. A lock's key is a string
+// with an expiry. While a node has any other value there, no client gets its vote for this lock, and redlock
+// must not delete the value. `seen` is what `inspect` found. `remedy` is the end of the message.
 std::optional<Failure> foreign_key(const ClientOptions& client, const admin::Inspection& seen,
                                    std::string_view remedy);
 

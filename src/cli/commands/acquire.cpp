@@ -30,8 +30,8 @@ int acquire(const ClientOptions& client, const AcquireArguments& arguments, Sign
   Acquired acquired = acquire_locks(named, arguments, signals, output);
   if (!acquired.lease) return output.fail(*acquired.failure);
   auto& lease = acquired.lease;
-  // Join the thread that looks up the previous holder before printing. It may take seconds, and waiting for it
-  // afterwards would use up the validity that was printed.
+  // Join the thread that looks up the previous holder before printing. It may take seconds, and waiting for
+  // it afterwards would use up the validity that was printed.
   if (acquired.asks.joinable()) {
     acquired.asks.join();
     if (lease->valid_for() < arguments.options.ttl / 2) static_cast<void>(lease->extend());

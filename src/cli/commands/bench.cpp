@@ -40,7 +40,8 @@ struct Spread {
   std::chrono::microseconds max{0};
 };
 
-// The result of one measurement, in which `callers` threads each acquired and released a lock of their own in a loop.
+// The result of one measurement, in which `callers` threads each acquired and released a lock of their own in
+// a loop.
 struct Load {
   int callers = 0;
   double per_second = 0;
@@ -117,8 +118,8 @@ Load measure(LockManager& manager, const AcquireOptions& options, int callers, m
           spread_of(all.release), all.failed};
 }
 
-// Runs one measurement of length `time` for each number of callers. It first acquires one trial lock, and returns the
-// error if that fails. If `stop` is requested, it releases its locks and returns `cancelled`.
+// Runs one measurement of length `time` for each number of callers. It first acquires one trial lock, and
+// returns the error if that fails. If `stop` is requested, it releases its locks and returns `cancelled`.
 expected<std::vector<Load>, Error> measure_load(const ClientOptions& client, milliseconds time,
                                                 const std::stop_token& stop, const Output& output) {
   auto manager = LockManager::create(client);
@@ -140,8 +141,8 @@ expected<std::vector<Load>, Error> measure_load(const ClientOptions& client, mil
 }
 
 // Returns the shortest TTL that makes sense for the measured latencies.
-// A holder extends its lock every third of the TTL. Before the lock ends, several extensions must be able to fail, also
-// while the nodes are as busy as they were here.
+// A holder extends its lock every third of the TTL. Before the lock ends, several extensions must be able to
+// fail, also while the nodes are as busy as they were here.
 milliseconds shortest_ttl(const std::vector<Load>& loads) {
   microseconds slowest{0};
   for (const Load& load : loads) slowest = std::max(slowest, load.acquire.p99);
@@ -166,8 +167,8 @@ struct Answering {
   std::size_t all = 0;
 };
 
-// Counts the nodes that answer. The report shows that number, since missing nodes change the figures, and may even
-// improve them.
+// Counts the nodes that answer. The report shows that number, since missing nodes change the figures, and may
+// even improve them.
 Answering answering(const ClientOptions& client) {
   const auto seen = admin::inspect(client, {*LockName::make("redlock-bench")});
   if (!seen) return {client.nodes.size(), client.nodes.size()};

@@ -1,5 +1,6 @@
-// `redlock completion`: fills the commands and options into one script per shell. The scripts never call the CLI, so
-// completion is fast. They do not complete names of locks: that would need a scan of all keys on all nodes.
+// `redlock completion`: fills the commands and options into one script per shell. The scripts never call the
+// CLI, so completion is fast. They do not complete names of locks: that would need a scan of all keys on all
+// nodes.
 #include <fmt/format.h>
 
 #include <set>
@@ -108,7 +109,8 @@ std::vector<std::string> dashed_names(const std::vector<const Option*>& options)
   return names;
 }
 
-// Returns the options that need a value, each one once. Options with the same name mean the same for every command.
+// Returns the options that need a value, each one once. Options with the same name mean the same for every
+// command.
 std::vector<const Option*> options_with_values() {
   std::vector<std::string> commands = command_names();
   commands.insert(commands.begin(), "");
@@ -120,8 +122,9 @@ std::vector<const Option*> options_with_values() {
   return options;
 }
 
-// Completes the script for bash or zsh, which share the syntax of `case`. `files` is the shell code that offers file
-// names. `choices` is the code that offers fixed values, in place of its {}. `variable` gets a command's arguments.
+// Completes the script for bash or zsh, which share the syntax of `case`. `files` is the shell code that
+// offers file names. `choices` is the code that offers fixed values, in place of its {}. `variable` gets a
+// command's arguments.
 std::string fill_script(std::string_view script, std::string_view files, std::string_view choices,
                         std::string_view variable) {
   const auto with_values = options_with_values();

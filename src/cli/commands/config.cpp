@@ -1,5 +1,5 @@
-// `redlock config`: shows the settings in effect, and where each comes from. It shows unset ones too: a user may be
-// looking for one that they forgot.
+// `redlock config`: shows the settings in effect, and where each comes from. It shows unset ones too: a user
+// may be looking for one that they forgot.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -73,7 +73,8 @@ std::string config_table(const EffectiveConfig& config) {
   return text;
 }
 
-// `settings` has a TTL only if the user has set one, because the default depends on max-ttl. `ttl` is the one in effect.
+// `settings` has a TTL only if the user has set one, because the default depends on max-ttl. `ttl` is the one
+// in effect.
 EffectiveConfig effective(const Settings& settings, std::chrono::milliseconds ttl) {
   EffectiveConfig config;
   if (settings.file()) config.file = settings.file()->path;
@@ -87,8 +88,8 @@ EffectiveConfig effective(const Settings& settings, std::chrono::milliseconds tt
                                                     : mask_passwords(given->text);
       shown.source = name_of(given->source);
       shown.where = given->where;
-      // For a value from the file, `where` ends with the setting's name: "redlock.conf:3: ttl". Remove the name,
-      // because the table has a column for it.
+      // For a value from the file, `where` ends with the setting's name: "redlock.conf:3: ttl". Remove the
+      // name, because the table has a column for it.
       if (given->source == Source::file) shown.where.resize(shown.where.size() - each.name.size() - 2);
     } else {
       shown.source = "default";

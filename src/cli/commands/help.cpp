@@ -1,4 +1,5 @@
-// `redlock help`: prints the help for a command or a topic. parse/help.cpp makes the texts, which --help shares.
+// `redlock help`: prints the help for a command or a topic. parse/help.cpp makes the texts, which --help
+// shares.
 #include <algorithm>
 
 #include "cli/parse/command.h"

@@ -1,4 +1,5 @@
-// `redlock init`: explains the risk of --force, --heal and --reconfigure, asks, and shows the result for each node.
+// `redlock init`: explains the risk of --force, --heal and --reconfigure, asks, and shows the result for each
+// node.
 #include <fmt/format.h>
 #include <unistd.h>
 

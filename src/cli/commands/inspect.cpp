@@ -1,5 +1,5 @@
-// `redlock inspect`: shows the state of the locks. If any lock has a problem, such as a key that never expires,
-// the exit code reports that. Otherwise it reports whether the state of any lock is unknown because
+// `redlock inspect`: shows the state of the locks. If any lock has a problem, such as a key that never
+// expires, the exit code reports that. Otherwise it reports whether the state of any lock is unknown because
 // nodes did not answer.
 #include <unistd.h>
 
@@ -52,8 +52,8 @@ Exit inspection_exit(const std::vector<admin::Inspection>& inspections) {
   return denied ? Exit::denied : Exit::no_quorum;
 }
 
-// For --held: the exit code says whether all locks are held. If one is certainly not held, the answer is no, even if
-// the state of others is unknown.
+// For --held: the exit code says whether all locks are held. If one is certainly not held, the answer is no,
+// even if the state of others is unknown.
 int answer_held(const std::vector<admin::Inspection>& inspections, Output& output) {
   if (output.json && !output.print(inspection_json(inspections))) return number(Exit::internal);
   const admin::Inspection* unknown = nullptr;

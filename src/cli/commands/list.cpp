@@ -35,7 +35,8 @@ Json lock_json(const HeldLock& lock) {
           {"holders", holders(lock.holders)}};
 }
 
-// Each lock becomes text at once. As one tree of JSON values, a million locks would take more than a gigabyte.
+// Each lock becomes text at once. As one tree of JSON values, a million locks would take more than a
+// gigabyte.
 std::string list_json(const HeldLocks& seen, const admin::FoundLocks& found) {
   std::string text = R"({"locks":[)";
   for (const HeldLock& lock : seen.locks) {

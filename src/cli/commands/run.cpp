@@ -76,8 +76,8 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
   for (std::size_t i = 0; i < lease.names().size(); ++i)
     locks.push_back({lease.names()[i], lease.tokens()[i].to_string()});
   const auto environment = command_environment(environ, locks, lease.fencing_token());
-  // An outer `redlock run` kills this process when its own lease ends, but cannot reach our command's process group.
-  // So if this run is nested, our warden must kill the command at once, without a grace.
+  // An outer `redlock run` kills this process when its own lease ends, but cannot reach our command's process
+  // group. So if this run is nested, our warden must kill the command at once, without a grace.
   const bool is_nested = std::getenv("REDLOCK_TOKEN") != nullptr;
   const Warden::Setup warden{is_nested ? milliseconds{0} : arguments.plan.grace,
                              has_session_locks(client.nodes), health.descriptor()};
@@ -125,8 +125,8 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
   const auto held = std::chrono::duration_cast<milliseconds>(std::chrono::steady_clock::now() - start);
   if (outcome.change.exec_error == 0) course.record.ran = held;
   const int code = finish_run(client, arguments, outcome, lease, held, signals, output);
-  // The lock also counts as lost if the release found it gone. But the exit code Exit::lost does not prove that if
-  // the command itself returned this code.
+  // The lock also counts as lost if the release found it gone. But the exit code Exit::lost does not prove
+  // that if the command itself returned this code.
   course.record.lost = outcome.lost || (code == number(Exit::lost) && code != outcome.change.exit_code);
   if (outcome.survived || outcome.change.exec_error != 0) return code;
   warn_of_background(*child, name, outcome.lost, output);

@@ -1,6 +1,6 @@
-// `redlock top`: the nodes, and below them the locks that are held, live. Each refresh, Top::look(), asks for the
-// state of the nodes and of the locks whose names are known. New names come from a search that runs less often. If
-// there are many locks, only the search reads all of them, and a refresh reads those on the screen.
+// `redlock top`: the nodes, and below them the locks that are held, live. Each refresh, Top::look(), asks for
+// the state of the nodes and of the locks whose names are known. New names come from a search that runs less
+// often. If there are many locks, only the search reads all of them, and a refresh reads those on the screen.
 #include <fmt/format.h>
 #include <unistd.h>
 

@@ -1,6 +1,6 @@
-// Formats the tables of `inspect` and `break`. Each column is as wide as its widest cell. Labels of nodes, owners and
-// server texts are printable ASCII here, so one byte is one column. Names of locks may have wide characters, so they
-// get lines of their own.
+// Formats the tables of `inspect` and `break`. Each column is as wide as its widest cell. Labels of nodes,
+// owners and server texts are printable ASCII here, so one byte is one column. Names of locks may have wide
+// characters, so they get lines of their own.
 #include "cli/display/lock_table.h"
 
 #include <fmt/format.h>

@@ -21,8 +21,8 @@ void draw(std::string_view text) {
   [[maybe_unused]] const ssize_t written = ::write(STDOUT_FILENO, text.data(), text.size());
 }
 
-// tcgetpgrp() fails if the terminal is not this process's controlling terminal. That counts as foreground, since job
-// control does not apply then.
+// tcgetpgrp() fails if the terminal is not this process's controlling terminal. That counts as foreground,
+// since job control does not apply then.
 bool in_background() {
   const pid_t group = ::tcgetpgrp(STDOUT_FILENO);
   return group > 0 && group != ::getpgrp();

@@ -1,5 +1,6 @@
-// Draws full-screen frames on the terminal, and restores the terminal afterwards. It overwrites a frame line by line,
-// to avoid flicker. It uses the terminal's alternate screen, so that the old text comes back at the end.
+// Draws full-screen frames on the terminal, and restores the terminal afterwards. It overwrites a frame line
+// by line, to avoid flicker. It uses the terminal's alternate screen, so that the old text comes back at the
+// end.
 #pragma once
 
 #include <termios.h>

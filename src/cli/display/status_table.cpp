@@ -1,5 +1,5 @@
-// Formats the table of `redlock status`. Each node has a row. Its error text is printed below the table, where there is
-// room for it.
+// Formats the table of `redlock status`. Each node has a row. Its error text is printed below the table,
+// where there is room for it.
 #include "cli/display/status_table.h"
 
 #include <fmt/format.h>

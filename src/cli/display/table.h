@@ -46,7 +46,8 @@ std::string indented(std::string_view text, std::size_t width);
 // node. Nodes with the same text share one paragraph; nodes without text get none.
 std::string grouped(const std::vector<std::pair<std::string, std::string>>& said, std::size_t width);
 
-// These return the width and the height of the terminal on this descriptor, in characters; 0 if it is no terminal.
+// These return the width and the height of the terminal on this descriptor, in characters; 0 if it is no
+// terminal.
 std::size_t terminal_width(int descriptor);
 std::size_t terminal_height(int descriptor);
 

@@ -47,8 +47,8 @@ class Loop {
       }
       ::eventfd_write(done.number(), 1);
     });
-    // The thread may wait for silent nodes for seconds, and cannot be interrupted. It only reads from them, so
-    // the CLI can end without it.
+    // The thread may wait for silent nodes for seconds, and cannot be interrupted. It only reads from them,
+    // so the CLI can end without it.
     if (const auto code = wait(done.number(), std::nullopt)) {
       screen_.leave();
       std::_Exit(*code);

@@ -100,8 +100,8 @@ void add_kinds(const std::map<std::string, KindSurvey>& kinds, std::vector<Metri
   }
 }
 
-// docs/operate/monitoring/README.md explains the metrics. There is no prometheus::Registry: each scrape makes all
-// metrics anew, so nodes that are gone leave nothing behind.
+// docs/operate/monitoring/README.md explains the metrics. There is no prometheus::Registry: each scrape makes
+// all metrics anew, so nodes that are gone leave nothing behind.
 std::vector<MetricFamily> deployment_metrics(const Survey& survey) {
   std::vector<MetricFamily> families;
   if (survey.status) {
@@ -118,8 +118,8 @@ std::vector<MetricFamily> deployment_metrics(const Survey& survey) {
   return families;
 }
 
-// Finds what --health answers. The exporter only reads, so it has no guard to ask. Instead this gets the status of the
-// nodes at a fixed pace, however often health is asked for.
+// Finds what --health answers. The exporter only reads, so it has no guard to ask. Instead this gets the
+// status of the nodes at a fixed pace, however often health is asked for.
 void monitor_nodes(ClientOptions client, LatestHealth& latest, const std::stop_token& stop) {
   constexpr std::chrono::seconds kBetweenRounds{2};
   client.log = nullptr;  // the surveys log the errors of nodes

@@ -1,6 +1,6 @@
-// Surveys the nodes and the locks for `redlock exporter`. A survey costs every node some work, and takes seconds if a
-// node is silent or has many keys. So it runs in a worker thread: a scrape starts it, but does not always wait for
-// its end.
+// Surveys the nodes and the locks for `redlock exporter`. A survey costs every node some work, and takes
+// seconds if a node is silent or has many keys. So it runs in a worker thread: a scrape starts it, but does
+// not always wait for its end.
 #pragma once
 
 #include <chrono>
@@ -46,9 +46,9 @@ class Surveyor {
   // Waits for a running survey. That takes about twice the connect timeout if a node is silent.
   ~Surveyor();
 
-  // Starts a survey unless the last one ended only a few seconds ago. Waits for it for at most 6 s, and then returns
-  // what is known. If there are many locks, they are counted less often (rest_after()), so their numbers may be
-  // older. Any thread may call this.
+  // Starts a survey unless the last one ended only a few seconds ago. Waits for it for at most 6 s, and then
+  // returns what is known. If there are many locks, they are counted less often (rest_after()), so their
+  // numbers may be older. Any thread may call this.
   Survey latest();
   // Makes latest() return at once from now on.
   void stop();

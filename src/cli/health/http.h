@@ -1,4 +1,5 @@
-// The little HTTP that health checks and metrics need: one request without a body, and a response in plain text.
+// The little HTTP that health checks and metrics need: one request without a body, and a response in plain
+// text.
 #pragma once
 
 #include <cstddef>

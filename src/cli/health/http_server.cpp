@@ -49,7 +49,8 @@ bool advance(Caller& caller, const HttpServer::Handler& handler) {
   return !caller.unsent.empty();
 }
 
-// A process that `run` has just forked may have a copy of the descriptor, so close() alone may not end the connection.
+// A process that `run` has just forked may have a copy of the descriptor, so close() alone may not end the
+// connection.
 void hang_up(Caller& caller) {
   ::shutdown(caller.socket.number(), SHUT_RDWR);
   caller.socket.close();

@@ -1,5 +1,5 @@
-// The HTTP server for health checks and metrics. Each has its own thread, and limits the number, size and time of requests.
-// So no client of it can delay a lock, or use up the process's descriptors.
+// The HTTP server for health checks and metrics. Each has its own thread, and limits the number, size and
+// time of requests. So no client of it can delay a lock, or use up the process's descriptors.
 #pragma once
 
 #include <functional>

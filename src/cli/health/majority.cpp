@@ -26,8 +26,8 @@ Health Majority::health(std::chrono::steady_clock::time_point now) const {
 
 void Majority::on_node(const NodeEvent& event) {
   using Clock = std::chrono::steady_clock;
-  // The guard reports each node every second. If that stops, the client hangs. Without the guard, there is no round
-  // trip, and a node votes for as long as it is connected.
+  // The guard reports each node every second. If that stops, the client hangs. Without the guard, there is no
+  // round trip, and a node votes for as long as it is connected.
   constexpr std::chrono::seconds kBelievedFor{5};
   auto label = std::find(labels_.begin(), labels_.end(), event.node);
   if (label == labels_.end()) label = labels_.insert(label, event.node);

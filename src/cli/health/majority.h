@@ -1,5 +1,5 @@
-// Knows whether a majority of the nodes votes, from what the client's guard finds every second anyway. So a health
-// check costs no request to the nodes.
+// Knows whether a majority of the nodes votes, from what the client's guard finds every second anyway. So a
+// health check costs no request to the nodes.
 #pragma once
 
 #include <atomic>

@@ -62,21 +62,21 @@ struct HeldLocks {
 // Returns what `seen` says about a lock; empty if nobody holds it. `now` is the time for its age.
 std::optional<HeldLock> held_lock(const admin::Inspection& seen, std::chrono::system_clock::time_point now);
 
-// Up to this many locks, `top` and the exporter read all of them at every refresh. With more, they pause between two
-// full reads (rest_after()).
+// Up to this many locks, `top` and the exporter read all of them at every refresh. With more, they pause
+// between two full reads (rest_after()).
 inline constexpr std::size_t kFewLocks = 2000;
 
-// Returns how long to pause after a search or a full read of the locks: ten times the time it `took`, to limit the
-// load on the nodes. `unclear` is the number of names for which too few nodes answered. If the search was incomplete
-// or most names are unclear, pause only for `took`: the time went into timeouts, and the result should be corrected
-// soon.
+// Returns how long to pause after a search or a full read of the locks: ten times the time it `took`, to
+// limit the load on the nodes. `unclear` is the number of names for which too few nodes answered. If the
+// search was incomplete or most names are unclear, pause only for `took`: the time went into timeouts, and
+// the result should be corrected soon.
 inline std::chrono::steady_clock::duration rest_after(std::chrono::steady_clock::duration took,
                                                       const admin::FoundLocks& found, std::size_t unclear) {
   return found.complete && 2 * unclear <= found.names.size() ? 10 * took : took;
 }
 
-// A callback that receives a batch of locks, and the percentage of names that are done. Different threads call it,
-// one at a time.
+// A callback that receives a batch of locks, and the percentage of names that are done. Different threads
+// call it, one at a time.
 using TakeLocks = std::function<void(HeldLocks some, int percent)>;
 
 // Asks the nodes who holds these locks, and passes the results to `take`. After `stop`, the rest is left out.

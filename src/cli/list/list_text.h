@@ -16,8 +16,8 @@ std::string locks_table(const std::vector<HeldLock>& locks, std::size_t width, b
 // arrange() removed some.
 std::string locks_summary(const std::vector<HeldLock>& shown, std::size_t held, const ListArguments& wanted);
 
-// Returns a line that lists the locks with faults, and a line that lists those for which too few nodes answered.
-// Empty if there are neither.
+// Returns a line that lists the locks with faults, and a line that lists those for which too few nodes
+// answered. Empty if there are neither.
 std::string doubts_text(const HeldLocks& seen, std::size_t width);
 
 // Return the lines that show the progress of admin::find_locks() and look_at_locks().

@@ -1,6 +1,6 @@
-// The JSON that several commands share. With --json, each result is one line, and later versions only add fields.
-// Include this header only where JSON is written: nlohmann/json.hpp takes long to compile. ordered_json prints the
-// fields in the order in which the source lists them.
+// The JSON that several commands share. With --json, each result is one line, and later versions only add
+// fields. Include this header only where JSON is written: nlohmann/json.hpp takes long to compile.
+// ordered_json prints the fields in the order in which the source lists them.
 #pragma once
 
 #include <fmt/format.h>
@@ -71,8 +71,8 @@ Json holders(const std::vector<admin::Holder>& all);
 // Returns [{"node", "vote", "ms", "error"}, ...]. The error is null for a grant.
 Json reports(const std::vector<NodeReport>& nodes);
 
-// Returns {"node", "state", "owner", "type", "time_left_ms", "ms", "error"}. Bytes that are not printable ASCII are
-// written as \xNN.
+// Returns {"node", "state", "owner", "type", "time_left_ms", "ms", "error"}. Bytes that are not printable
+// ASCII are written as \xNN.
 Json node_key(const admin::NodeKey& key);
 
 // {"name", "token", "validity_ms", "nodes": [{"node", "vote", "ms", "error"}]}. The error is null for a

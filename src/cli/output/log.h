@@ -1,5 +1,5 @@
-// The log of the CLI. The library logs on the thread that extends leases, which must never block. So log lines
-// are only queued, and another thread writes them (cli/system/standard_error.h).
+// The log of the CLI. The library logs on the thread that extends leases, which must never block. So log
+// lines are only queued, and another thread writes them (cli/system/standard_error.h).
 #pragma once
 
 #include "cli/output/output.h"
@@ -7,8 +7,8 @@
 
 namespace redlock::cli {
 
-// Sets ClientOptions::log, and ClientOptions::observer if the log is in JSON. `verbosity` is the number of -v.
-// Without -v only errors are logged, which say why no lock can be had.
+// Sets ClientOptions::log, and ClientOptions::observer if the log is in JSON. `verbosity` is the number of
+// -v. Without -v only errors are logged, which say why no lock can be had.
 void set_log(ClientOptions& client, int verbosity, bool json, const Output& output);
 
 }  // namespace redlock::cli

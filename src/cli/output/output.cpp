@@ -1,5 +1,5 @@
-// Prints results and errors. Uses write(2) without a buffer, so that an error shows at once. `acquire` needs that:
-// without the printed token nobody can release the lock.
+// Prints results and errors. Uses write(2) without a buffer, so that an error shows at once. `acquire` needs
+// that: without the printed token nobody can release the lock.
 #include "cli/output/output.h"
 
 #include <fmt/format.h>
@@ -27,7 +27,8 @@ namespace redlock::cli {
 
 namespace {
 
-// Whether a signal has asked the CLI to terminate. Commands that hold or wait for something block these signals.
+// Whether a signal has asked the CLI to terminate. Commands that hold or wait for something block these
+// signals.
 bool end_is_pending() {
   sigset_t pending;
   ::sigpending(&pending);
@@ -50,8 +51,8 @@ int write_out(std::string_view text) {
   return 0;
 }
 
-// Whether the library could not start a thread. The public Error has no field for that, so this looks for the constant
-// that both sides share, and only in errors that cannot contain a lock's name or note.
+// Whether the library could not start a thread. The public Error has no field for that, so this looks for the
+// constant that both sides share, and only in errors that cannot contain a lock's name or note.
 bool lacks_threads(const Error& error) {
   if (error.code == ErrorCode::overloaded) return error.detail.ends_with(os::kThreadLimit);
   return error.code == ErrorCode::no_quorum && std::ranges::any_of(error.nodes, [](const NodeReport& node) {

@@ -18,7 +18,8 @@ Progress::~Progress() {
 void Progress::show(std::string_view line) {
   if (!enabled_ || !terminal_.ours()) return;
   shown_ = true;
-  // Cut the text to the terminal's width. A longer line would wrap, and only its last row would be erased later.
+  // Cut the text to the terminal's width. A longer line would wrap, and only its last row would be erased
+  // later.
   const std::string text = fmt::format("redlock: {}", line);
   const std::size_t width = terminal_width(STDERR_FILENO);
   write_error("\r\033[K" + (width == 0 ? text : wrapped(text, width).front()));

@@ -1,5 +1,5 @@
-// Makes docs/redlock.conf, a sample of the configuration file. It has every setting with its default, but as a
-// comment. So the file changes nothing where it is installed.
+// Makes docs/redlock.conf, a sample of the configuration file. It has every setting with its default, but as
+// a comment. So the file changes nothing where it is installed.
 #include <fmt/format.h>
 
 #include <string>

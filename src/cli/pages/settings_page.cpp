@@ -1,6 +1,6 @@
-// Makes the two tables of docs/reference/settings.md: every option with its default, its environment variable, and the
-// field of the library with the same meaning. The first table has the options that a configuration file may have.
-// The others need fewer columns.
+// Makes the two tables of docs/reference/settings.md: every option with its default, its environment
+// variable, and the field of the library with the same meaning. The first table has the options that a
+// configuration file may have. The others need fewer columns.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -60,8 +60,8 @@ TlsOptions tls_options(const Settings& settings, const std::vector<std::string>&
   return tls;
 }
 
-// Passes the password to the library. For a regular file, only its name is passed: the library reads it for each
-// connection, so the password can change. A pipe yields its password only once, so it is read here.
+// Passes the password to the library. For a regular file, only its name is passed: the library reads it for
+// each connection, so the password can change. A pipe yields its password only once, so it is read here.
 void take_password(const Settings& settings, ClientOptions& client) {
   client.credentials = password_command(settings);
   if (client.credentials) return;
@@ -79,8 +79,8 @@ void take_password(const Settings& settings, ClientOptions& client) {
   }
 }
 
-// An unreadable REDLOCK_PASSWORD_FILE is ignored (Option::bad_variable_warns). But a service may start before its
-// secrets are in place, so it ignores the file only until it can be read.
+// An unreadable REDLOCK_PASSWORD_FILE is ignored (Option::bad_variable_warns). But a service may start before
+// its secrets are in place, so it ignores the file only until it can be read.
 void watch_late_password_file(ClientOptions& client) {
   const char* const variable = OptionName("password-file")->variable;
   const char* const path = environment(variable);

@@ -1,5 +1,6 @@
-// What the CLI knows about a command. Each file in cli/commands defines one Command. The parser, `--help`, the shell
-// completions and the synopsis of the man page are made from these and from settings/options_table.h.
+// What the CLI knows about a command. Each file in cli/commands defines one Command. The parser, `--help`,
+// the shell completions and the synopsis of the man page are made from these and from
+// settings/options_table.h.
 #pragma once
 
 #include <cstdint>
@@ -20,12 +21,14 @@ namespace redlock::cli {
 
 // Executes a command whose arguments are checked. It prints the result and returns the exit code.
 // - A SimpleAction is short, and leaves nothing to clean up when a signal terminates it.
-// - A SignalAction handles signals itself, because it holds or waits for something, or must restore the terminal.
+// - A SignalAction handles signals itself, because it holds or waits for something, or must restore the
+//   terminal.
 using SimpleAction = std::function<int(const ClientOptions&, Output&)>;
 using SignalAction = std::function<int(const ClientOptions&, Signals&, Output&)>;
 using Action = std::variant<SimpleAction, SignalAction>;
 
-// Returns an action that calls execute(client, arguments, output) or execute(client, arguments, signals, output).
+// Returns an action that calls execute(client, arguments, output) or execute(client, arguments, signals,
+// output).
 template <class Arguments, class... Rest>
 Action action(int (*execute)(const ClientOptions&, const Arguments&, Rest&...),
               std::type_identity_t<Arguments> arguments) {
@@ -55,15 +58,16 @@ enum class Service : std::uint8_t { no, yes, with_health };
 struct Command {
   std::string_view name;
   Task task;
-  // The positional arguments, as the help shows them and the parser accepts them. [NAME] is optional, `NAME ...` can
-  // be repeated, and what follows `--` is a program to start.
+  // The positional arguments, as the help shows them and the parser accepts them. [NAME] is optional, `NAME
+  // ...` can be repeated, and what follows `--` is a program to start.
   std::string_view arguments{};
   std::string_view summary;  // one phrase for the list of commands
-  // Paragraphs that --help prints above and below the list of options. A line that begins with a space is not wrapped.
+  // Paragraphs that --help prints above and below the list of options. A line that begins with a space is not
+  // wrapped.
   std::string_view description{};
   std::string_view footer{};
-  // Converts and checks the command's arguments and options, and throws UsageError for the first mistake. It must not
-  // start a thread: signals are not blocked yet, and threads inherit that.
+  // Converts and checks the command's arguments and options, and throws UsageError for the first mistake. It
+  // must not start a thread: signals are not blocked yet, and threads inherit that.
   Action (*prepare)(const Input& input);
 
   Needs needs = Needs::nodes;

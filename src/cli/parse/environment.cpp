@@ -1,5 +1,5 @@
-// Checks environment variables. Clients of version 0.1.0 may run in the same environment, and they ignore some of
-// these variables. This has two consequences:
+// Checks environment variables. Clients of version 0.1.0 may run in the same environment, and they ignore
+// some of these variables. This has two consequences:
 // - No variable can set the prefix or switch the guard off, because old and new clients would treat locks
 //   differently.
 // - A bad value in a variable that version 0.1.0 ignores is only a warning. Otherwise it would stop commands

@@ -1,5 +1,6 @@
-// The only file that includes CLI11, which takes long to compile. CLI11 stores every value as text, and the commands
-// convert it later. It could convert values, too, but its errors would not say what to write instead.
+// The only file that includes CLI11, which takes long to compile. CLI11 stores every value as text, and the
+// commands convert it later. It could convert values, too, but its errors would not say what to write
+// instead.
 #include "cli/parse/grammar.h"
 
 #include <fmt/format.h>

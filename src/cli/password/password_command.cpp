@@ -19,7 +19,8 @@ namespace redlock::cli {
 namespace {
 
 constexpr std::string_view kProviderName = "the password command";
-// The library reports the timeout. The command is killed a moment later, so that there is only one message for it.
+// The library reports the timeout. The command is killed a moment later, so that there is only one message
+// for it.
 constexpr std::chrono::milliseconds kKillAfterTimeout{100};
 
 // Returns the strongest source of a password other than the command.
@@ -79,7 +80,8 @@ std::string shown_command(std::string_view command) {
   return printable(program) + (program.size() < command.size() ? " ..." : "");
 }
 
-// The public NodeReport has no field for this. But the library names the provider in every report that involves it.
+// The public NodeReport has no field for this. But the library names the provider in every report that
+// involves it.
 bool blames_password_command(const Error& error) {
   return std::ranges::any_of(error.nodes, [](const NodeReport& node) {
     // Replies to lock commands are excluded, since they may quote a key.

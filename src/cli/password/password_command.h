@@ -10,8 +10,9 @@
 
 namespace redlock::cli {
 
-// Returns no provider if there is no command, or if a password comes from a stronger source: the command line is the
-// strongest, the configuration file the weakest. Rejects a command and a password from the same source.
+// Returns no provider if there is no command, or if a password comes from a stronger source: the command line
+// is the strongest, the configuration file the weakest. Rejects a command and a password from the same
+// source.
 CredentialsProvider password_command(const Settings& settings);
 
 // Returns whether the command is used instead of REDLOCK_PASSWORD and --password-file.

@@ -1,6 +1,6 @@
-// Starts the command of `redlock run`. The new process must wait for start() before it runs the command. posix_spawn
-// cannot do that, so this file uses fork and exec. This process has several threads. So between fork and exec, the
-// child may only make system calls. All memory that it needs is allocated before fork().
+// Starts the command of `redlock run`. The new process must wait for start() before it runs the command.
+// posix_spawn cannot do that, so this file uses fork and exec. This process has several threads. So between
+// fork and exec, the child may only make system calls. All memory that it needs is allocated before fork().
 #include "cli/run/child.h"
 
 #include <fcntl.h>

@@ -22,9 +22,10 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// Releases the lease just before the process exits, when no client is left to remove keys in the background. If too
-// few nodes answer, their connections may be dead without any error, so it tries again on new connections. That second
-// release needs `held`, the time since the acquisition, to keep the lock until `options.min_hold` is over.
+// Releases the lease just before the process exits, when no client is left to remove keys in the background.
+// If too few nodes answer, their connections may be dead without any error, so it tries again on new
+// connections. That second release needs `held`, the time since the acquisition, to keep the lock until
+// `options.min_hold` is over.
 Released release_with_retry(const ClientOptions& client, MultiLease& lease, const AcquireOptions& options,
                             milliseconds held) {
   std::vector<Detached> same;
@@ -51,8 +52,8 @@ Released release_with_retry(const ClientOptions& client, MultiLease& lease, cons
 
 enum class MinHold { to_the_end, interrupted, lost };
 
-// Waits for `rest`, or until the lease is lost, or until a signal asks the CLI to terminate. That signal is stored in
-// `signal`.
+// Waits for `rest`, or until the lease is lost, or until a signal asks the CLI to terminate. That signal is
+// stored in `signal`.
 MinHold keep_for_min_hold(const MultiLease& lease, const std::string& name, milliseconds rest,
                           Signals& signals, int& signal, const Output& output) {
   using Clock = std::chrono::steady_clock;
@@ -97,9 +98,9 @@ std::string why_settling(const std::vector<NodeReport>& nodes, ClientOptions cli
                     : "a failover, data loss, a clock jump or 'redlock init --reconfigure'";
 }
 
-// `error` comes from one more attempt to extend the lease, made after the command was ended. It is empty if that
-// attempt succeeded, because the nodes have recovered. `held` is the time since the lock was acquired. If the nodes are
-// settling, this call queries them for the cause.
+// `error` comes from one more attempt to extend the lease, made after the command was ended. It is empty if
+// that attempt succeeded, because the nodes have recovered. `held` is the time since the lock was acquired.
+// If the nodes are settling, this call queries them for the cause.
 Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>& names,
                   const ClientOptions& client, milliseconds held) {
   const std::vector<NodeReport> nodes = error ? error->nodes : std::vector<NodeReport>();

@@ -31,8 +31,8 @@ struct RunArguments {
   std::optional<ListenAddress> health{};
 };
 
-// Releases the lock, or leaves it on the nodes for --no-release and --at-least. Returns the exit code of the CLI.
-// `held` is the time since the lock was acquired.
+// Releases the lock, or leaves it on the nodes for --no-release and --at-least. Returns the exit code of the
+// CLI. `held` is the time since the lock was acquired.
 int finish_run(const ClientOptions& client, const RunArguments& arguments, const Supervisor::Outcome& outcome,
                MultiLease& lease, std::chrono::milliseconds held, Signals& signals, Output& output);
 

@@ -1,5 +1,6 @@
-// Replaces the metrics file as a whole. Runs on one host often end at the same time, for instance when cron starts a
-// job that still runs. So each run reads the former metrics just before it writes, under a lock of the directory.
+// Replaces the metrics file as a whole. Runs on one host often end at the same time, for instance when cron
+// starts a job that still runs. So each run reads the former metrics just before it writes, under a lock of
+// the directory.
 #include "cli/run/metrics_file.h"
 
 #include <fcntl.h>
@@ -55,8 +56,8 @@ int replace_file(const std::string& path, std::string_view text) {
   return error;
 }
 
-// Locks the directory until the result is closed. Gives up after about 1 s: another program may keep the directory
-// locked, and then a lost count is better than a job that hangs.
+// Locks the directory until the result is closed. Gives up after about 1 s: another program may keep the
+// directory locked, and then a lost count is better than a job that hangs.
 Descriptor lock_directory(const std::string& path) {
   Descriptor directory(::open(directory_of(path).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   constexpr int kTries = 100;

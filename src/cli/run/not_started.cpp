@@ -1,5 +1,5 @@
-// Explains why a command could not be started. exec() fails with ENOENT if the file is missing, and also if the
-// interpreter that its first line names is missing. This file finds out which.
+// Explains why a command could not be started. exec() fails with ENOENT if the file is missing, and also if
+// the interpreter that its first line names is missing. This file finds out which.
 #include "cli/run/not_started.h"
 
 #include <fmt/format.h>
@@ -33,8 +33,8 @@ std::string shell_quoted(std::string_view argument) {
   return text + "'";
 }
 
-// Returns the path of the command's file. If `command` is no path, searches the directories of PATH for a file
-// that permits the access `mode`. Returns an empty text if there is none.
+// Returns the path of the command's file. If `command` is no path, searches the directories of PATH for a
+// file that permits the access `mode`. Returns an empty text if there is none.
 std::string file_of(const std::string& command, int mode) {
   if (command.find('/') != std::string::npos) return ::access(command.c_str(), F_OK) == 0 ? command : "";
   const char* directories = environment("PATH");
@@ -89,8 +89,8 @@ std::string why_missing(const std::string& command) {
 
 Failure not_started(const std::string& command, int error) {
   std::error_code ignored;
-  // If a directory of PATH is not accessible, exec() fails with EACCES even if no directory has the command. Report
-  // a missing command then, not a missing permission.
+  // If a directory of PATH is not accessible, exec() fails with EACCES even if no directory has the command.
+  // Report a missing command then, not a missing permission.
   const bool nowhere = command.find('/') == std::string::npos && file_of(command, F_OK).empty();
   if (error == ENOENT || (error == EACCES && nowhere))
     return {kNotFound, "not_found", why_missing(command), {}};

@@ -23,8 +23,8 @@ void RunHealth::enter(Stage stage, const MultiLease* lease) {
   lease_ = lease;
 }
 
-// A holder is judged by its lease alone, which reads the clocks now. So the answer is right even after a pause of
-// this process, and does not depend on single nodes.
+// A holder is judged by its lease alone, which reads the clocks now. So the answer is right even after a
+// pause of this process, and does not depend on single nodes.
 Health RunHealth::check(bool standby_is_good) const {
   const std::lock_guard lock(mutex_);
   if (stage_ == Stage::starting) return {false, fmt::format("acquiring '{}'", title_)};

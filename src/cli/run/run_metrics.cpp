@@ -1,5 +1,6 @@
-// Writes and reads the text format of Prometheus, for metrics with a single label. It does not use prometheus-cpp:
-// --metrics-file must work in builds without that library, and the library cannot parse the format.
+// Writes and reads the text format of Prometheus, for metrics with a single label. It does not use
+// prometheus-cpp: --metrics-file must work in builds without that library, and the library cannot parse the
+// format.
 #include "cli/run/run_metrics.h"
 
 #include <fmt/format.h>

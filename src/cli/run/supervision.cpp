@@ -51,7 +51,8 @@ Supervision::Actions Supervision::on_signal(int signal, bool typed, const Facts&
 
 Supervision::Actions Supervision::on_stopped(int signal, const Facts& facts) {
   command_ = Command::stopped;
-  // Suspending this process now would delay SIGKILL. During the grace period, the command must run in order to exit.
+  // Suspending this process now would delay SIGKILL. During the grace period, the command must run in order
+  // to exit.
   if (outcome_.killed || limits_.plan.due(left(facts)) == EndPlan::Due::kill) return {};
   if (outcome_.told) return {{Action::Kind::signal_group, SIGCONT}};
   const bool needs_terminal = signal == SIGTTIN || signal == SIGTTOU;
@@ -60,7 +61,8 @@ Supervision::Actions Supervision::on_stopped(int signal, const Facts& facts) {
   // A terminal stops whole process groups.
   if (facts.foreground == Foreground::command)
     return {{Action::Kind::take_terminal}, {Action::Kind::suspend_job, signal}};
-  // Somebody stopped the command alone. No shell waits for this process to stop, so it keeps extending the lease.
+  // Somebody stopped the command alone. No shell waits for this process to stop, so it keeps extending the
+  // lease.
   if (signal == SIGSTOP) return {};
   return {{needs_terminal ? Action::Kind::suspend_job : Action::Kind::suspend_self, signal}};
 }
@@ -69,8 +71,8 @@ Supervision::Actions Supervision::on_exited(const Child::Change& change, const F
   command_ = Command::exited;
   outcome_.change = change;
   if (forwarded_[change.signal]) outcome_.asked_to_end = change.signal;
-  // After ^C, this process must die of the same signal, so that a shell ends its loop. After kill(), it returns an
-  // exit code.
+  // After ^C, this process must die of the same signal, so that a shell ends its loop. After kill(), it
+  // returns an exit code.
   const bool had_terminal = facts.foreground == Foreground::command;
   const bool typed = forwarded_[change.signal] ? typed_[change.signal] : had_terminal;
   if (typed && (change.signal == SIGINT || change.signal == SIGQUIT)) outcome_.interrupt = change.signal;
@@ -79,8 +81,8 @@ Supervision::Actions Supervision::on_exited(const Child::Change& change, const F
   return {};
 }
 
-// Nobody can bring the job to the foreground, so the command would wait for the terminal forever and keep the lock.
-// The kernel sends SIGHUP to such jobs too. SIGKILL is for commands that ignore it.
+// Nobody can bring the job to the foreground, so the command would wait for the terminal forever and keep the
+// lock. The kernel sends SIGHUP to such jobs too. SIGKILL is for commands that ignore it.
 Supervision::Actions Supervision::on_orphaned(int signal, const Facts& facts) {
   if ((signal != SIGTTIN && signal != SIGTTOU) || facts.foreground != Foreground::other) return {};
   if (forwarded_[SIGHUP]) return {{Action::Kind::signal_group, SIGKILL}};
@@ -93,8 +95,8 @@ Supervision::Actions Supervision::on_resumed(const Facts& facts) {
   Actions actions;
   if (limits_.wants_terminal && facts.foreground == Foreground::supervisor)
     actions.push_back({Action::Kind::give_terminal});
-  // This runs again when this process reads its own SIGCONT. By then a second ^Z may have stopped the command, and
-  // that stop must last. So continue the command only once per stop.
+  // This runs again when this process reads its own SIGCONT. By then a second ^Z may have stopped the
+  // command, and that stop must last. So continue the command only once per stop.
   if (std::exchange(command_, Command::running) == Command::stopped)
     actions.push_back({Action::Kind::signal_group, SIGCONT});
   return actions;
@@ -132,8 +134,8 @@ Supervision::Millis Supervision::next_check(const Facts& facts) const {
                    outcome_.outlasted ? kSurvivorPoll : Millis::max()});
 }
 
-// The warden's SIGTERM is due a little later than ours, and is cancelled once we have sent ours. So the command gets
-// only one.
+// The warden's SIGTERM is due a little later than ours, and is cancelled once we have sent ours. So the
+// command gets only one.
 Supervision::Deadlines Supervision::warden_deadlines(const Facts& facts) const {
   const EndPlan& plan = limits_.plan;
   const Millis kill_at = facts.now + left(facts) - plan.kill_margin;
@@ -152,7 +154,8 @@ bool Supervision::work_is_over(const Facts& facts) const {
   if (facts.group == Group::gone)
     return !limits_.background || !facts.has_descendants || terminating() || outcome_.asked_to_end != 0;
   if (facts.group == Group::another_user && forwarded_.any()) return false;
-  // After SIGTERM or SIGHUP, a shell exits immediately, while the programs in its group may still be cleaning up.
+  // After SIGTERM or SIGHUP, a shell exits immediately, while the programs in its group may still be cleaning
+  // up.
   if (forwarded_[SIGHUP] && outcome_.change.signal == SIGHUP) return false;
   return !limits_.background && !terminating() && !forwarded_[SIGTERM];
 }

@@ -1,6 +1,6 @@
-// Decides what happens to the command of `redlock run`: which signals it gets, whether it has the terminal, and when the
-// lock may be released. This state machine performs no I/O, so a test can check every short sequence of events.
-// supervisor.h observes the facts and executes the actions.
+// Decides what happens to the command of `redlock run`: which signals it gets, whether it has the terminal,
+// and when the lock may be released. This state machine performs no I/O, so a test can check every short
+// sequence of events. supervisor.h observes the facts and executes the actions.
 #pragma once
 
 #include <bitset>
@@ -14,8 +14,8 @@
 
 namespace redlock::cli {
 
-// Whether a signal ends the wait for --at-least or --background when no command is left to forward it to. Signals such
-// as SIGUSR1 are meant for the command, and must not shorten the lock.
+// Whether a signal ends the wait for --at-least or --background when no command is left to forward it to.
+// Signals such as SIGUSR1 are meant for the command, and must not shorten the lock.
 bool ends_waiting(int signal);
 
 class Supervision {
@@ -81,7 +81,8 @@ class Supervision {
   Actions on_signal(int signal, bool typed, const Facts& facts);
   Actions on_stopped(int signal, const Facts& facts);
   Actions on_exited(const Child::Change& change, const Facts& facts);
-  // Call this before on_resumed() if `signal` did not suspend this process, because no shell controls its job.
+  // Call this before on_resumed() if `signal` did not suspend this process, because no shell controls its
+  // job.
   Actions on_orphaned(int signal, const Facts& facts);
   Actions on_resumed(const Facts& facts);
   // Call this after each batch of events, when the lease is lost, and after next_check().

@@ -1,5 +1,6 @@
-// Supervises the command of `redlock run`. One loop waits for signals, for the loss of the lease and for a timer. It
-// always checks the command before the lease, so that a command that ended in time is not reported as late.
+// Supervises the command of `redlock run`. One loop waits for signals, for the loss of the lease and for a
+// timer. It always checks the command before the lease, so that a command that ended in time is not reported
+// as late.
 #include "cli/run/supervisor.h"
 
 #include <poll.h>
@@ -50,7 +51,8 @@ Supervisor::Outcome Supervisor::run() {
   const auto announce = [fd = lost_.number()] { ::eventfd_write(fd, 1); };
   const std::stop_callback on_lost(lease_.lost(), announce);
   milliseconds slept_while_valid = slept();
-  // This process may be stopped at any moment. From here on, the warden terminates the command in time even then.
+  // This process may be stopped at any moment. From here on, the warden terminates the command in time even
+  // then.
   set_warden_deadlines();
   execute(state_.on_start(observe()));
   for (check(); !state_.finished(); check()) {
@@ -80,7 +82,8 @@ Supervision::Facts Supervisor::observe() {
   facts.foreground = terminal_.ours()          ? Foreground::supervisor
                      : terminal_.handed_over() ? Foreground::command
                                                : Foreground::other;
-  // Read the clock before the lease. If this process is stopped in between, deadlines are then early, not late.
+  // Read the clock before the lease. If this process is stopped in between, deadlines are then early, not
+  // late.
   facts.now = now();
   facts.valid_for = lease_.lost().stop_requested() ? milliseconds(0) : lease_.valid_for();
   return facts;

@@ -1,8 +1,8 @@
 // Supervises a command that runs under a lease: forwards signals, handles the terminal and job control, and
 // ends the command's whole process group before the lease ends. supervision.h makes the decisions.
 //
-// While another client might have the lock, no process of the group runs. If this process is killed or stopped, a
-// helper process ensures that (warden.h). There are limits:
+// While another client might have the lock, no process of the group runs. If this process is killed or
+// stopped, a helper process ensures that (warden.h). There are limits:
 // - A process that left the group (setsid) gets no signals.
 // - A process of another user cannot be ended. Then the lease is kept for as long as the process lives.
 #pragma once

@@ -25,8 +25,8 @@ using std::chrono::milliseconds;
 
 // How often to check whether the process group has ended. No event reports that.
 constexpr int kGroupPollMs = 5;
-// How many such checks to make after SIGKILL before giving up. The group may never become empty: dead processes stay
-// in it until somebody reaps them.
+// How many such checks to make after SIGKILL before giving up. The group may never become empty: dead
+// processes stay in it until somebody reaps them.
 constexpr int kLooksAfterKill = 1000;
 
 // A time of 0 stops the timer.
@@ -62,8 +62,8 @@ expected<std::unique_ptr<Warden>, int> Warden::start(pid_t group, const Setup& s
     return unexpected<int>(errno);
   for (const int end : {0, 1}) warden->channel_[end] = Descriptor(ends[end]);
   if (::pipe2(ends, O_CLOEXEC) != 0) return unexpected<int>(errno);
-  // When one end of the pipe is closed, the kernel sends SIGKILL to the owner of the other end. The order of closing
-  // is unknown, so make the command's group the owner of both.
+  // When one end of the pipe is closed, the kernel sends SIGKILL to the owner of the other end. The order of
+  // closing is unknown, so make the command's group the owner of both.
   for (const int end : {0, 1}) {
     warden->kill_on_close_[end] = Descriptor(ends[end]);
     ::fcntl(ends[end], F_SETOWN, -group);

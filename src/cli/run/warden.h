@@ -1,9 +1,9 @@
-// A second process alongside `redlock run` that ends the command's process group in time if `run` cannot, because it was
-// killed or is stopped.
+// A second process alongside `redlock run` that ends the command's process group in time if `run` cannot,
+// because it was killed or is stopped.
 //
-// Both processes share two timers, which `run` moves forward as the lease is extended. The warden sends SIGTERM when
-// the first fires, and SIGKILL when the second does. If `run` dies, the warden sends SIGTERM at once, and SIGKILL
-// after the grace at the latest. If both processes die, the kernel sends SIGKILL.
+// Both processes share two timers, which `run` moves forward as the lease is extended. The warden sends
+// SIGTERM when the first fires, and SIGKILL when the second does. If `run` dies, the warden sends SIGTERM at
+// once, and SIGKILL after the grace at the latest. If both processes die, the kernel sends SIGKILL.
 #pragma once
 
 #include <sys/types.h>
@@ -21,8 +21,8 @@ class Warden {
  public:
   struct Setup {
     std::chrono::milliseconds grace{0};  // the time from SIGTERM to SIGKILL if `run` dies
-    // With lock=session, a database frees the lock when the connection closes. So the warden keeps the inherited
-    // connections open while the command lives.
+    // With lock=session, a database frees the lock when the connection closes. So the warden keeps the
+    // inherited connections open while the command lives.
     bool keeps_connections = false;
     int listener = -1;  // the socket of --health, which the warden closes even then
   };
@@ -39,11 +39,12 @@ class Warden {
   // Ends the warden, and leaves the group alone.
   ~Warden();
 
-  // Sets when to send the signals, as times of CLOCK_BOOTTIME. Leave `term_at` empty if the group has got SIGTERM
-  // already.
+  // Sets when to send the signals, as times of CLOCK_BOOTTIME. Leave `term_at` empty if the group has got
+  // SIGTERM already.
   void set(std::optional<std::chrono::milliseconds> term_at, std::chrono::milliseconds kill_at) const;
   Sent sent();
-  // Call this for each child that was reaped. If somebody has killed the warden, its id may go to another process.
+  // Call this for each child that was reaped. If somebody has killed the warden, its id may go to another
+  // process.
   void reaped(pid_t child) {
     if (child == pid_) pid_ = -1;
   }
@@ -56,11 +57,11 @@ class Warden {
   pid_t pid_ = -1;
   Descriptor term_timer_;
   Descriptor kill_timer_;
-  // A socket pair: [0] for `run`, [1] for the warden. The warden reports on it which signals it has sent, and sees it
-  // close when `run` dies.
+  // A socket pair: [0] for `run`, [1] for the warden. The warden reports on it which signals it has sent, and
+  // sees it close when `run` dies.
   Descriptor channel_[2];
-  // A pipe that both processes hold open. When both have died, it closes, and the kernel sends SIGKILL to the group
-  // (O_ASYNC, F_SETSIG).
+  // A pipe that both processes hold open. When both have died, it closes, and the kernel sends SIGKILL to the
+  // group (O_ASYNC, F_SETSIG).
   Descriptor kill_on_close_[2];
   Sent sent_;
 };

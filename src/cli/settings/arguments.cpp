@@ -1,5 +1,5 @@
-// Checks the arguments of commands. The library takes any bytes for a lock's name. The CLI takes only UTF-8 without
-// control characters, so that terminals, logs and shells can show the name without harm.
+// Checks the arguments of commands. The library takes any bytes for a lock's name. The CLI takes only UTF-8
+// without control characters, so that terminals, logs and shells can show the name without harm.
 #include "cli/settings/arguments.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,5 @@
-// Reads the configuration file. Clients of version 0.1.0 may read the same file. They must find the same prefix in it: with
-// different prefixes, two clients could get the same lock.
+// Reads the configuration file. Clients of version 0.1.0 may read the same file. They must find the same
+// prefix in it: with different prefixes, two clients could get the same lock.
 #include "cli/settings/config_file.h"
 
 #include <fcntl.h>
@@ -50,8 +50,8 @@ std::string_view without_double_quotes(std::string_view value) {
   return quoted ? value.substr(1, value.size() - 2) : value;
 }
 
-// Returns the value that the user meant, without quotes of either kind and without a comment after it. One of `marks`
-// begins a comment only at the start or after a space.
+// Returns the value that the user meant, without quotes of either kind and without a comment after it. One of
+// `marks` begins a comment only at the start or after a space.
 std::string_view meant(std::string_view value, std::string_view marks = "#;") {
   if (const auto inner = without_double_quotes(value); inner.size() != value.size()) return inner;
   if (value.starts_with('"') || value.starts_with('\'')) {
@@ -65,7 +65,8 @@ std::string_view meant(std::string_view value, std::string_view marks = "#;") {
   return value;
 }
 
-// Leaves comments, semicolons and quotes in a command to the shell. Removes only quotes around the whole command.
+// Leaves comments, semicolons and quotes in a command to the shell. Removes only quotes around the whole
+// command.
 std::string_view command_in(std::string_view value) {
   const bool quoted = value.find_first_of("\"'") == 0 && value.find(value.front(), 1) == value.size() - 1;
   return quoted ? value.substr(1, value.size() - 2) : value;
@@ -168,8 +169,8 @@ expected<void, std::string> parse_line(std::string_view line, int number, Config
   if (const auto former = file.entries.find(name); former != file.entries.end())
     return config_error(
         fmt::format("'{}' is already set on line {}; remove one of the lines", name, former->second.line));
-  // Version 0.1.0 reads " #" and " ;" as a part of a path, and not as the start of a comment. Do the same if the file
-  // with that longer path exists.
+  // Version 0.1.0 reads " #" and " ;" as a part of a path, and not as the start of a comment. Do the same if
+  // the file with that longer path exists.
   const std::string_view literal = without_double_quotes(written);
   if (setting->kind == Kind::path && literal != value &&
       is_there((std::filesystem::path(file.path).parent_path() / literal).string()))

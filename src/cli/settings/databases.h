@@ -10,9 +10,9 @@
 
 namespace redlock::cli {
 
-// `nodes` is the value of that setting in the configuration file `config`. If it is a relative SQLite file, the path is
-// made absolute: it starts at the directory of the configuration file, like all other paths there. Any other value is
-// returned as it is.
+// `nodes` is the value of that setting in the configuration file `config`. If it is a relative SQLite file,
+// the path is made absolute: it starts at the directory of the configuration file, like all other paths
+// there. Any other value is returned as it is.
 std::string with_absolute_sqlite_path(const std::string& config, std::string_view nodes);
 
 // Loads the client libraries that the nodes need. If one is missing, or the CLI was built without the driver,

@@ -1,4 +1,5 @@
-// Computes when the command of `redlock run` must be ended. Reads no clock, so that tests can check each bound.
+// Computes when the command of `redlock run` must be ended. Reads no clock, so that tests can check each
+// bound.
 #include "cli/settings/end_plan.h"
 
 #include <fmt/format.h>

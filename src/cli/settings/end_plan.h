@@ -28,8 +28,8 @@ struct EndPlan {
 // Plans the end of a command whose lease lives for `ttl`, or for `max_hold` if that is shorter. `grace` is
 // the time between SIGTERM and SIGKILL, by default a tenth of the lease's validity.
 //
-// It is an error if `grace` is so long that SIGTERM would be due in the first half of the lease's validity. The
-// watchdog extends the lease only after a third of the TTL. So a small delay of the extension would end a
+// It is an error if `grace` is so long that SIGTERM would be due in the first half of the lease's validity.
+// The watchdog extends the lease only after a third of the TTL. So a small delay of the extension would end a
 // healthy command. The error is one line.
 expected<EndPlan, std::string> make_end_plan(std::chrono::milliseconds ttl,
                                              std::optional<std::chrono::milliseconds> max_hold,

@@ -1,4 +1,5 @@
-// Hosts without redis:// are accepted only if they can have just one meaning: a wrong node is worse than an error.
+// Hosts without redis:// are accepted only if they can have just one meaning: a wrong node is worse than an
+// error.
 #include "cli/settings/node_list.h"
 
 #include <fmt/format.h>
@@ -47,9 +48,10 @@ bool is_plain(const NodeUrl& url) {
 }
 
 // Returns the URL for an entry that has no scheme. The entry may mean something else than a host:
-// - Without a port, it is one only between commas. In "redis://a ; ours" the last word is a comment, not a second node.
-// - If it is the whole list, it must look like an address. Otherwise it may be the next argument of the command
-//   line, or a word such as "none".
+// - Without a port, it is one only between commas. In "redis://a ; ours" the last word is a comment, not a
+//   second node.
+// - If it is the whole list, it must look like an address. Otherwise it may be the next argument of the
+//   command line, or a word such as "none".
 expected<std::string, std::string> url_of_host(const options::ListEntry& entry, bool is_alone) {
   const std::string& host = entry.text;
   if (!is_alone && options::begins_with_key(host))
@@ -88,8 +90,8 @@ expected<std::vector<std::string>, std::string> parse_nodes(std::string_view whe
   bool all_plain = true;
   for (const options::ListEntry& entry : entries) {
     const std::size_t number = nodes.size() + 1;
-    // An empty entry is an error. If it were skipped, clients could end up with different lists of nodes, and two of
-    // them could get the same lock.
+    // An empty entry is an error. If it were skipped, clients could end up with different lists of nodes, and
+    // two of them could get the same lock.
     if (entry.text.empty())
       return invalid(
           fmt::format("URL {} is empty; check for an unset variable or an extra separator", number));

@@ -1,10 +1,11 @@
 // Every option of the CLI, with its properties and texts. The parser, `--help`, the shell completions, the
 // configuration file and the environment read this table. To add an option, change these files:
 // 1. This one.
-// 2. The one that reads its value. For an option of one command, that is commands/NAME.cpp. Options that `run` shares
-//    with `acquire` are read in acquire/arguments.cpp, those of `list` and `top` in list/list_locks.cpp, and fields of
-//    ClientOptions in parse/client_options.cpp.
-// Then run `redlock_pages docs`, which updates docs/man/redlock.1, docs/redlock.conf and docs/reference/settings.md.
+// 2. The one that reads its value. For an option of one command, that is commands/NAME.cpp. Options that
+//    `run` shares with `acquire` are read in acquire/arguments.cpp, those of `list` and `top` in
+//    list/list_locks.cpp, and fields of ClientOptions in parse/client_options.cpp.
+// Then run `redlock_pages docs`, which updates docs/man/redlock.1, docs/redlock.conf and
+// docs/reference/settings.md.
 #pragma once
 
 #include <array>

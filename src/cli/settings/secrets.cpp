@@ -1,5 +1,5 @@
-// Error messages may quote invalid URLs, and passwords in those must be hidden, too. So this file finds passwords
-// without the URL parser.
+// Error messages may quote invalid URLs, and passwords in those must be hidden, too. So this file finds
+// passwords without the URL parser.
 #include "cli/settings/secrets.h"
 
 #include <algorithm>
@@ -35,8 +35,8 @@ std::size_t end_of_url(std::string_view text, std::size_t begin) {
   return std::min(end, text.find_first_of(" \t\r\n", begin));
 }
 
-// Returns the offset of the first password that is written as key=value, as in Host=db;Password=x, host,password=x or ?pass=x.
-// Skips those that `found` already covers. Returns text.size() if there is none.
+// Returns the offset of the first password that is written as key=value, as in Host=db;Password=x,
+// host,password=x or ?pass=x. Skips those that `found` already covers. Returns text.size() if there is none.
 std::size_t password_after_key(std::string_view text, const std::vector<Range>& found) {
   const bool is_libpq = text.find("dbname") != std::string_view::npos || text.find("host") < text.rfind('=');
   if (!is_libpq && text.find_first_of(";?,&") == std::string_view::npos) return text.size();
@@ -115,7 +115,8 @@ std::vector<Range> find_passwords(std::string_view text) {
     else if (after < end)
       found.push_back({after, end});
   }
-  // A password written as key=value may contain any character, so treat the whole rest of the text as the password.
+  // A password written as key=value may contain any character, so treat the whole rest of the text as the
+  // password.
   if (const std::size_t begin = password_after_key(text, found); begin < text.size()) {
     std::erase_if(found, [begin](const Range& range) { return range.begin >= begin; });
     if (found.empty() || found.back().end < begin) found.push_back({begin, begin});

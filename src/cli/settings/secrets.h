@@ -16,7 +16,8 @@ bool has_password(std::string_view text);
 // They are visible until this is called. Copy the arguments before, if they are still needed.
 void scrub_arguments(int argc, char** argv);
 
-// Returns the first line of the file. The error is one line that begins with `where`, the place that named the file.
+// Returns the first line of the file. The error is one line that begins with `where`, the place that named
+// the file.
 expected<std::string, std::string> read_password(std::string_view where, const std::string& path);
 
 }  // namespace redlock::cli

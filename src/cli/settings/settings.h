@@ -1,5 +1,5 @@
-// Finds the value of a setting: on the command line, else in the environment, else in the configuration file. Each value
-// remembers its source, so that an error can name it.
+// Finds the value of a setting: on the command line, else in the environment, else in the configuration file.
+// Each value remembers its source, so that an error can name it.
 #pragma once
 
 #include <chrono>
@@ -20,8 +20,8 @@ constexpr const Option* find_setting(std::string_view name) {
   return option != nullptr && option->in_file ? option : nullptr;
 }
 
-// Returns an error if `text` is not a valid value for this option. Checks only the text, not other settings or files.
-// The error starts with `where`, the source of the value.
+// Returns an error if `text` is not a valid value for this option. Checks only the text, not other settings
+// or files. The error starts with `where`, the source of the value.
 std::optional<std::string> value_error(const Option& option, std::string_view where, std::string_view text);
 
 enum class Source { command_line, environment, file };

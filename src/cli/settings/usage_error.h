@@ -1,5 +1,6 @@
-// Reports a mistake in the command line or the settings. Only the first one is shown, so checking ends there: cli.cpp
-// catches the exception, prints it and exits with 64. Throw it only while a command is being prepared.
+// Reports a mistake in the command line or the settings. Only the first one is shown, so checking ends there:
+// cli.cpp catches the exception, prints it and exits with 64. Throw it only while a command is being
+// prepared.
 #pragma once
 
 #include <stdexcept>

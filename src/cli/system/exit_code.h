@@ -30,7 +30,8 @@ constexpr int number(Exit code) {
 }
 
 // Returns the exit code for an error of the library. For `cancelled` only the caller knows the code: 128 +
-// the number of the signal. The switch has no default, so that the compiler warns if a new error code is missing.
+// the number of the signal. The switch has no default, so that the compiler warns if a new error code is
+// missing.
 constexpr Exit exit_code(ErrorCode code) {
   switch (code) {
     case ErrorCode::invalid:

@@ -1,10 +1,11 @@
-// The shell is the child of a *keeper*, a process that is cloned without an exit signal. The kernel sends no SIGCHLD for such a
-// child, and wait() ignores it unless it is called with __WCLONE. exec() restores the signal, so the keeper starts no program.
-// The keeper also adopts what the shell leaves behind, such as gpg-agent, and lasts until that has ended.
+// The shell is the child of a *keeper*, a process that is cloned without an exit signal. The kernel sends no
+// SIGCHLD for such a child, and wait() ignores it unless it is called with __WCLONE. exec() restores the
+// signal, so the keeper starts no program. The keeper also adopts what the shell leaves behind, such as
+// gpg-agent, and lasts until that has ended.
 //
 // The keeper is cloned from a process with several threads, so it may only make system calls. Some go through
-// syscall(), since ThreadSanitizer's versions of them wait for a mutex that nobody in the keeper unlocks. Other children of
-// this process may inherit the pipes, so nothing here waits for their end.
+// syscall(), since ThreadSanitizer's versions of them wait for a mutex that nobody in the keeper unlocks.
+// Other children of this process may inherit the pipes, so nothing here waits for their end.
 #include "cli/system/hidden_command.h"
 
 #include <fcntl.h>
@@ -81,7 +82,8 @@ void arrange_descriptors(const ShellSetup& setup) {
   for (int number = kKeeperStatus + 1; number < setup.descriptors; ++number) ::close(number);
 }
 
-// All signals are blocked. SIGTERM comes after the timeout, and whenever the thread that is this process's parent ends.
+// All signals are blocked. SIGTERM comes after the timeout, and whenever the thread that is this process's
+// parent ends.
 [[noreturn]] void keep_shell(const ShellSetup& setup) {
   ::setsid();
   ::syscall(SYS_prctl, PR_SET_NAME, "login-keeper");  // so that `killall -9 redlock` leaves it to clean up
@@ -115,8 +117,8 @@ bool reap_keeper(pid_t keeper) {
   return ::waitpid(keeper, nullptr, static_cast<int>(WNOHANG | __WCLONE)) != 0;
 }
 
-// A keeper usually ends right after its shell. One that lasts is reaped by a later call. Their list is never destroyed,
-// since a thread may get here while the CLI exits.
+// A keeper usually ends right after its shell. One that lasts is reaped by a later call. Their list is never
+// destroyed, since a thread may get here while the CLI exits.
 void reap_keepers(pid_t keeper) {
   bool reaped = false;
   for (int looks = 0; !reaped && looks < 50; ++looks) {
@@ -130,9 +132,9 @@ void reap_keepers(pid_t keeper) {
   if (!reaped) lasting->push_back(keeper);
 }
 
-// A process without a password command makes no descriptor for its end. ThreadSanitizer would take that for a race
-// with another thread's loop, since it does not see libuv close descriptors. Each side sets its flag before it reads
-// the other one, so no command misses the end.
+// A process without a password command makes no descriptor for its end. ThreadSanitizer would take that for a
+// race with another thread's loop, since it does not see libuv close descriptors. Each side sets its flag
+// before it reads the other one, so no command misses the end.
 struct EndFlags {
   std::atomic<bool> ending{false};
   std::atomic<bool> awaited{false};

@@ -22,15 +22,15 @@ struct ListenAddress {
 // Splits HOST:PORT. The host may be a name, too.
 std::optional<ListenAddress> split_address(std::string_view text);
 
-// Reads an IP address and a port. Port 0 stands for any free one. An error message starts with `where`, the name of
-// the option.
+// Reads an IP address and a port. Port 0 stands for any free one. An error message starts with `where`, the
+// name of the option.
 expected<ListenAddress, std::string> parse_listen(std::string_view where, std::string_view text);
 
 // Whether only this machine reaches the address.
 bool is_loopback(const ListenAddress& address);
 
-// Returns a socket that listens and never blocks, or why there is none, such as "Address already in use". Replaces
-// port 0 by the one that the system chose.
+// Returns a socket that listens and never blocks, or why there is none, such as "Address already in use".
+// Replaces port 0 by the one that the system chose.
 expected<Descriptor, std::string> listen_on(ListenAddress& address);
 
 }  // namespace redlock::cli

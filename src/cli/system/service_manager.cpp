@@ -10,7 +10,8 @@
 
 namespace redlock::cli {
 
-// The protocol of sd_notify(3): a datagram to the socket that NOTIFY_SOCKET names. `@` begins an abstract name.
+// The protocol of sd_notify(3): a datagram to the socket that NOTIFY_SOCKET names. `@` begins an abstract
+// name.
 void tell_service_manager(std::string_view state) {
   const char* const variable = std::getenv("NOTIFY_SOCKET");
   const std::string_view path = variable == nullptr ? "" : variable;

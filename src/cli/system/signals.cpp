@@ -1,4 +1,5 @@
-// Reads signals and passes them on. Uses signalfd instead of handlers, so that no code runs at an arbitrary time.
+// Reads signals and passes them on. Uses signalfd instead of handlers, so that no code runs at an arbitrary
+// time.
 #include "cli/system/signals.h"
 
 #include <fmt/format.h>

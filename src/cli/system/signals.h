@@ -74,14 +74,14 @@ std::string signal_name(int signal);
 // continued. Drops all other signals.
 std::optional<int> end_requested(Signals& signals);
 
-// Runs `work` in a thread of its own, and calls `meanwhile` on this thread several times a second. If a signal asks
-// the CLI to terminate, requests a stop through the stop_token; `work` should then return soon. Returns after `work`
-// has ended: that signal, or 0 if there was none.
+// Runs `work` in a thread of its own, and calls `meanwhile` on this thread several times a second. If a
+// signal asks the CLI to terminate, requests a stop through the stop_token; `work` should then return soon.
+// Returns after `work` has ended: that signal, or 0 if there was none.
 int run_until_signal(Signals& signals, const std::function<void(const std::stop_token&)>& work,
                      const std::function<void()>& meanwhile = {});
 
-// A signal is the normal way to stop a service, so this returns 0. After ^C, it returns 128 + the signal instead, for
-// which cli.cpp terminates the process by that signal.
+// A signal is the normal way to stop a service, so this returns 0. After ^C, it returns 128 + the signal
+// instead, for which cli.cpp terminates the process by that signal.
 int service_exit_code(const Signals& signals, int signal);
 
 }  // namespace redlock::cli

@@ -21,8 +21,8 @@ namespace {
 
 // Enough for about 70 lines a second during one minute.
 constexpr std::size_t kMaxWaiting = 4096;
-// flush() waits its two seconds in short steps. So if this process is stopped, as by ^Z, the whole pause counts as
-// only one step.
+// flush() waits its two seconds in short steps. So if this process is stopped, as by ^Z, the whole pause
+// counts as only one step.
 constexpr int kSteps = 20;
 constexpr std::chrono::milliseconds kStep{100};
 

@@ -1,6 +1,6 @@
-// Writes to standard error, which may block for a long time: it may be a pipe that nobody reads, or a terminal after
-// ^S. That must neither delay the extension of a lease, nor keep the CLI from ending. So a separate thread
-// writes, and callers stop waiting for it once it has made no progress for two seconds.
+// Writes to standard error, which may block for a long time: it may be a pipe that nobody reads, or a
+// terminal after ^S. That must neither delay the extension of a lease, nor keep the CLI from ending. So a
+// separate thread writes, and callers stop waiting for it once it has made no progress for two seconds.
 #pragma once
 
 #include <string>

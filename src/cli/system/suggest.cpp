@@ -1,5 +1,5 @@
-// Finds the most similar name. Compares names by the Damerau-Levenshtein distance, in its simple form (optimal string
-// alignment).
+// Finds the most similar name. Compares names by the Damerau-Levenshtein distance, in its simple form
+// (optimal string alignment).
 #include "cli/system/suggest.h"
 
 #include <algorithm>
@@ -53,7 +53,8 @@ std::optional<std::string> nearest(std::string_view name, const std::vector<std:
   if (best || bare(name).empty()) return best;
   const auto begins = [&](const std::string& candidate) { return bare(candidate).starts_with(bare(name)); };
   const auto count = std::ranges::count_if(known, begins);
-  // Several options begin with "password". Whoever writes only that most likely means the first one, the file.
+  // Several options begin with "password". Whoever writes only that most likely means the first one, the
+  // file.
   if (count == 1 || (count > 1 && bare(name).starts_with("pass")))
     best = *std::ranges::find_if(known, begins);
   return best;

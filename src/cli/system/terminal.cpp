@@ -15,8 +15,9 @@ namespace redlock::cli {
 
 namespace {
 
-// A shell without job control leaves a background command in the script's process group, makes it ignore SIGINT and
-// SIGQUIT, and redirects its input. Scripts and wrappers can override either of the last two, so one is enough.
+// A shell without job control leaves a background command in the script's process group, makes it ignore
+// SIGINT and SIGQUIT, and redirects its input. Scripts and wrappers can override either of the last two, so
+// one is enough.
 bool may_be_background_of_script() {
   return ::getpgrp() != ::getpid() &&
          ((is_ignored(SIGINT) && is_ignored(SIGQUIT)) || ::isatty(STDIN_FILENO) == 0);
@@ -49,8 +50,8 @@ bool Terminal::handed_over() const {
   if (handed_to_ == 0) return false;
   const pid_t foreground = ::tcgetpgrp(terminal_.number());
   if (foreground <= 0) return false;
-  // The command may be a shell that was killed while one of its jobs had the terminal. That job has either exited, or
-  // become our child.
+  // The command may be a shell that was killed while one of its jobs had the terminal. That job has either
+  // exited, or become our child.
   siginfo_t child{};
   return foreground == handed_to_ || (::kill(-foreground, 0) != 0 && errno == ESRCH) ||
          ::waitid(P_PGID, foreground, &child, WEXITED | WNOHANG | WNOWAIT) == 0;

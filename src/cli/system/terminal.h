@@ -25,7 +25,8 @@ class Terminal {
   void hand_to(pid_t group);
   // Takes the terminal back. Does nothing unless handed_over().
   void take_back();
-  // Whether the command still has the terminal. The user's shell reclaims it when the script around this process exits.
+  // Whether the command still has the terminal. The user's shell reclaims it when the script around this
+  // process exits.
   [[nodiscard]] bool handed_over() const;
   // Restores the terminal's settings (echo, line mode) from before hand_to(). A killed command cannot
   // restore them itself.

@@ -19,7 +19,8 @@ using options::first_unprintable;
 using options::trimmed;
 using options::visible;
 
-// Returns the parts between the separators, including empty ones. A separator at the very end begins no further part.
+// Returns the parts between the separators, including empty ones. A separator at the very end begins no
+// further part.
 std::vector<std::string_view> split(std::string_view text, char separator);
 
 template <class Strings>

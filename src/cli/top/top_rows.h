@@ -1,5 +1,5 @@
-// The table of `redlock top`: which locks it has, in which order, and which of them are on the screen. There may be a
-// million, so only those near the screen are formatted.
+// The table of `redlock top`: which locks it has, in which order, and which of them are on the screen. There
+// may be a million, so only those near the screen are formatted.
 #pragma once
 
 #include <cstddef>
@@ -17,14 +17,14 @@ class LockRows {
 
   // Replaces all locks.
   void replace(HeldLocks all);
-  // Shows newer results for the locks in `asked`, until the next call. A lock that has become free keeps its row: the
-  // rows that would move up in its place may be just as outdated.
+  // Shows newer results for the locks in `asked`, until the next call. A lock that has become free keeps its
+  // row: the rows that would move up in its place may be just as outdated.
   void update(const std::vector<LockName>& asked, HeldLocks seen);
   // Scrolls, or changes the order.
   void press(Key key);
 
-  // Returns the summary and the table, in at most `height` lines, but with at least one row. `remarks` are whole
-  // lines to show above the table.
+  // Returns the summary and the table, in at most `height` lines, but with at least one row. `remarks` are
+  // whole lines to show above the table.
   std::string text(const std::string& remarks, std::size_t width, std::size_t height, bool colored);
   // The names of the rows that text() has returned.
   [[nodiscard]] std::vector<LockName> shown() const;

@@ -1,6 +1,6 @@
-// Searches for locks again and again, for `redlock top`. A search reads all keys of some nodes. If it finds many
-// locks, it also asks who holds them. That is slow and loads the nodes. So it runs in a thread of its own, and pauses
-// for ten times as long as each search took.
+// Searches for locks again and again, for `redlock top`. A search reads all keys of some nodes. If it finds
+// many locks, it also asks who holds them. That is slow and loads the nodes. So it runs in a thread of its
+// own, and pauses for ten times as long as each search took.
 #pragma once
 
 #include <chrono>

@@ -1,8 +1,8 @@
 // Administration of one database: reads and writes the rows of locks.
 //
-// Each statement is a transaction of its own. An operation that reads a row and then writes it uses optimistic
-// concurrency: the write succeeds only if the row is unchanged, and otherwise the operation starts again
-// (databases/sql/table/lock_table.h).
+// Each statement is a transaction of its own. An operation that reads a row and then writes it uses
+// optimistic concurrency: the write succeeds only if the row is unchanged, and otherwise the operation starts
+// again (databases/sql/table/lock_table.h).
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
@@ -35,8 +35,8 @@ using core::Millis;
 using sql::Outcome;
 using Clock = std::chrono::steady_clock;
 
-// How often to try a request that conflicts with another client's change. Each conflict means that the other client
-// made progress.
+// How often to try a request that conflicts with another client's change. Each conflict means that the other
+// client made progress.
 constexpr int kMaxTries = 100;
 
 constexpr const char* kNoTables =
@@ -80,8 +80,8 @@ class Queries final : public sql::Connection {
  private:
   void attempt(const sql::Statement& statement, sql::Parameters parameters, Done done, int tries) {
     node_.query(statement, parameters, [=, this, &statement](const Outcome& outcome) {
-      // A table is missing, and the node's sql::Link has confirmed that. The facts about the server can be read
-      // without the tables, by another statement.
+      // A table is missing, and the node's sql::Link has confirmed that. The facts about the server can be
+      // read without the tables, by another statement.
       if (outcome.cause == Cause::missing && node_.lacks_tables()) {
         if (&statement == &node_.dialect().facts) return attempt(node_.facts(), {}, done, tries);
         return done({Outcome::End::refused, Cause::other, kNoTables});
@@ -186,7 +186,8 @@ class DatabaseAdmin final : public NodeAdmin {
                    });
   }
 
-  // Counting rows is slow, so this only checks that the database answers. It reports 0 keys, which means unknown.
+  // Counting rows is slow, so this only checks that the database answers. It reports 0 keys, which means
+  // unknown.
   void count_keys(Done<Size> done) override {
     queries_.execute(node_.facts(), {},
                      [done = std::move(done), begin = Clock::now()](const Outcome& outcome) {
@@ -290,9 +291,9 @@ void DatabaseAdmin::describe(std::vector<HolderQuestion> questions, Done<std::ve
   answers->one_more();
 }
 
-// Replaces the lock's owner in its row. The wait queue and the fencing counter stay. The new owner's time counts from
-// the database's clock when the row was read. The row is written only if it is still the same. So the lock ends no
-// earlier than the former owner's lease, however long the writing takes.
+// Replaces the lock's owner in its row. The wait queue and the fencing counter stay. The new owner's time
+// counts from the database's clock when the row was read. The row is written only if it is still the same. So
+// the lock ends no earlier than the former owner's lease, however long the writing takes.
 void DatabaseAdmin::take_over(const std::string& key, const TakeOver& request, Done<TakenOver> done,
                               Clock::time_point begin, int tries) {
   queries_.execute(dialect().read_value, {sql::Bytes{key}, nullptr, nullptr}, [=, this](Outcome outcome) {
@@ -331,8 +332,8 @@ void DatabaseAdmin::take_over(const std::string& key, const TakeOver& request, D
   });
 }
 
-// The statement returns the keys that sort after a given one, in order. So the search begins just before the first
-// key that can match, and ends after the last one.
+// The statement returns the keys that sort after a given one, in order. So the search begins just before the
+// first key that can match, and ends after the last one.
 void DatabaseAdmin::find_keys(const std::string& pattern, const std::string& from, Done<KeyPage> done) {
   const std::string start = common_start(pattern);
   const std::string after = from.empty() ? start.substr(0, start.size() - (start.empty() ? 0 : 1)) : from;

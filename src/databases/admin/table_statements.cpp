@@ -1,4 +1,5 @@
-// Writes the statements that make the tables of databases as text that people run, for `redlock init --print-sql`.
+// Writes the statements that make the tables of databases as text that people run, for `redlock init
+// --print-sql`.
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,8 +15,8 @@ namespace {
 std::string statements_of(const sql::Dialect& dialect) {
   std::string text;
   for (const sql::Statement& statement : dialect.create) {
-    // Skip BEGIN ... END blocks, which an older MariaDB driver uses to check the table. Many SQL clients would split
-    // such a block at its semicolons.
+    // Skip BEGIN ... END blocks, which an older MariaDB driver uses to check the table. Many SQL clients
+    // would split such a block at its semicolons.
     if (!statement.text.starts_with("BEGIN ")) text += statement.text + ";\n";
   }
   return text;

@@ -210,15 +210,15 @@ void MariadbConnection::end(const Failure& failure) {
   if (!is_closing_ && events_.ended) events_.ended(failure.cause, failure.text);
 }
 
-// libuv must forget the socket before it is closed. Otherwise a later connection could get the same descriptor, and
-// lose its events when this one is closed.
+// libuv must forget the socket before it is closed. Otherwise a later connection could get the same
+// descriptor, and lose its events when this one is closed.
 void MariadbConnection::close_poll() {
   auto* handle = reinterpret_cast<uv_handle_t*>(&socket_);
   if (handle->data != nullptr && uv_is_closing(handle) == 0) uv_close(handle, on_closed);
 }
 
-// The client library sends a QUIT command when it frees the session. If a statement is running, that write could block,
-// so the socket is shut down first.
+// The client library sends a QUIT command when it frees the session. If a statement is running, that write
+// could block, so the socket is shut down first.
 void MariadbConnection::cut() {
   if (session_ != nullptr && running_ != nullptr) shutdown(mysql_get_socket(session_.get()), SHUT_RDWR);
   running_ = nullptr;

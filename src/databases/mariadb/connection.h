@@ -1,5 +1,6 @@
-// A connection to a MariaDB or MySQL server. Another thread establishes it (connector.h). After that, it uses the
-// non-blocking calls of the client library. That library executes one statement at a time, so the others are queued.
+// A connection to a MariaDB or MySQL server. Another thread establishes it (connector.h). After that, it uses
+// the non-blocking calls of the client library. That library executes one statement at a time, so the others
+// are queued.
 #pragma once
 
 #include <uv.h>

@@ -1,6 +1,8 @@
 // The client library calls back into this file while it connects:
-//   - on_wait() waits for the socket on the library's behalf (MARIADB_OPT_IO_WAIT), so that cancel() can interrupt it.
-//   - on_transfer() gives the library the name that the server's certificate must have. It knows only an IP address.
+//   - on_wait() waits for the socket on the library's behalf (MARIADB_OPT_IO_WAIT), so that cancel() can
+//     interrupt it.
+//   - on_transfer() gives the library the name that the server's certificate must have. It knows only an IP
+//     address.
 #include "databases/mariadb/connector.h"
 
 #include <fcntl.h>
@@ -19,8 +21,8 @@
 #include "databases/mariadb/dialect.h"
 #include "lock/os/thread.h"
 
-// The client library exports this function for plugins that trace connections, but its headers do not declare it. The
-// callback gets all bytes that any connection of the process has sent (mode 1) or received.
+// The client library exports this function for plugins that trace connections, but its headers do not declare
+// it. The callback gets all bytes that any connection of the process has sent (mode 1) or received.
 extern "C" int ma_pvio_register_callback(my_bool add,
                                          void (*callback)(int mode, MYSQL* session,
                                                           const unsigned char* bytes, size_t size));
@@ -37,8 +39,9 @@ constexpr const char* kNoTls = "the server does not offer TLS";
 
 thread_local Connector* connecting = nullptr;
 
-// Whether the server's greeting says that it has no TLS. A greeting consists of the packet header, the protocol version
-// 10, the server's version with a terminating zero, 13 other bytes, and then the capability flags.
+// Whether the server's greeting says that it has no TLS. A greeting consists of the packet header, the
+// protocol version 10, the server's version with a terminating zero, 13 other bytes, and then the capability
+// flags.
 bool denies_tls(std::string_view greeting) {
   constexpr std::size_t kHeader = 4;
   const auto end = greeting.find('\0', kHeader);
@@ -46,7 +49,8 @@ bool denies_tls(std::string_view greeting) {
   return (static_cast<unsigned char>(greeting[end + 15]) & (CLIENT_SSL >> 8U)) == 0;
 }
 
-// src/databases/url has checked the parameters, and has translated their names to those of the client `mariadb`.
+// src/databases/url has checked the parameters, and has translated their names to those of the client
+// `mariadb`.
 Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
   Parameters parameters;
   const bool is_local = url.host.empty() || url.host.starts_with('/');
@@ -114,7 +118,8 @@ void Connector::cancel() {
   eventfd_write(cancelled_, 1);
 }
 
-// The client library calls this on any thread that uses the connection. Only the thread of a connector may block.
+// The client library calls this on any thread that uses the connection. Only the thread of a connector may
+// block.
 int Connector::on_wait(my_socket socket, my_bool to_read, int /*limit*/) {
   if (connecting != nullptr) return connecting->wait(socket, to_read != 0);
   errno = ETIMEDOUT;
@@ -135,9 +140,10 @@ int Connector::wait(my_socket socket, bool to_read) {
   return -1;
 }
 
-// The first write is the client library's request for TLS. After the handshake, and before it sends the password, the
-// library compares the certificate with `session->host`. That holds the IP address, so this puts the name there. It
-// also makes the socket non-blocking, since the handshake would otherwise block in read().
+// The first write is the client library's request for TLS. After the handshake, and before it sends the
+// password, the library compares the certificate with `session->host`. That holds the IP address, so this
+// puts the name there. It also makes the socket non-blocking, since the handshake would otherwise block in
+// read().
 void Connector::on_transfer(int mode, MYSQL* session, const unsigned char* bytes, std::size_t size) {
   if (connecting == nullptr || !connecting->to_.with_tls || connecting->has_name_) return;
   if (session == nullptr) return;
@@ -151,8 +157,9 @@ void Connector::on_transfer(int mode, MYSQL* session, const unsigned char* bytes
   connecting->has_name_ = true;
 }
 
-// Cuts the connection if the server offers no TLS. Unless it has to check the certificate, the client library would log
-// in all the same. It would believe that the connection is encrypted, and send MySQL the password as clear text.
+// Cuts the connection if the server offers no TLS. Unless it has to check the certificate, the client library
+// would log in all the same. It would believe that the connection is encrypted, and send MySQL the password
+// as clear text.
 void Connector::on_greeting(MYSQL* session, std::string_view bytes) {
   if (std::exchange(is_greeted_, true) || bytes.size() > kMaxRead) return;
   lacks_tls_ = denies_tls(bytes);
@@ -186,13 +193,13 @@ bool Connector::try_address(const std::string& address) {
     to_.with_tls = false;
     return try_address(address);
   }
-  // The library leaves the socket open for programs that this process starts. They would keep the connection, and with
-  // it the session's locks, after this process has ended.
+  // The library leaves the socket open for programs that this process starts. They would keep the connection,
+  // and with it the session's locks, after this process has ended.
   fcntl(mysql_get_socket(session.get()), F_SETFD, FD_CLOEXEC);
   if (to_.with_tls && !uses_tls(session.get())) return fail(Cause::tls, kNoTls);
   if (!set_up(session.get())) return false;
-  // From here on, only non-blocking calls are used. The option is set last, since with it the blocking calls would
-  // block in read().
+  // From here on, only non-blocking calls are used. The option is set last, since with it the blocking calls
+  // would block in read().
   mysql_options(session.get(), MYSQL_OPT_NONBLOCK, nullptr);
   result_.session = std::move(session);
   return true;

@@ -1,5 +1,5 @@
-// Connects to a server, on a thread of its own. The client library has non-blocking calls for connecting, but they
-// block nevertheless during the TLS handshake.
+// Connects to a server, on a thread of its own. The client library has non-blocking calls for connecting, but
+// they block nevertheless during the TLS handshake.
 #pragma once
 
 #include <uv.h>

@@ -1,7 +1,7 @@
 // Everything is in one table, in which the library's own rows have names that no lock may have:
 //
-//   redlock:guard       more: the guard's mark; expires: until when the node settles; owner: a random id of the data;
-//                       fence and used: the values of {made} and {started} that belong to this id.
+//   redlock:guard       more: the guard's mark; expires: until when the node settles; owner: a random id of
+//                       the data; fence and used: the values of {made} and {started} that belong to this id.
 //                       If somebody deletes all rows, the mark is gone as well, and the node settles.
 //   redlock:note:TOKEN  more: a holder's note about itself
 //
@@ -47,8 +47,8 @@ constexpr sql::Placeholder kPlaceholders[] = {
      "@@server_id/*!80000 , '.', @@server_uuid*/))"},
     {"{insert}", "INSERT INTO redlock_locks (name, version, owner, expires, fence, more, used) SELECT"},
     {"{else}", "FROM DUAL WHERE {writable} ON DUPLICATE KEY UPDATE"},
-    // Whether the row may be changed. The assignments after ON DUPLICATE KEY UPDATE are executed in their order,
-    // and see the new values of the earlier ones. So the columns that these conditions read come last.
+    // Whether the row may be changed. The assignments after ON DUPLICATE KEY UPDATE are executed in their
+    // order, and see the new values of the earlier ones. So the columns that these conditions read come last.
     {"{free}", "(redlock_locks.more IS NULL AND redlock_locks.expires < VALUES(used))"},
     {"{ours}", "(redlock_locks.owner = VALUES(owner) AND redlock_locks.expires >= VALUES(used))"},
     {"{as expected}", "(redlock_locks.more <=> $1)"},
@@ -62,19 +62,21 @@ constexpr sql::Placeholder kPlaceholders[] = {
     {"{started}", "IFNULL(@redlock_started, 0)"},
     {"{is old}", "used < {now} - 86400000 AND expires < {now} - 86400000 AND name <> 'redlock:guard'"},
     {"{writable}", "({primary} AND NOT {weakened})"},
-    // Users with the privilege READ ONLY ADMIN can write on a replica, which would end its replication. So the
-    // statements check read_only themselves. From MariaDB 12 on, its value is a word instead of a number.
+    // Users with the privilege READ ONLY ADMIN can write on a replica, which would end its replication. So
+    // the statements check read_only themselves. From MariaDB 12 on, its value is a word instead of a number.
     {"{primary}", "CONCAT(@@read_only) IN ('0', 'OFF')"},
-    // True if durable commits were switched off after this connection was made. These settings are global, so each
-    // statement must read them. The next connection then gives the data a new id (rename_copy()).
+    // True if durable commits were switched off after this connection was made. These settings are global, so
+    // each statement must read them. The next connection then gives the data a new id (rename_copy()).
     {"{weakened}", "(@redlock_started <=> 0 AND NOT {durable})"},
     {"{durable}", "(@@innodb_flush_log_at_trx_commit IN (1, 3) AND (@@log_bin = 0 OR @@sync_binlog = 1))"},
-    // The server's clock. Both functions return the time of the statement, and do not depend on the time zone.
+    // The server's clock. Both functions return the time of the statement, and do not depend on the time
+    // zone.
     {"{us}", "(UNIX_TIMESTAMP() * 1000000 + MICROSECOND(NOW(6)))"},
     {"{now}",
      "(UNIX_TIMESTAMP() * 1000 + MICROSECOND(NOW(6)) DIV 1000)"},  // the unit of `expires` and `used`
     {"{own}", "(IS_USED_LOCK({lock}) <=> CONNECTION_ID())"},
-    // GET_LOCK ignores case, and its names have at most 64 characters. A key that does not fit is replaced by its hash.
+    // GET_LOCK ignores case, and its names have at most 64 characters. A key that does not fit is replaced by
+    // its hash.
     {"{lock}",
      "IF(LENGTH($1) <= 64 AND CONVERT(CAST($1 AS BINARY) USING latin1) COLLATE latin1_bin NOT REGEXP "
      "'[^-a-z0-9:._/]',"
@@ -96,8 +98,8 @@ void add_tables(sql::Dialect& d) {
 }
 
 void add_records(sql::Dialect& d) {
-  // Somebody may restore a backup of the table while this connection lasts. Checking for that costs as much as a vote,
-  // so only this statement does it. Each client executes it once a second.
+  // Somebody may restore a backup of the table while this connection lasts. Checking for that costs as much
+  // as a vote, so only this statement does it. Each client executes it once a second.
   d.facts = {
       text("SELECT {us}, CONCAT({server}, IF(g.fence <> {made} OR g.used <> {started}, '.copy', '')), '', "
            "{primary}, g.more,"
@@ -148,8 +150,8 @@ void add_guard_and_notes(sql::Dialect& d) {
   d.remark = {
       text("UPDATE redlock_locks SET version = version + 1, more = $2"
            " WHERE name = 'redlock:guard' AND more <=> $1 AND {writable}")};
-  // This also updates {made} and {started}, so the data no longer count as a copy. That is safe: while the node
-  // settles, nothing depends on its old rows.
+  // This also updates {made} and {started}, so the data no longer count as a copy. That is safe: while the
+  // node settles, nothing depends on its old rows.
   d.settle = {text(
       "{insert} 'redlock:guard', 1, UUID(), {now} + $3, {made}, $2, {started} FROM DUAL WHERE {writable}"
       " AND ($1 IS NULL OR EXISTS (SELECT 1 FROM {guard})) ON DUPLICATE KEY UPDATE"
@@ -246,8 +248,8 @@ const sql::Dialect& dialect() {
   return statements;
 }
 
-// GET_LOCK is recursive: a connection that takes a lock twice must release it twice. So these statements refuse a
-// connection that has the lock already. The server's functions return NULL if they fail.
+// GET_LOCK is recursive: a connection that takes a lock twice must release it twice. So these statements
+// refuse a connection that has the lock already. The server's functions return NULL if they fail.
 const sql::SessionDialect& session_dialect() {
   static const auto& statements = *new sql::SessionDialect([] {
     sql::SessionDialect d;
@@ -266,8 +268,10 @@ const sql::SessionDialect& session_dialect() {
 // The reasons for some of the settings:
 // - isolation: with READ COMMITTED, statements lock only rows that they change. The server refuses this level
 //   if it logs statements instead of rows for its replicas.
-// - lock_wait_timeout: while somebody changes the table's definition, statements fail instead of waiting for it.
-// - wait_timeout: the server ends a connection that has sent nothing for so long, and frees its session locks.
+// - lock_wait_timeout: while somebody changes the table's definition, statements fail instead of waiting for
+//   it.
+// - wait_timeout: the server ends a connection that has sent nothing for so long, and frees its session
+//   locks.
 std::string set_up(const Server& server, bool for_session_locks) {
   const bool is_mysql = server.product == Product::mysql;
   const std::string isolation =

@@ -13,8 +13,8 @@ constexpr unsigned kMysqlQueryTimeout = 3024;
 constexpr unsigned kInsecureTransport = 3159;  // require_secure_transport
 constexpr unsigned kMysqlIdleTimeout = 4031;
 
-// Not executed, and the same statement may work now. The table may also have been made anew since the statement
-// was prepared.
+// Not executed, and the same statement may work now. The table may also have been made anew since the
+// statement was prepared.
 bool is_conflict(unsigned number) {
   switch (number) {
     case ER_LOCK_WAIT_TIMEOUT:

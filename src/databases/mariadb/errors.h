@@ -1,5 +1,5 @@
-// What the errors of MariaDB mean for a lock node. The numbers below 2000 and above 3000 are those of the server
-// (mysqld_error.h), the others those of its client library (errmsg.h).
+// What the errors of MariaDB mean for a lock node. The numbers below 2000 and above 3000 are those of the
+// server (mysqld_error.h), the others those of its client library (errmsg.h).
 #pragma once
 
 #include <string>

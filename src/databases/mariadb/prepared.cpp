@@ -35,8 +35,8 @@ void bind(MYSQL_BIND& value, const sql::Parameter& parameter) {
   }
 }
 
-// Puts the facts server, history, writable, mark and settles in the place of the column `guard` (dialect.h). The
-// server has written something, so it is writable.
+// Puts the facts server, history, writable, mark and settles in the place of the column `guard` (dialect.h).
+// The server has written something, so it is writable.
 void expand_guard(sql::Row& row, std::size_t at) {
   const std::string guard = row[at].value_or("");
   const std::size_t first = std::min(guard.find('\n'), guard.size());
@@ -49,8 +49,8 @@ void expand_guard(sql::Row& row, std::size_t at) {
   row.insert(row.begin() + static_cast<std::ptrdiff_t>(at) + 1, others.begin(), others.end());
 }
 
-// Keeps the versioned comments (dialect.h) for this product as SQL, and removes the others. The server could do this
-// itself, but the number of parameters depends on it, and poolers may drop comments.
+// Keeps the versioned comments (dialect.h) for this product as SQL, and removes the others. The server could
+// do this itself, but the number of parameters depends on it, and poolers may drop comments.
 std::string for_product(std::string text, Product product) {
   const std::string_view ours = product == Product::mariadb ? "/*M!" : "/*!80000";
   for (auto end = text.find("*/"); end != std::string::npos; end = text.find("*/")) {

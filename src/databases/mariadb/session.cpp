@@ -19,8 +19,8 @@ bool is_pending() {
   return sigismember(&pending, SIGPIPE) == 1;
 }
 
-// At its first use, the client library makes the whole process ignore SIGPIPE, and with it all programs that the
-// process starts later. This restores the application's own handling of that signal.
+// At its first use, the client library makes the whole process ignore SIGPIPE, and with it all programs that
+// the process starts later. This restores the application's own handling of that signal.
 void start_library() {
   static std::once_flag once;
   std::call_once(once, [] {

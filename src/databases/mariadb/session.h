@@ -8,8 +8,8 @@
 
 namespace redlock::mariadb {
 
-// OpenSSL writes to the socket without MSG_NOSIGNAL, which raises SIGPIPE if the server has gone. While an object
-// of this class exists, the thread does not get that signal.
+// OpenSSL writes to the socket without MSG_NOSIGNAL, which raises SIGPIPE if the server has gone. While an
+// object of this class exists, the thread does not get that signal.
 class NoSigpipe {
  public:
   // Does nothing unless `needed`: connections without TLS raise no signal.

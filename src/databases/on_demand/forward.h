@@ -1,6 +1,6 @@
-// Defines functions with the names of a client library's, which call the real ones. The CLI links these instead
-// of the library, so the drivers are the same object files as for every other program. All types come from the
-// library's header, and a wrong number of parameters does not compile.
+// Defines functions with the names of a client library's, which call the real ones. The CLI links these
+// instead of the library, so the drivers are the same object files as for every other program. All types come
+// from the library's header, and a wrong number of parameters does not compile.
 #pragma once
 
 #include <cstddef>

@@ -21,8 +21,8 @@ std::optional<std::string> Library::open() {
       return std::string(file_) + " lacks the function " + function +
              "; install a newer version of the package " + package_;
   }
-  // If the CLI has OpenSSL linked in, the library brings a second copy. Like ours, that must not free its memory at
-  // exit, while a thread may still be connecting.
+  // If the CLI has OpenSSL linked in, the library brings a second copy. Like ours, that must not free its
+  // memory at exit, while a thread may still be connecting.
   if (void* const init = dlsym(handle, "OPENSSL_init_crypto"))
     reinterpret_cast<decltype(&OPENSSL_init_crypto)>(init)(OPENSSL_INIT_NO_ATEXIT, nullptr);
   return std::nullopt;

@@ -1,8 +1,8 @@
-// The client libraries of databases, which the CLI loads only when a URL asks for them. Linking them would load
-// some 20 more shared libraries at each start, and the CLI would not start where one of them is missing.
+// The client libraries of databases, which the CLI loads only when a URL asks for them. Linking them would
+// load some 20 more shared libraries at each start, and the CLI would not start where one of them is missing.
 //
-// Only the CLI does this. A user's program that links redlock::postgresql also links libpq, and so chooses which
-// copy it gets. That matters for SQLite: two copies in one process break each other's file locks.
+// Only the CLI does this. A user's program that links redlock::postgresql also links libpq, and so chooses
+// which copy it gets. That matters for SQLite: two copies in one process break each other's file locks.
 #pragma once
 
 #include <mutex>
@@ -21,8 +21,8 @@ class Library {
   // Makes load() store the address of a function in `address`. Call it before main().
   void need(const char* function, void** address) { needed_.emplace_back(function, address); }
 
-  // Loads the library at the first call, from any thread. If it or a function is missing, returns one line that says
-  // what to install.
+  // Loads the library at the first call, from any thread. If it or a function is missing, returns one line
+  // that says what to install.
   const std::optional<std::string>& load();
   // Loads the library, or else prints that line and ends the process.
   void require();

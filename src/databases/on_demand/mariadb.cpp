@@ -1,4 +1,5 @@
-// The functions of libmariadb that src/databases/mariadb calls. If one is missing here, the CLI does not link.
+// The functions of libmariadb that src/databases/mariadb calls. If one is missing here, the CLI does not
+// link.
 #include <mysql.h>
 
 #include "databases/on_demand/forward.h"

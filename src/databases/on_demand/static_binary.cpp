@@ -1,4 +1,5 @@
-// Replaces library.cpp and the forwarding functions in the static binary, which contains SQLite and cannot load shared libraries.
+// Replaces library.cpp and the forwarding functions in the static binary, which contains SQLite and cannot
+// load shared libraries.
 #include "databases/on_demand/library.h"
 
 namespace redlock::on_demand {

@@ -1,10 +1,10 @@
-// Statements are sent at once, without waiting for the results of earlier ones (libpq's pipeline mode). Each is
-// followed by a sync message, which makes it a transaction of its own. The server answers the sync when the transaction
-// is committed. The statement's result arrives before that, so it does not prove the commit.
+// Statements are sent at once, without waiting for the results of earlier ones (libpq's pipeline mode). Each
+// is followed by a sync message, which makes it a transaction of its own. The server answers the sync when
+// the transaction is committed. The statement's result arrives before that, so it does not prove the commit.
 //
-// A pooler, such as pgbouncer, may run each transaction in another session. So prepared statements, settings of the
-// session and LISTEN do not work there. The process id reveals a pooler: the one that it reports while connecting is
-// invented, and differs from pg_backend_pid().
+// A pooler, such as pgbouncer, may run each transaction in another session. So prepared statements, settings
+// of the session and LISTEN do not work there. The process id reveals a pooler: the one that it reports while
+// connecting is invented, and differs from pg_backend_pid().
 #include "databases/postgresql/connection.h"
 
 #include <libpq-fe.h>
@@ -85,8 +85,8 @@ class PgConnection final : public sql::Connection {
     call.parameters = {std::int64_t{PQbackendPID(db_)}, search_path_, std::int64_t{session_locks_ ? 1 : 0}};
     call.done = [this](const sql::Outcome& outcome) {
       if (outcome.end == End::unknown) return;  // end() reports it
-      // The server may refuse the functions for WAL and control data as forbidden, missing or unsupported. It is then
-      // identified by its start time.
+      // The server may refuse the functions for WAL and control data as forbidden, missing or unsupported. It
+      // is then identified by its start time.
       const bool is_refused = outcome.cause == Cause::permission || outcome.cause == Cause::other;
       if (is_refused && std::exchange(identity_, Identity::by_start) == Identity::by_wal)
         return set_up_session();
@@ -160,8 +160,9 @@ class PgConnection final : public sql::Connection {
     if (!alive) end(failure_of(db_));
   }
 
-  // PQgetResult() returns null between the results of two statements. A second null means that nothing is left. Read on
-  // until then: otherwise libpq would hold back notifications that follow certain other messages.
+  // PQgetResult() returns null between the results of two statements. A second null means that nothing is
+  // left. Read on until then: otherwise libpq would hold back notifications that follow certain other
+  // messages.
   void take_results() {
     for (int nulls = 0; nulls < 2 && db_ != nullptr && PQisBusy(db_) == 0;) {
       PGresult* const result = PQgetResult(db_);

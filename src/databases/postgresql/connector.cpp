@@ -5,8 +5,8 @@
 namespace redlock::postgresql {
 namespace {
 
-// How long an address may take to accept the connection if there are others to try. The caller limits the whole
-// attempt, by default to a second.
+// How long an address may take to accept the connection if there are others to try. The caller limits the
+// whole attempt, by default to a second.
 constexpr std::uint64_t kAddressMs = 300;
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Makes a connection to a PostgreSQL server without blocking the loop. libpq would block while it looks up a host name,
-// so this class looks it up first. Then it tries the addresses one after the other.
+// Makes a connection to a PostgreSQL server without blocking the loop. libpq would block while it looks up a
+// host name, so this class looks it up first. Then it tries the addresses one after the other.
 #pragma once
 
 #include <libpq-fe.h>

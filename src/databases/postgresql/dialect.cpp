@@ -3,9 +3,9 @@
 //   SELECT encode(name, 'escape') AS name, owner, to_timestamp(expires / 1000.0) AS expires, fence
 //   FROM redlock_locks WHERE owner IS NOT NULL OR more IS NOT NULL;
 //
-// Writes take their times from now(), the time at which the server received the statement. If the statement then waits
-// for a row that another one changes, now() is in the past: a lock counts as held for longer, and never as free
-// too early. The new holder counts its lease from an even earlier time.
+// Writes take their times from now(), the time at which the server received the statement. If the statement
+// then waits for a row that another one changes, now() is in the past: a lock counts as held for longer, and
+// never as free too early. The new holder counts its lease from an even earlier time.
 #include "databases/postgresql/dialect.h"
 
 #include <array>
@@ -40,39 +40,41 @@ constexpr sql::Placeholder kPlaceholders[] = {
     // Also 0 if the administrator has made the database read-only, and not only on a standby.
     {"{writable}", "CASE current_setting('transaction_read_only') WHEN 'on' THEN 0 ELSE 1 END"},
     {"{tables}", "COALESCE({refusal}, {server} || '.' || 'redlock_locks'::regclass::oid)"},
-    // Why this connection must not be used. A session reads the history only once, so it must end if its server is
-    // promoted. An unlogged table is refused, since a crash empties it.
+    // Why this connection must not be used. A session reads the history only once, so it must end if its
+    // server is promoted. An unlogged table is refused, since a crash empties it.
     {"{refusal}",
      "CASE WHEN current_setting('redlock.standby')::boolean AND NOT pg_is_in_recovery()"
      " THEN 'it was promoted'"
      " WHEN (SELECT relpersistence FROM pg_class WHERE oid = 'redlock_locks'::regclass) <> 'p'"
      " THEN 'a crash would empty its table of locks; run ALTER TABLE redlock_locks SET LOGGED' END"},
-    // The connection reads identity and history once, and stores them in settings of the session or, behind a pooler,
-    // of the transaction. With fsync=off, a crash of the machine loses commits, so each start counts as another server.
+    // The connection reads identity and history once, and stores them in settings of the session or, behind a
+    // pooler, of the transaction. With fsync=off, a crash of the machine loses commits, so each start counts
+    // as another server.
     {"{server}",
      "current_setting('redlock.server') || CASE current_setting('fsync') WHEN 'on' THEN ''"
      " ELSE '.' || {started} END"},
     {"{history}", "current_setting('redlock.history')"},
     {"{started}", "extract(epoch FROM pg_postmaster_start_time())"},
-    // pg_control_checkpoint() still has the old timeline right after a promotion, but a replica has no other source.
+    // pg_control_checkpoint() still has the old timeline right after a promotion, but a replica has no other
+    // source.
     {"{timeline}",
      "CASE WHEN pg_is_in_recovery()"
      " THEN lpad(upper(to_hex((pg_control_checkpoint()).timeline_id)), 8, '0')"
      " ELSE left(pg_walfile_name(pg_current_wal_insert_lsn()), 8) END"},
-    // The system identifier is that of the cluster, and also that of its replicas and of copies of its files. A
-    // database that was restored from a dump has other object ids.
+    // The system identifier is that of the cluster, and also that of its replicas and of copies of its files.
+    // A database that was restored from a dump has other object ids.
     {"{identity}", "(SELECT c.system_identifier FROM pg_control_system() c) || '.' || {database}"},
     {"{database}", "(SELECT d.oid FROM pg_database d WHERE d.datname = current_database())"},
     {"{ms}", "({us} / 1000)"},
     {"{us}", "(date_part('epoch', now()) * 1000000)::bigint"},
-    // Sends messages when the change is committed. It is part of RETURNING, so that nothing is sent if no row was
-    // changed. Leaves out what the server would refuse: nobody can listen to such a channel.
+    // Sends messages when the change is committed. It is part of RETURNING, so that nothing is sent if no row
+    // was changed. Leaves out what the server would refuse: nobody can listen to such a channel.
     {"{notify}",
      "(SELECT count(pg_notify(message->>0, message->>1)) FROM json_array_elements({messages}::json)"
      " AS m(message) WHERE octet_length(message->>0) BETWEEN 1 AND 63"
      " AND octet_length(message->>1) < 8000)"},
-    // The number of the advisory lock for a key: the first 64 bits of its MD5 hash. People can compute it as well:
-    // SELECT ('x' || left(md5('lock:NAME'), 16))::bit(64)::bigint
+    // The number of the advisory lock for a key: the first 64 bits of its MD5 hash. People can compute it as
+    // well: SELECT ('x' || left(md5('lock:NAME'), 16))::bit(64)::bigint
     {"{number}", "('x' || left(md5($1::bytea), 16))::bit(64)::bigint"},
     {"{bytes}", "::bytea"},
     {"{text}", "::text"},
@@ -102,8 +104,8 @@ std::vector<Statement> create() {
 }
 
 void add_simple_case(sql::Dialect& d) {
-  // The condition in the SELECT avoids a write if the lock is held: ON CONFLICT alone would lock the row, and the
-  // server would sync that to disk.
+  // The condition in the SELECT avoids a write if the lock is held: ON CONFLICT alone would lock the row, and
+  // the server would sync that to disk.
   d.acquire = make(
       "INSERT INTO redlock_locks AS l (name, version, owner, expires, fence, used) "
       "SELECT $1::bytea, {us}, $2::text, {ms} + $3::bigint, CASE $4::bigint WHEN 0 THEN 0 "
@@ -133,11 +135,12 @@ void add_any_request(sql::Dialect& d) {
       "$7");
   sql::add_queue_statements(d, kPlaceholders, same_source);
   d.write_front = make(d.write_front.text + " RETURNING {notify}", "$12");
-  // A heartbeat, which keeps the version, may safely be lost in a crash. If it waited for the disk or a replica, it would
-  // keep the row locked meanwhile, and many waiters would delay the holder.
+  // A heartbeat, which keeps the version, may safely be lost in a crash. If it waited for the disk or a
+  // replica, it would keep the row locked meanwhile, and many waiters would delay the holder.
   d.replace_waiter.text +=
       " RETURNING CASE $5::bigint WHEN 0 THEN set_config('synchronous_commit', 'off', true) END";
-  // Likewise the removal of a holder's note, which precedes each release. The agent's records have longer keys.
+  // Likewise the removal of a holder's note, which precedes each release. The agent's records have longer
+  // keys.
   d.forget.text +=
       " RETURNING CASE length(token) WHEN 32 THEN set_config('synchronous_commit', 'off', true) END";
   // now() may be older than the row, if the statement has had to wait. The clock is the first column.
@@ -186,9 +189,9 @@ void add_administration(sql::Dialect& d) {
 }
 
 void add_diagnosis(sql::Dialect& d) {
-  // A dump in plain format is restored with psql. The queries of other users are hidden, but their locks are not.
-  // Other clients with the same URL may use tables in another schema: older ones through a pooler's own search_path, and
-  // any that connected before the default search_path was changed.
+  // A dump in plain format is restored with psql. The queries of other users are hidden, but their locks are
+  // not. Other clients with the same URL may use tables in another schema: older ones through a pooler's own
+  // search_path, and any that connected before the default search_path was changed.
   d.creation_veto = {
       "SELECT 'its tables are missing, and are not created while ' || application_name ||"
       " ' may be restoring the database' FROM pg_stat_activity a WHERE datname = current_database()"
@@ -221,24 +224,24 @@ void add_diagnosis(sql::Dialect& d) {
 sql::SessionDialect make_session_dialect() {
   sql::SessionDialect d;
   d.take = make("SELECT CASE {writable} WHEN 1 THEN pg_try_advisory_lock({number})::integer ELSE -1 END");
-  // A waiting statement holds a snapshot, which blocks VACUUM and CREATE INDEX CONCURRENTLY. So it gives up after 5 s,
-  // and the client waits again. This statement only passes the parameters to wait_steps().
+  // A waiting statement holds a snapshot, which blocks VACUUM and CREATE INDEX CONCURRENTLY. So it gives up
+  // after 5 s, and the client waits again. This statement only passes the parameters to wait_steps().
   d.wait = make(
       "SELECT set_config('lock_timeout', least(greatest($2::bigint, 1), 5000)::text, true),"
       " set_config('redlock.awaited', ({number})::text, true)");
   d.give = make("SELECT pg_advisory_unlock({number})::integer");
   d.facts = make("SELECT {us}, {server}, {history}, {writable}, NULL::text, NULL::bigint");
-  // Without idle_session_timeout, which is new in PostgreSQL 14, a process that hangs would keep its locks. The
-  // keepalives end the connection of a machine that is gone. They must not do so while a lease is valid.
+  // Without idle_session_timeout, which is new in PostgreSQL 14, a process that hangs would keep its locks.
+  // The keepalives end the connection of a machine that is gone. They must not do so while a lease is valid.
   d.limit = {
       "SELECT set_config('idle_session_timeout', greatest($1::bigint, 1)::text, false),"
       " set_config('tcp_keepalives_idle', (($1::bigint + 999) / 1000)::text, false)"};
   return d;
 }
 
-// Returns SQL that stores the server's identity in settings, until the end of the transaction if `is_local` is true.
-// Managed servers may refuse the functions for WAL and control data. Without these, each restart of the server counts
-// as the promotion of another server.
+// Returns SQL that stores the server's identity in settings, until the end of the transaction if `is_local`
+// is true. Managed servers may refuse the functions for WAL and control data. Without these, each restart of
+// the server counts as the promotion of another server.
 std::string identify(Identity identity, const std::string& is_local) {
   const bool by_start = identity == Identity::by_start;
   const auto set = [&](const std::string& name, const std::string& value) {
@@ -249,8 +252,8 @@ std::string identify(Identity identity, const std::string& is_local) {
          set("redlock.standby", "pg_is_in_recovery()::text");
 }
 
-// A confirmed commit must survive a crash of the server, so synchronous_commit must not be off. It is set even if it is
-// on already. Otherwise the session would follow when the administrator switches it off.
+// A confirmed commit must survive a crash of the server, so synchronous_commit must not be off. It is set
+// even if it is on already. Otherwise the session would follow when the administrator switches it off.
 constexpr std::string_view kDurable =
     "coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'local')";
 
@@ -258,9 +261,11 @@ constexpr std::string_view kDurable =
 // pg_settings lacks them.
 // - client_min_messages: a warning tells us that a commit did not reach the replica for which it had to wait.
 // - enable_seqscan: statistics of a small table must not lead to plans that read all of it once it has grown.
-// - lock_timeout: below the default deadlock_timeout, so that we give way before a restore or migration is aborted.
+// - lock_timeout: below the default deadlock_timeout, so that we give way before a restore or migration is
+//   aborted.
 // - statement_timeout: a client may wait for a session lock for as long as it likes.
-// - tcp_keepalives, client_connection_check_interval: the server notices that we are gone, and frees our locks.
+// - tcp_keepalives, client_connection_check_interval: the server notices that we are gone, and frees our
+//   locks.
 Statement make_set_up(Identity identity) {
   const std::string values =
       "('TimeZone', 'UTC'), ('synchronous_commit', " + std::string(kDurable) +
@@ -278,8 +283,9 @@ Statement make_set_up(Identity identity) {
       identify(identity, "pg_backend_pid() <> $1::bigint"));
 }
 
-// Other clients of the pooler may have left settings in the session. The tables' location depends on search_path and,
-// through "$user", on the role. NULL restores the value with which the session began. See also pooled_tables.h.
+// Other clients of the pooler may have left settings in the session. The tables' location depends on
+// search_path and, through "$user", on the role. NULL restores the value with which the session began. See
+// also pooled_tables.h.
 Statement make_set_up_transaction(Identity identity) {
   return make("SELECT " + identify(identity, "true") +
               ", set_config('lock_timeout', '800', true), set_config('statement_timeout', '10000', true), "
@@ -313,8 +319,8 @@ const sql::SessionDialect& session_dialect() {
   return texts;
 }
 
-// The block catches the timeout, which would otherwise fill the server's log. The server may grant the lock just as the
-// timeout fires, so the handler releases it.
+// The block catches the timeout, which would otherwise fill the server's log. The server may grant the lock
+// just as the timeout fires, so the handler releases it.
 const std::array<Statement, 2>& wait_steps() {
   static const auto& texts = *new std::array{
       Statement{"DO $$ BEGIN PERFORM pg_advisory_lock(current_setting('redlock.awaited')::bigint);"

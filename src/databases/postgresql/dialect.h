@@ -16,12 +16,12 @@ const std::array<sql::Statement, 2>& wait_steps();
 // How a connection identifies the server: by its WAL position and control data, or by its start time.
 enum class Identity : std::uint8_t { by_wal, by_start };
 
-// $1 the process id that the server reported while connecting, $2 search_path or an empty text, $3 1 for session locks.
-// Adapts the session's settings, and returns their number in the first column. That is 0 if another server process
-// executes the statement, as happens behind a pooler.
+// $1 the process id that the server reported while connecting, $2 search_path or an empty text, $3 1 for
+// session locks. Adapts the session's settings, and returns their number in the first column. That is 0 if
+// another server process executes the statement, as happens behind a pooler.
 const sql::Statement& set_up(Identity identity);
-// $1 search_path or an empty text. Adapts the settings for the current transaction. Behind a pooler, it is sent with
-// each statement.
+// $1 search_path or an empty text. Adapts the settings for the current transaction. Behind a pooler, it is
+// sent with each statement.
 const sql::Statement& set_up_transaction(Identity identity);
 
 }  // namespace redlock::postgresql

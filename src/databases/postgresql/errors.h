@@ -20,8 +20,8 @@ struct Failure {
   Cause cause = Cause::not_connected;
   std::string text;  // one line
 };
-// Why a connection could not be made, or ended. `connection` must have the verbosity PQERRORS_VERBOSE: libpq returns
-// the SQLSTATE of such an error only as a part of the text.
+// Why a connection could not be made, or ended. `connection` must have the verbosity PQERRORS_VERBOSE: libpq
+// returns the SQLSTATE of such an error only as a part of the text.
 Failure failure_of(const PGconn* connection);
 
 }  // namespace redlock::postgresql

@@ -1,5 +1,5 @@
-// Wrappers for libuv's handles that take a std::function as callback. libuv uses the memory of a handle until it is
-// closed, so the owner must exist until the Handles object reports that none is left.
+// Wrappers for libuv's handles that take a std::function as callback. libuv uses the memory of a handle until
+// it is closed, so the owner must exist until the Handles object reports that none is left.
 #pragma once
 
 #include <uv.h>
@@ -35,13 +35,14 @@ class Timer {
   std::function<void()> fired_;
 };
 
-// Waits for the socket of a libpq connection. libpq may close the socket and open another one while it connects.
+// Waits for the socket of a libpq connection. libpq may close the socket and open another one while it
+// connects.
 class Socket {
  public:
   Socket(uv_loop_t* loop, Handles& handles, std::function<void()> ready)
       : loop_(loop), handles_(handles), ready_(std::move(ready)) {}
-  // Calls `ready` whenever one of `events` (UV_READABLE, UV_WRITABLE) is possible, or the socket has an error.
-  // Returns false if libuv cannot watch this socket.
+  // Calls `ready` whenever one of `events` (UV_READABLE, UV_WRITABLE) is possible, or the socket has an
+  // error. Returns false if libuv cannot watch this socket.
   bool watch(int descriptor, int events);
   // Call this before libpq may close the socket.
   void pause();

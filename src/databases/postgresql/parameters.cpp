@@ -48,8 +48,8 @@ std::string system_cas() {
   return "/etc/ssl/cert.pem";
 }
 
-// Uses the system's CAs if they were requested, or if verify-full has no others. Anybody can get a certificate from
-// these CAs, so the host name is always checked.
+// Uses the system's CAs if they were requested, or if verify-full has no others. Anybody can get a
+// certificate from these CAs, so the host name is always checked.
 void use_system_cas(std::vector<std::pair<std::string, std::string>>& parameters) {
   const auto value_of = [&](std::string_view wanted) {
     for (const auto& [name, value] : parameters)
@@ -113,7 +113,8 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
   otherwise("sslcert", tls.certificate_file);
   otherwise("sslkey", tls.key_file);
 
-  // With these settings, a server that vanishes without closing the connection is noticed after about ten seconds.
+  // With these settings, a server that vanishes without closing the connection is noticed after about ten
+  // seconds.
   otherwise("keepalives_idle", "5");
   otherwise("keepalives_interval", "2");
   otherwise("keepalives_count", "3");

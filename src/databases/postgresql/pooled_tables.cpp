@@ -6,7 +6,8 @@ namespace redlock::postgresql {
 namespace {
 
 constexpr sql::Placeholder kChoicePlaceholders[] = {
-    // The current settings, the schema in which they find or would create the tables, and the access that they give.
+    // The current settings, the schema in which they find or would create the tables, and the access that
+    // they give.
     {"{view}",
      "SELECT session_user::text AS login, current_setting('role') AS role, current_user::text AS actor,"
      " current_setting('search_path') AS path,"
@@ -17,7 +18,8 @@ constexpr sql::Placeholder kChoicePlaceholders[] = {
      " WHEN has_table_privilege(c.oid, 'INSERT') AND has_table_privilege(c.oid, 'UPDATE') THEN {write}"
      " ELSE {read} END AS access"
      " FROM (SELECT) one LEFT JOIN pg_class c ON c.oid = to_regclass('redlock_locks')"},
-    // Whether some role may find `c` through the URL's search_path. Ignoring case and quotes errs towards true.
+    // Whether some role may find `c` through the URL's search_path. Ignoring case and quotes errs towards
+    // true.
     {"{on path}",
      "($1::text = '' OR $1::text ILIKE '%$user%' OR"
      " strpos(lower(translate(',' || $1::text || ',', ' \"', '')),"
@@ -27,8 +29,8 @@ constexpr sql::Placeholder kChoicePlaceholders[] = {
     {"{read}", "2"},
     {"{write}", "3"}};
 
-// `s` is the view of the session, and `d` that of the defaults. `rival` is another schema that the URL may mean.
-// MATERIALIZED keeps these from being evaluated after the settings have changed.
+// `s` is the view of the session, and `d` that of the defaults. `rival` is another schema that the URL may
+// mean. MATERIALIZED keeps these from being evaluated after the settings have changed.
 std::string choice_text() {
   return "WITH d AS MATERIALIZED ({view}), choice AS MATERIALIZED (SELECT s.*, s.access > d.access AS "
          "applies,"

@@ -23,7 +23,8 @@ class Execution {
   // before the request, and part_queue() moves the surplus back afterwards.
   void gather_queue();
   void part_queue();
-  // Removes the token's queue entry, and changes nothing else. It calls gather_queue() and part_queue() itself.
+  // Removes the token's queue entry, and changes nothing else. It calls gather_queue() and part_queue()
+  // itself.
   void leave_queue(Token token);
 
   core::Reply answer(const core::AcquireRequest& request);
@@ -64,8 +65,8 @@ class Execution {
   core::Reply renew(const core::EnterRequest& request, Entry& key);
   core::Reply position(const core::EnterRequest& request, const WaitQueue& queue, core::Arrival arrival);
   void limit(WaitQueue& queue) const;
-  // Removes the entries beyond the limit Scripts::entries that belong to clients of older versions. Those clients
-  // cannot use WaitQueue::later.
+  // Removes the entries beyond the limit Scripts::entries that belong to clients of older versions. Those
+  // clients cannot use WaitQueue::later.
   void drop_older(WaitQueue& queue) const;
   static void remove_entry(WaitQueue& queue, Token token);
   // Hands the lock to the first clients in the queue. If the client whose request runs the hand-over gets the

@@ -105,8 +105,8 @@ core::Fencing& Execution::counter() {
   return counter.value;
 }
 
-// Raises the fencing counter by at least `step`, and returns the new value. Returns kNoFencing if that would exceed
-// kMaxFencing, since clients do not accept such a value.
+// Raises the fencing counter by at least `step`, and returns the new value. Returns kNoFencing if that would
+// exceed kMaxFencing, since clients do not accept such a value.
 core::Fencing Execution::count(Proposal proposal, core::Fencing step) {
   const core::Fencing time = clock_.count();
   const core::Fencing slack = core::Micros{proposal.max_ttl}.count() / 4;

@@ -1,7 +1,7 @@
 // The data that a node keeps for one lock, and how each request of a client changes them. Redis does this in
-// its scripts (src/lock/redis/scripts/). Here it is plain C++, for nodes that only store data, such as a database.
-// The simulated nodes of the tests use the same code, and scripts_test compares its replies with those of
-// a real Redis server.
+// its scripts (src/lock/redis/scripts/). Here it is plain C++, for nodes that only store data, such as a
+// database. The simulated nodes of the tests use the same code, and scripts_test compares its replies with
+// those of a real Redis server.
 //
 // All times are those of the node's clock: a record is only meaningful on the node that stores it.
 #pragma once
@@ -71,16 +71,16 @@ struct Successor {
 // expired.
 struct WaitQueue {
   std::map<core::Waiter, QueueEntry> entries;
-  // Between requests, `entries` has at most Scripts::entries elements. The clients that arrived later are stored
-  // here, and move up in order of arrival.
+  // Between requests, `entries` has at most Scripts::entries elements. The clients that arrived later are
+  // stored here, and move up in order of arrival.
   std::map<core::Waiter, QueueEntry> later{};
   std::optional<Successor> last;
   core::Millis expires{0};
   friend bool operator==(const WaitQueue&, const WaitQueue&) = default;
 };
-// The largest sizes of WaitQueue::entries and, on a Redis server, of WaitQueue::later. If both are full, expired
-// entries are removed. If there is still no room, the client that arrived last gets no entry. It asks again some
-// seconds later.
+// The largest sizes of WaitQueue::entries and, on a Redis server, of WaitQueue::later. If both are full,
+// expired entries are removed. If there is still no room, the client that arrived last gets no entry. It asks
+// again some seconds later.
 inline constexpr std::size_t kQueueEntries = 64;
 inline constexpr std::size_t kLaterEntries = 1024;
 // Returns the arrival time and the id of each client in `queue.entries`, sorted by arrival.
@@ -109,8 +109,8 @@ struct Scripts {
   std::size_t entries = kQueueEntries;
   // 0: like the scripts of versions without later entries, which neither read nor change them
   std::size_t later = kLaterEntries;
-  // Who gets no hand-over, because the node settles. In a database, the entry of a client that polls does not show
-  // whether it has the guard.
+  // Who gets no hand-over, because the node settles. In a database, the entry of a client that polls does not
+  // show whether it has the guard.
   enum class Barred : std::uint8_t { nobody, guarded, guarded_and_polling };
   Barred barred = Barred::nobody;
 };

@@ -1,5 +1,5 @@
-// read_more() parses leniently, writes the result as text again, and compares that with its input. So it accepts
-// only what more_text() can produce, without checking the form of each field.
+// read_more() parses leniently, writes the result as text again, and compares that with its input. So it
+// accepts only what more_text() can produce, without checking the form of each field.
 #include "databases/record/record_text.h"
 
 #include <algorithm>

@@ -59,9 +59,9 @@ void Execution::store(Holders holders) {
   record_.key = Entry{{}, latest, std::move(holders)};
 }
 
-// For permits, returns the time until the first one expires. There is one exception. If the key outlives max_ttl,
-// the node's clock was set back, and the key contains permits of holders that are gone. Then return the key's whole
-// TTL, because the client shortens such a key only if a reply shows that TTL.
+// For permits, returns the time until the first one expires. There is one exception. If the key outlives
+// max_ttl, the node's clock was set back, and the key contains permits of holders that are gone. Then return
+// the key's whole TTL, because the client shortens such a key only if a reply shows that TTL.
 Millis Execution::time_left(const Entry& key, Sharing sharing, Millis max_ttl) const {
   Millis left = key.expires - now_;
   if (!core::has_permits(sharing) || left > core::max_key_lifetime(max_ttl)) return left;

@@ -98,7 +98,8 @@ struct ValueExecution {
       return reply(ReplyKind::granted);
     // The node may have forgotten this lock's release. Then the key must expire before the node votes again.
     if (lock.key && end > lock.key->expires && request.unconfirmed && context.settling) return found();
-    // A client without records may have extended the key. More than that is left over from an earlier version.
+    // A client without records may have extended the key. More than that is left over from an earlier
+    // version.
     if (lock.key && !request.shortens) end = std::max(end, std::min(lock.key->expires, now + stay()));
     lock.key = Entry{request.token, end};
     store(std::max(end - request.rest, Millis{0}));

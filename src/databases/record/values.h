@@ -1,5 +1,5 @@
-// How a core::ValueRequest changes a lock and the agent's record for it (agent/storage/core/value.h). Redis does the
-// same in the scripts src/agent/storage/redis/scripts/value_*.lua.
+// How a core::ValueRequest changes a lock and the agent's record for it (agent/storage/core/value.h). Redis
+// does the same in the scripts src/agent/storage/redis/scripts/value_*.lua.
 #pragma once
 
 #include <optional>
@@ -24,9 +24,11 @@ struct ValueContext {
 struct ValueResult {
   core::Reply reply{};
   std::string text{};  // the result of core::found_text(); empty if the request was granted
-  // `ValueContext::record` has changed. The node must store it together with the lock, and keep it for `record_ttl`.
+  // `ValueContext::record` has changed. The node must store it together with the lock, and keep it for
+  // `record_ttl`.
   bool stores = false;
-  // A write or a release was accepted. The node must then also update the holder note and its directories of long locks.
+  // A write or a release was accepted. The node must then also update the holder note and its directories of
+  // long locks.
   bool applied = false;
   core::Millis record_ttl{0};   // also that of the holder note
   bool stores_counter = false;  // `ValueContext::counter_ttl` has changed

@@ -22,11 +22,11 @@ namespace {
 constexpr std::size_t kBacklog = 16384;
 // A commit waits for the disk, which may take much longer than a round trip.
 constexpr core::Millis kMinTimeout{1000};
-// A driver limits each statement to less than this. If not even an error has arrived so long after a request's timeout,
-// the connection is dead.
+// A driver limits each statement to less than this. If not even an error has arrived so long after a
+// request's timeout, the connection is dead.
 constexpr core::Millis kSilence{20000};
-// Somebody has restored a backup of the tables, or has switched durability off. What the guard knows about the node is
-// no longer true, so no answer counts until the next connection has read the facts.
+// Somebody has restored a backup of the tables, or has switched durability off. What the guard knows about
+// the node is no longer true, so no answer counts until the next connection has read the facts.
 constexpr const char* kReplaced = "the lock tables were replaced, or the database's storage settings changed";
 
 bool asks_for_lock(const core::Request& request) {
@@ -268,8 +268,8 @@ void DatabaseNode::start(Query query) {
   await_queries();
 }
 
-// Restarts the timeout of the queries. The database executes them one after the other, so the time counts from the
-// latest outcome.
+// Restarts the timeout of the queries. The database executes them one after the other, so the time counts
+// from the latest outcome.
 void DatabaseNode::await_queries() {
   queries_end_.reset();
   if (!queries_.empty())
@@ -329,7 +329,8 @@ void DatabaseNode::check_timers() {
 
 // ---- the guard -------------------------------------------------------------------------------------------
 
-// Passes the facts that came with an answer to the guard. They are complete, so they can also serve as a verification.
+// Passes the facts that came with an answer to the guard. They are complete, so they can also serve as a
+// verification.
 void DatabaseNode::check(const core::Verification& facts) {
   if (core::elapsed(verified_at_, facts.reading.sent) > core::Guard::kVerifyAgain) {
     verified_at_ = facts.reading.sent;

@@ -1,5 +1,5 @@
-// A database as a lock node. This class keeps the order of requests for each lock, applies their timeouts, and delivers
-// what the database answers.
+// A database as a lock node. This class keeps the order of requests for each lock, applies their timeouts,
+// and delivers what the database answers.
 #pragma once
 
 #include <cstddef>
@@ -43,9 +43,10 @@ class DatabaseNode final : public net::NodeLink {
   [[nodiscard]] bool is_cleaning() const override { return cleaner_.is_busy(); }
   void close() override;
 
-  // Executes one of the dialect's statements, for administration. `done` is called exactly once, at the end of a
-  // loop iteration. Like other requests, the statement waits for the first connection. If the database then
-  // answers no statement within the connect timeout, or within a second if that is longer, all of them fail.
+  // Executes one of the dialect's statements, for administration. `done` is called exactly once, at the end
+  // of a loop iteration. Like other requests, the statement waits for the first connection. If the database
+  // then answers no statement within the connect timeout, or within a second if that is longer, all of them
+  // fail.
   void query(const Statement& statement, Parameters parameters, Connection::Done done);
   [[nodiscard]] const Driver& driver() const { return driver_; }
   [[nodiscard]] const Dialect& dialect() const { return *driver_.dialect; }

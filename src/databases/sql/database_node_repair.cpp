@@ -1,4 +1,5 @@
-// The part of DatabaseNode that carries out the guard's orders: it stores a new mark, or makes the node settle.
+// The part of DatabaseNode that carries out the guard's orders: it stores a new mark, or makes the node
+// settle.
 #include "databases/sql/access/facts.h"
 #include "databases/sql/database_node.h"
 
@@ -19,8 +20,8 @@ void DatabaseNode::repair(const core::GuardOrder& order) {
       });
 }
 
-// Reads the mark, then replaces it and makes the node settle. Starts again if another client changes the mark in
-// between.
+// Reads the mark, then replaces it and makes the node settle. Starts again if another client changes the mark
+// in between.
 void DatabaseNode::settle(const core::GuardOrder& order, int tries) {
   if (tries == 0 || link_.connection() == nullptr) return repaired(core::RepairResult::failed);
   link_.connection()->execute(driver_.dialect->facts, {}, [this, order, tries](const Outcome& outcome) {

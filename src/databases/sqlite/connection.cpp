@@ -7,8 +7,8 @@ namespace redlock::sqlite {
 namespace {
 
 constexpr std::uint64_t kLoopAwakeNs = 100'000;  // a little longer than a usual statement
-// The last connection to a file checkpoints the WAL when it closes. If the process ends before that is done, a later
-// process does it.
+// The last connection to a file checkpoints the WAL when it closes. If the process ends before that is done,
+// a later process does it.
 constexpr std::uint64_t kMaxCloseMs = 2000;
 
 }  // namespace

@@ -1,5 +1,5 @@
-// A connection to an SQLite file, for a libuv loop. SQLite blocks, so a thread of this connection executes the
-// statements (worker.h). The outcomes come back on the loop.
+// A connection to an SQLite file, for a libuv loop. SQLite blocks, so a thread of this connection executes
+// the statements (worker.h). The outcomes come back on the loop.
 #pragma once
 
 #include <uv.h>
@@ -27,7 +27,8 @@ class Connection final : public sql::Connection {
   void execute(const sql::Statement& statement, sql::Parameters parameters, Done done) override;
   bool listen(std::string_view channel, Done done) override;
   void close(std::function<void()> closed) override;
-  // Messages from clients in other containers do not arrive, although they may use the same file (messages.h).
+  // Messages from clients in other containers do not arrive, although they may use the same file
+  // (messages.h).
   [[nodiscard]] bool hears_all() const override { return false; }
 
  private:

@@ -20,7 +20,8 @@ namespace {
 
 // How long a statement waits while other processes write. A transaction of ours takes less than 0.1 ms.
 constexpr std::chrono::milliseconds kMaxWait{200};
-// In pages: 4 MB, as SQLite's own default. A longer WAL takes longer to read when the first process opens the file.
+// In pages: 4 MB, as SQLite's own default. A longer WAL takes longer to read when the first process opens the
+// file.
 constexpr int kFramesPerCheckpoint = 4000;
 
 constexpr const char* kServer = "SELECT server FROM redlock_node WHERE id = 1";
@@ -48,8 +49,8 @@ bool is_fatal(int code) {
          primary == SQLITE_CANTOPEN || code == SQLITE_READONLY_DBMOVED;
 }
 
-// In these versions, a passive checkpoint can lose a commit that begins the WAL anew at the same moment, and with it a
-// lock (sqlite.org/wal.html, "The WAL-Reset Bug"). During a full checkpoint nobody commits.
+// In these versions, a passive checkpoint can lose a commit that begins the WAL anew at the same moment, and
+// with it a lock (sqlite.org/wal.html, "The WAL-Reset Bug"). During a full checkpoint nobody commits.
 bool loses_commits() {
   const int version = sqlite3_libversion_number();
   const auto is_within = [&](int first, int repaired) { return version >= first && version < repaired; };
@@ -68,8 +69,8 @@ void from_hex(sqlite3_context* context, int /*count*/, sqlite3_value** arguments
 }  // namespace
 
 Database::Database(const std::string& path, bool read_only)
-    // Make the path absolute: the application may change its working directory later, and SQLite treats names like
-    // :memory: specially.
+    // Make the path absolute: the application may change its working directory later, and SQLite treats names
+    // like :memory: specially.
     : link_(std::filesystem::absolute(path).string()), read_only_(read_only) {}
 
 std::optional<Failure> Database::open() {
@@ -86,10 +87,11 @@ std::optional<Failure> Database::open() {
   return failure;
 }
 
-// Opens the file without leaving a trace. A missing file is read like an empty one. Reading a database creates its -wal
-// and -shm files, and only a connection that may write deletes them again. But such a connection would also checkpoint
-// an existing WAL, so it is used only if there is none. A user who may not write opens the file as immutable in that
-// case, without any locks. Otherwise it would leave files behind that the owner could not use.
+// Opens the file without leaving a trace. A missing file is read like an empty one. Reading a database
+// creates its -wal and -shm files, and only a connection that may write deletes them again. But such a
+// connection would also checkpoint an existing WAL, so it is used only if there is none. A user who may not
+// write opens the file as immutable in that case, without any locks. Otherwise it would leave files behind
+// that the owner could not use.
 std::optional<Failure> Database::open_read_only() {
   file_text_ = path_;
   if (!look_at(path_)) return connect(":memory:", SQLITE_OPEN_READONLY);
@@ -130,7 +132,8 @@ void Database::add_functions() {
       },
       this);
   checkpoint_at_ = kFramesPerCheckpoint;
-  // Within one statement, each of the two functions always returns the same value. So SQLite need call it only once.
+  // Within one statement, each of the two functions always returns the same value. So SQLite need call it
+  // only once.
   constexpr int kFunction = SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_DIRECTONLY;
   sqlite3_create_function(
       database_, "now_us", 0, kFunction, this,
@@ -197,7 +200,8 @@ std::optional<Failure> Database::find_tables() {
   return {};
 }
 
-// Updates the note about the schema (schema_note.h), which may give the data a new id. Reads that id into `server`.
+// Updates the note about the schema (schema_note.h), which may give the data a new id. Reads that id into
+// `server`.
 std::optional<Failure> Database::note_schema(std::string& server) {
   std::string read;
   Status status = once(kReadSchema, &read);
@@ -222,8 +226,8 @@ std::optional<Failure> Database::check_restore() {
   return Failure{Cause::disconnected, "the file was restored from a backup or rewritten by VACUUM"};
 }
 
-// Several processes may open a new file at the same moment. While one of them switches it to a WAL, SQLite refuses the
-// others without asking the busy handler. So this tries again for about 0.1 s.
+// Several processes may open a new file at the same moment. While one of them switches it to a WAL, SQLite
+// refuses the others without asking the busy handler. So this tries again for about 0.1 s.
 Status Database::once(const std::string& text, std::string* cell) {
   Prepared statement;
   Status status;
@@ -243,7 +247,8 @@ sql::Outcome Database::execute(const sql::Statement& statement, const sql::Param
   using End = sql::Outcome::End;
   const NoFork no_fork;
   clock_ = 0;
-  // A release needs no check of the file: if other processes do not see it, the lock only stays taken for longer.
+  // A release needs no check of the file: if other processes do not see it, the lock only stays taken for
+  // longer.
   if (&statement != &dialect().release) must_look_ = true;
   sql::Outcome outcome;
   Prepared& prepared = prepared_[&statement];
@@ -328,7 +333,8 @@ std::optional<Failure> Database::check_epoch() {
     epoch_ = epoch;
     return {};
   }
-  // A new id tells every client that these are not the data that it knows. Only the first process to notice changes it.
+  // A new id tells every client that these are not the data that it knows. Only the first process to notice
+  // changes it.
   once("UPDATE redlock_node SET server = lower(hex(randomblob(16))) WHERE server = '" + server_ + "'");
   return Failure{Cause::disconnected, "the file was overwritten with an older copy"};
 }
@@ -344,9 +350,9 @@ void Database::raise_epoch() {
 
 void Database::write_back() {
   raise_epoch();
-  // If another process is also making a checkpoint, or still reads the WAL, the rest is written next time. The WAL
-  // starts anew only when all of it was written back. If others write all the time, that takes a RESTART checkpoint,
-  // which makes them wait.
+  // If another process is also making a checkpoint, or still reads the WAL, the rest is written next time.
+  // The WAL starts anew only when all of it was written back. If others write all the time, that takes a
+  // RESTART checkpoint, which makes them wait.
   const bool too_long = frames_ > 4 * kFramesPerCheckpoint;
   const int gentle = loses_commits() ? SQLITE_CHECKPOINT_FULL : SQLITE_CHECKPOINT_PASSIVE;
   sqlite3_wal_checkpoint_v2(database_, "main", too_long ? SQLITE_CHECKPOINT_RESTART : gentle, nullptr,

@@ -1,9 +1,10 @@
 // An open SQLite file in which locks are kept. Every call may block, and is made on the thread of
 // databases/sqlite/worker.h.
 //
-// Durability: a commit is in the page cache of the kernel, so it survives the end of any process. After a power
-// failure, the last commits may be missing (PRAGMA synchronous = NORMAL). By then, no process on this machine has a
-// lock. To sync each commit would take a hundred times as long. To sync nothing could destroy the file.
+// Durability: a commit is in the page cache of the kernel, so it survives the end of any process. After a
+// power failure, the last commits may be missing (PRAGMA synchronous = NORMAL). By then, no process on this
+// machine has a lock. To sync each commit would take a hundred times as long. To sync nothing could destroy
+// the file.
 #pragma once
 
 #include <sqlite3.h>
@@ -34,15 +35,16 @@ class Database {
   std::optional<Failure> open();
   // Also sends the messages among the parameters, once the statement is committed.
   sql::Outcome execute(const sql::Statement& statement, const sql::Parameters& parameters);
-  // Call this after executing statements, before anybody learns their outcome. Returns a failure if other processes may
-  // not see their changes, for instance because the file was replaced. The connection must then end.
+  // Call this after executing statements, before anybody learns their outcome. Returns a failure if other
+  // processes may not see their changes, for instance because the file was replaced. The connection must then
+  // end.
   std::optional<Failure> check();
   void close();
   // Identifies the file to all its users. Does not change between open() and close().
   [[nodiscard]] std::string identity() const { return server_ + file_text_; }
 
-  // checkpoint() writes the WAL into the database, and syncs both. It is a separate call so that no statement's outcome
-  // has to wait for it.
+  // checkpoint() writes the WAL into the database, and syncs both. It is a separate call so that no
+  // statement's outcome has to wait for it.
   [[nodiscard]] bool needs_checkpoint() const { return frames_ >= checkpoint_at_; }
   void checkpoint();
 

@@ -48,7 +48,8 @@ void add_tables(sql::Dialect& d) {
            " WITHOUT ROWID"),
       text("CREATE TABLE IF NOT EXISTS redlock_notes (token TEXT NOT NULL PRIMARY KEY, text TEXT NOT NULL,"
            " expires INTEGER NOT NULL) WITHOUT ROWID"),
-      // databases/sqlite/epoch.cpp searches the file's bytes for `server`, and expects the 16 digits of `epoch` right after it.
+      // databases/sqlite/epoch.cpp searches the file's bytes for `server`, and expects the 16 digits of
+      // `epoch` right after it.
       text("CREATE TABLE IF NOT EXISTS redlock_node (id INTEGER PRIMARY KEY CHECK (id = 1),"
            " server TEXT NOT NULL, epoch TEXT NOT NULL, mark TEXT, settles INTEGER)"),
       text("INSERT INTO redlock_node (id, server, epoch)"

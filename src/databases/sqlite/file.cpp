@@ -149,8 +149,8 @@ std::optional<Failure> check_file(const std::string& path) {
                ? std::nullopt
                : std::optional(Failure{Cause::permission, "cannot access the file: " + reason(errno)});
   if (!S_ISREG(file.st_mode)) return Failure{Cause::other, "it is not a regular file"};
-  // SQLite keeps the WAL next to the path that it opened. With a file that is mounted alone or has hard links,
-  // processes would use different WALs, and miss each other's locks.
+  // SQLite keeps the WAL next to the path that it opened. With a file that is mounted alone or has hard
+  // links, processes would use different WALs, and miss each other's locks.
   if (is_mount_point(path))
     return Failure{
         Cause::other,
@@ -181,7 +181,8 @@ std::optional<Failure> make_file(const std::string& path) {
   }
   share(made, found);
   close(made);
-  // If another process was faster, its file stays. If the file system has no hard links, SQLite creates the file.
+  // If another process was faster, its file stays. If the file system has no hard links, SQLite creates the
+  // file.
   static_cast<void>(link(unnamed.c_str(), path.c_str()));
   unlink(unnamed.c_str());
   return {};

@@ -1,8 +1,8 @@
-// The file of an SQLite database, as the operating system sees it: whether locks can be kept there, who may use
-// them, and whether the path still names the same file.
+// The file of an SQLite database, as the operating system sees it: whether locks can be kept there, who may
+// use them, and whether the path still names the same file.
 //
-// Nothing here may open the database itself. If a process closes any descriptor of a file, it loses all its POSIX
-// locks on that file, including those of SQLite.
+// Nothing here may open the database itself. If a process closes any descriptor of a file, it loses all its
+// POSIX locks on that file, including those of SQLite.
 #pragma once
 
 #include <cstdint>
@@ -36,7 +36,8 @@ struct FileLook {
 std::optional<FileLook> look_at(const std::string& path);
 std::optional<FileLook> look_at(int descriptor);
 
-// Follows symbolic links, also one whose file does not exist yet. SQLite keeps -wal and -shm next to the file itself.
+// Follows symbolic links, also one whose file does not exist yet. SQLite keeps -wal and -shm next to the file
+// itself.
 std::string resolved(const std::string& path);
 
 // Checks the directory, and the file if there is one. `path` is resolved.
@@ -46,8 +47,8 @@ std::optional<Failure> check_file(const std::string& path);
 // the locks: the file gets the directory's permissions and group, whatever the umask is.
 std::optional<Failure> make_file(const std::string& path);
 
-// Gives the files that SQLite keeps next to the database (-wal, -shm) the database's group. SQLite copies only the
-// permissions, so other users of the group could not open them.
+// Gives the files that SQLite keeps next to the database (-wal, -shm) the database's group. SQLite copies
+// only the permissions, so other users of the group could not open them.
 void share_side_files(const std::string& path);
 
 bool may_write(const std::string& path);
@@ -55,8 +56,8 @@ bool may_write(const std::string& path);
 // Says why SQLite could not open or write the file.
 Failure explain(const std::string& path, std::string_view message);
 
-// Returns whether SQLite's locks work on a file system. `type` is statfs' f_type. `name` is only needed for FUSE,
-// whose file systems all have the same type.
+// Returns whether SQLite's locks work on a file system. `type` is statfs' f_type. `name` is only needed for
+// FUSE, whose file systems all have the same type.
 bool is_local(std::uint32_t type, std::string_view name);
 
 }  // namespace redlock::sqlite

@@ -1,9 +1,9 @@
-// Lets a forked child use SQLite. SQLite remembers which POSIX locks its process has on a file. A child inherits
-// that memory, but not the locks. If it opened the same file, it would work without locks, and destroy the
-// database.
+// Lets a forked child use SQLite. SQLite remembers which POSIX locks its process has on a file. A child
+// inherits that memory, but not the locks. If it opened the same file, it would work without locks, and
+// destroy the database.
 //
-// So no statement of this library runs during a fork. The child closes what it inherited before it opens a file.
-// That changes nothing for the parent. A fork waits until the running statements have ended.
+// So no statement of this library runs during a fork. The child closes what it inherited before it opens a
+// file. That changes nothing for the parent. A fork waits until the running statements have ended.
 #pragma once
 
 #include <sqlite3.h>

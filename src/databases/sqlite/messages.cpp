@@ -13,9 +13,11 @@
 namespace redlock::sqlite {
 namespace {
 
-// A hand-over message has twice the length of the lock's key, which is at most 1 kB and a prefix, and some numbers.
+// A hand-over message has twice the length of the lock's key, which is at most 1 kB and a prefix, and some
+// numbers.
 constexpr std::size_t kMaxMessage = 8192;
-// Each message costs a read of the file. Messages above this rate are dropped; the client then relies on polling.
+// Each message costs a read of the file. Messages above this rate are dropped; the client then relies on
+// polling.
 constexpr int kMaxPerSecond = 5000;
 // After this many messages, the loop handles its other events.
 constexpr int kMaxAtOnce = 64;

@@ -1,7 +1,8 @@
-// A statement of the dialect that SQLite has prepared. A text may have several statements with semicolons between
-// them, which are one transaction.
+// A statement of the dialect that SQLite has prepared. A text may have several statements with semicolons
+// between them, which are one transaction.
 //
-// There is no destructor: in a forked child, a copy must not touch what its parent uses (databases/sqlite/inherited.h).
+// There is no destructor: in a forked child, a copy must not touch what its parent uses
+// (databases/sqlite/inherited.h).
 #pragma once
 
 #include <sqlite3.h>

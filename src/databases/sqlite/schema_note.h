@@ -1,9 +1,9 @@
-// Detects that SQLite itself has restored a backup into the file (`.restore`, sqlite3_backup). The file stays the same
-// one, and so does the id in redlock_node. But SQLite raises the version of the schema.
+// Detects that SQLite itself has restored a backup into the file (`.restore`, sqlite3_backup). The file stays
+// the same one, and so does the id in redlock_node. But SQLite raises the version of the schema.
 //
-// A row in redlock_notes stores this version and a hash of the schema. If the version has changed but the schema has
-// not, all pages were written anew, and the data get a new id. VACUUM has the same effect. If another program adds a
-// table, the schema changes too, so the id stays.
+// A row in redlock_notes stores this version and a hash of the schema. If the version has changed but the
+// schema has not, all pages were written anew, and the data get a new id. VACUUM has the same effect. If
+// another program adds a table, the schema changes too, so the id stays.
 #pragma once
 
 #include <string>

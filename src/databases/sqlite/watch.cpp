@@ -9,9 +9,11 @@
 namespace redlock::sqlite {
 namespace {
 
-// File systems round times to the kernel's tick, which is at most 10 ms. So two changes may have the same time.
+// File systems round times to the kernel's tick, which is at most 10 ms. So two changes may have the same
+// time.
 constexpr std::chrono::nanoseconds kTick = std::chrono::milliseconds(20);
-// How soon a change is noticed that touches neither the directory nor the file, as when a parent directory is replaced.
+// How soon a change is noticed that touches neither the directory nor the file, as when a parent directory is
+// replaced.
 constexpr std::chrono::seconds kLookUpEvery{1};
 
 void open_path(int& descriptor, const std::string& path) {

@@ -1,9 +1,9 @@
-// Notices when an open database is no longer the one that other processes find: because it was moved, deleted or
-// replaced, or because somebody deleted the files that SQLite keeps next to it (-wal, -shm). SQLite itself would go on
-// as if nothing had happened.
+// Notices when an open database is no longer the one that other processes find: because it was moved, deleted
+// or replaced, or because somebody deleted the files that SQLite keeps next to it (-wal, -shm). SQLite itself
+// would go on as if nothing had happened.
 //
-// The check runs after each statement, and looking up three paths takes half as long as a statement. So usually it only
-// compares the change times of the directory and the file.
+// The check runs after each statement, and looking up three paths takes half as long as a statement. So
+// usually it only compares the change times of the directory and the file.
 #pragma once
 
 #include <chrono>

@@ -17,8 +17,8 @@ namespace {
 constexpr std::chrono::microseconds kAwake{50};
 // How many statements are executed before the loop learns their outcomes.
 constexpr std::size_t kAtOnce = 32;
-// The limit of abandoned threads for one file. Without it, each attempt to connect would leave one more thread stuck in
-// a file system that hangs.
+// The limit of abandoned threads for one file. Without it, each attempt to connect would leave one more
+// thread stuck in a file system that hangs.
 constexpr int kMaxHanging = 4;
 
 std::atomic<int>& hanging_in(const std::string& path) {
@@ -87,7 +87,8 @@ void Worker::tell(Change&& change) {
     change(news_);
     has_news_ = true;
   }
-  // The loop first clears `loop_awake_`, and then reads `has_news_`. So one of the two threads notices the other.
+  // The loop first clears `loop_awake_`, and then reads `has_news_`. So one of the two threads notices the
+  // other.
   if (!loop_awake_) bell_->ring();
 }
 

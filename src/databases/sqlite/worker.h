@@ -1,9 +1,9 @@
-// The thread of one connection, which makes all its calls of SQLite. It owns what it uses, so the connection can end
-// while the thread hangs in a file system.
+// The thread of one connection, which makes all its calls of SQLite. It owns what it uses, so the connection
+// can end while the thread hangs in a file system.
 //
-// A sleeping thread needs as long to wake up as SQLite needs for a statement. So both threads spin for a moment,
-// yielding the processor: the loop's thread until the outcome is there, and the worker until the next statement comes.
-// Many statements come in pairs, since the caller reacts to an outcome.
+// A sleeping thread needs as long to wake up as SQLite needs for a statement. So both threads spin for a
+// moment, yielding the processor: the loop's thread until the outcome is there, and the worker until the next
+// statement comes. Many statements come in pairs, since the caller reacts to an outcome.
 #pragma once
 
 #include <atomic>

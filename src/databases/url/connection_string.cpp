@@ -24,7 +24,8 @@ bool has_any(const Keys& keys, Names names) {
   return std::any_of(names.begin(), names.end(), [&](const char* name) { return keys.contains(name); });
 }
 
-// Removes the first of several synonyms, and returns its value. Any other one is later refused as an unknown parameter.
+// Removes the first of several synonyms, and returns its value. Any other one is later refused as an unknown
+// parameter.
 std::string take_any(Keys& keys, Names names) {
   for (const char* name : names)
     if (auto found = keys.extract(name)) return std::move(found.mapped());
@@ -38,8 +39,8 @@ bool is_sql_server_url(std::string_view text) {
          has_term("sqlserver mssql jdbc:sqlserver jdbc:jtds:sqlserver", scheme);
 }
 
-// Only keys and addresses that cannot work with a supported database count as evidence. TrustServerCertificate, the user
-// sa and the port 1433 are typical of SQL Server, but work elsewhere too.
+// Only keys and addresses that cannot work with a supported database count as evidence.
+// TrustServerCertificate, the user sa and the port 1433 are typical of SQL Server, but work elsewhere too.
 bool is_for_sql_server(Keys keys) {
   if (has_any(keys, {"host", "username", "sslmode", "searchpath"})) return false;
   if (keys.contains("port") && keys.at("port") != "1433") return false;

@@ -1,7 +1,8 @@
-// Reads the connection strings of the .NET libraries Npgsql and MySqlConnector, such as Host=db;Database=shop.
-// The prefix `postgresql:` or `mysql:` says which database a string is for. Without one, its port or its keys
-// must show that. These functions also read the data source names of libpq (host=db dbname=shop) and of Go's MySQL
-// driver (app:secret@tcp(db)/shop), and refuse the strings of SQL Server by name.
+// Reads the connection strings of the .NET libraries Npgsql and MySqlConnector, such as
+// Host=db;Database=shop. The prefix `postgresql:` or `mysql:` says which database a string is for. Without
+// one, its port or its keys must show that. These functions also read the data source names of libpq (host=db
+// dbname=shop) and of Go's MySQL driver (app:secret@tcp(db)/shop), and refuse the strings of SQL Server by
+// name.
 #pragma once
 
 #include <string>

@@ -42,8 +42,9 @@ constexpr Name kOfPostgresql[] = {{"sslrootcert", "rootcertificate"},
 constexpr Name kOfMariadb[] = {{"ssl-ca", "cacertificatefile serversslcert"}, {"ssl-cert"}, {"ssl-key"}};
 constexpr std::string_view kCertificates = "sslrootcert sslcert sslcrl sslcrldir ssl-ca ssl-cert ssl-key";
 
-// Parameters that are accepted and ignored. They tell other client libraries how to pool connections or to convert
-// values. Neither matters here: names of locks are bytes, and times are numbers. None of them is about security.
+// Parameters that are accepted and ignored. They tell other client libraries how to pool connections or to
+// convert values. Neither matters here: names of locks are bytes, and times are numbers. None of them is
+// about security.
 constexpr std::string_view kWithoutEffect =
     "charset characterset characterencoding clientencoding encoding collation useunicode timezone "
     "servertimezone "
@@ -107,7 +108,8 @@ class Reader {
       return "must be disable, prefer or require";
     has_certificate_ = has_certificate_ || (has_term(kCertificates, known->ours) && !value.empty());
     if (plain == "sslrootcert" && value == "system") mode_ = Tls::verify_full;
-    // The parameter `schema` comes from Prisma. It names a single schema and is case-sensitive, so it needs quotes.
+    // The parameter `schema` comes from Prisma. It names a single schema and is case-sensitive, so it needs
+    // quotes.
     if (plain == "schema" && value.find('"') == std::string::npos) {
       read_.for_driver.emplace_back(known->ours, '"' + value + '"');
       return std::nullopt;
@@ -118,7 +120,8 @@ class Reader {
 
   expected<DatabaseParameters, std::string> finish() {
     if (is_switched_on_ && mode_ < Tls::require) mode_ = Tls::verify_full;
-    // A certificate implies TLS. But for PostgreSQL, an explicit mode in the URL or in PGSSLMODE takes precedence.
+    // A certificate implies TLS. But for PostgreSQL, an explicit mode in the URL or in PGSSLMODE takes
+    // precedence.
     const bool has_mode = postgresql_ && (mode_ != Tls::unsaid || std::getenv("PGSSLMODE") != nullptr);
     if (has_certificate_ && !has_mode) mode_ = std::max(mode_, Tls::require);
     read_.chooses_tls = mode_ != Tls::unsaid;
@@ -146,8 +149,8 @@ class Reader {
     return std::nullopt;
   }
 
-  // Each of these parameters allows or forbids something insecure. Only forbidding it has an effect: the client need
-  // not make use of a permission.
+  // Each of these parameters allows or forbids something insecure. Only forbidding it has an effect: the
+  // client need not make use of a permission.
   ParseError take_check(const std::string& name, const std::string& value) {
     const auto truth = truth_of(value);
     if (!truth) return "must be true or false";
@@ -159,8 +162,8 @@ class Reader {
     return std::nullopt;
   }
 
-  // Timeouts are in seconds, except for MySQL's `connectTimeout` in JDBC and Node.js, and for the `timeout=5000` of Rails.
-  // Go appends a unit.
+  // Timeouts are in seconds, except for MySQL's `connectTimeout` in JDBC and Node.js, and for the
+  // `timeout=5000` of Rails. Go appends a unit.
   ParseError take_timeout(const std::string& name, std::string_view value) {
     const bool in_milliseconds = value.ends_with("ms") || (!postgresql_ && name == "connectTimeout") ||
                                  (name == "timeout" && parse_number(value, 3'600'000) > 3600U);

@@ -1,5 +1,5 @@
-// What the parameters in the URL of a database mean. Each client library has its own names for them, such as ssl-mode,
-// sslMode and SslMode. An unknown parameter or value is an error.
+// What the parameters in the URL of a database mean. Each client library has its own names for them, such as
+// ssl-mode, sslMode and SslMode. An unknown parameter or value is an error.
 #pragma once
 
 #include <chrono>

@@ -1,5 +1,5 @@
-// Parameters that say where the server is, and who logs in, are read here and not left to the client library. Otherwise
-// labels would name another server, and the same server could be listed twice.
+// Parameters that say where the server is, and who logs in, are read here and not left to the client library.
+// Otherwise labels would name another server, and the same server could be listed twice.
 #include "databases/url/database_url.h"
 
 #include <algorithm>
@@ -164,8 +164,8 @@ ParseError parse_server_url(std::string_view text, NodeUrl& url) {
   return std::nullopt;
 }
 
-// Returns the error for a relative path. Each working directory would have a file of its own, so two processes could
-// both get the lock. `path` is not decoded yet.
+// Returns the error for a relative path. Each working directory would have a file of its own, so two
+// processes could both get the lock. `path` is not decoded yet.
 ParseError relative(std::string_view path) {
   const auto plain = [](std::string_view text) {
     return std::all_of(text.begin(), text.end(), [](unsigned char c) {
@@ -208,7 +208,8 @@ ParseError parse_file_url(std::string_view text, NodeUrl& url) {
   return std::nullopt;
 }
 
-// Removes the scheme and its colon. JDBC writes jdbc: before the scheme, and SQLAlchemy appends +driver to it.
+// Removes the scheme and its colon. JDBC writes jdbc: before the scheme, and SQLAlchemy appends +driver to
+// it.
 std::optional<Transport> take_transport(std::string_view& text) {
   constexpr std::string_view kJdbc = "jdbc:";
   if (lower(text.substr(0, kJdbc.size())) == kJdbc) text.remove_prefix(kJdbc.size());
@@ -221,7 +222,8 @@ std::optional<Transport> take_transport(std::string_view& text) {
   if (!text.starts_with("//") || !std::all_of(scheme.begin(), scheme.end(), fits)) return std::nullopt;
   const std::string product = scheme.substr(0, scheme.find('+'));
   const std::string driver = scheme.substr(product.size());
-  // A suffix with one of these terms asks for a kind of connection, so it must not be ignored like a driver's name.
+  // A suffix with one of these terms asks for a kind of connection, so it must not be ignored like a driver's
+  // name.
   for (const char* meaning : {"ssl", "tls", "ssh", "srv", "unix"})
     if (driver.find(meaning) != std::string::npos) return std::nullopt;
   if (has_term("postgresql postgres postgis", product)) return Transport::postgresql;

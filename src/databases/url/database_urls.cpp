@@ -63,8 +63,8 @@ std::string as_mount_path(const std::filesystem::path& path) {
   return text + '/';
 }
 
-// Whether `local` may be on a mount that does not contain `absolute`. Containers that share such a volume would each
-// create a private file at the absolute path, and all get the same lock.
+// Whether `local` may be on a mount that does not contain `absolute`. Containers that share such a volume
+// would each create a private file at the absolute path, and all get the same lock.
 bool may_be_on_volume(const std::filesystem::path& local, const std::filesystem::path& absolute) {
   const std::string inside = as_mount_path(local);
   const std::string outside = as_mount_path(absolute);
@@ -76,8 +76,8 @@ bool may_be_on_volume(const std::filesystem::path& local, const std::filesystem:
   return false;
 }
 
-// Reports a URL such as sqlite:///app.db whose file does not exist and which probably means a relative path, unless the
-// absolute path works just as well.
+// Reports a URL such as sqlite:///app.db whose file does not exist and which probably means a relative path,
+// unless the absolute path works just as well.
 ParseError ambiguous_file(std::string_view text, const NodeUrl& url) {
   namespace fs = std::filesystem;
   constexpr std::string_view kScheme = "sqlite:";
@@ -113,16 +113,16 @@ void check_database(std::string_view text, const NodeUrl& url, const std::string
 
 void check_combination(const std::vector<NodeUrl>& urls, std::size_t nodes,
                        std::vector<std::string>& errors) {
-  // Each machine has an SQLite file of its own. If two machines counted their own files together with common nodes,
-  // both could have a majority.
+  // Each machine has an SQLite file of its own. If two machines counted their own files together with common
+  // nodes, both could have a majority.
   const auto files =
       static_cast<std::size_t>(std::ranges::count(urls, Transport::sqlite, &NodeUrl::transport));
   if (files > 0 && files < nodes)
     errors.emplace_back(
         "SQLite cannot be combined with other nodes, because each machine would use its own file; use SQLite "
         "alone or remove it from the node list");
-  // A server forgets the locks of its sessions when it restarts. With several nodes, a majority of them could each
-  // have forgotten a lock that its holder still counts on.
+  // A server forgets the locks of its sessions when it restarts. With several nodes, a majority of them could
+  // each have forgotten a lock that its holder still counts on.
   if (nodes > 1 && std::ranges::any_of(urls, &NodeUrl::session_locks))
     errors.emplace_back("lock=session supports only a single node; use lock=table for multiple nodes");
 }

@@ -1,5 +1,5 @@
-// Tells ThreadSanitizer about synchronization by atomics, which it cannot see if only the application is instrumented.
-// Without these hints, it reports a race for everything that one thread hands to another.
+// Tells ThreadSanitizer about synchronization by atomics, which it cannot see if only the application is
+// instrumented. Without these hints, it reports a race for everything that one thread hands to another.
 #pragma once
 
 // Null unless the process contains the sanitizer's runtime.

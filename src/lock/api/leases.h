@@ -1,5 +1,5 @@
-// The bookkeeping of leases, which the blocking and the asynchronous API share. A LeaseRecord is what a holder knows
-// about its lease. HeldLeases keeps the records up to date with what the client reports.
+// The bookkeeping of leases, which the blocking and the asynchronous API share. A LeaseRecord is what a
+// holder knows about its lease. HeldLeases keeps the records up to date with what the client reports.
 #pragma once
 
 #include <algorithm>
@@ -30,7 +30,8 @@ inline unexpected<Error> empty_lease() {
   return unexpected<Error>(Error{ErrorCode::lost, "the lease is empty", {}, {}});
 }
 
-// The caller allocates the record before the first request. It is freed when neither the holder nor the client uses it.
+// The caller allocates the record before the first request. It is freed when neither the holder nor the
+// client uses it.
 class LeaseRecord : public ListItem<LeaseRecord> {
  public:
   explicit LeaseRecord(LockName lock_name) : name(std::move(lock_name)) {}
@@ -43,11 +44,11 @@ class LeaseRecord : public ListItem<LeaseRecord> {
   // ---- for any thread
   std::stop_source lost;
   client::KeyFate keys;
-  // Set by release_now(), to free the lock at once. After a normal release, the nodes keep the lock until `min_hold` is
-  // over.
+  // Set by release_now(), to free the lock at once. After a normal release, the nodes keep the lock until
+  // `min_hold` is over.
   bool frees_at_once = false;
-  // Set when the holder gives up the lease. From then on, `lost` is not signalled. It needs no mutex, because in a child
-  // after fork, the copy of the mutex may be locked for ever.
+  // Set when the holder gives up the lease. From then on, `lost` is not signalled. It needs no mutex, because
+  // in a child after fork, the copy of the mutex may be locked for ever.
   std::atomic<bool> given_up = false;
 
   // 0 once the lease is over.
@@ -79,10 +80,12 @@ class LeaseRecord : public ListItem<LeaseRecord> {
   bool over_ = false;
 };
 
-// The granted leases that are not yet released, detached or lost. Only the thread that runs the loop may use it.
+// The granted leases that are not yet released, detached or lost. Only the thread that runs the loop may use
+// it.
 class HeldLeases {
  public:
-  // Returns the events to pass to Client::acquire(). After a loss, `on_lost` must see to LeaseRecord::tell_holder().
+  // Returns the events to pass to Client::acquire(). After a loss, `on_lost` must see to
+  // LeaseRecord::tell_holder().
   template <class Lease, class OnLost>
   client::LeaseEvents events_for(const std::shared_ptr<Lease>& lease, OnLost on_lost) {
     client::LeaseEvents events;
@@ -97,7 +100,8 @@ class HeldLeases {
   }
   // After close(), the lease is lost at once. The client releases its lock.
   void add(LeaseRecord& lease, client::Granted&& grant);
-  // Takes the result of an extension, and returns it. The nodes may have extended a lease that has ended since.
+  // Takes the result of an extension, and returns it. The nodes may have extended a lease that has ended
+  // since.
   static expected<core::Instant, Error> extend(LeaseRecord& lease, expected<core::Instant, Error> until);
   // Call this when the holder releases or detaches the lease.
   void remove(LeaseRecord& lease);
@@ -118,7 +122,8 @@ class HeldLeases {
 
 std::vector<std::string> names_of(const core::LockRequest& request);
 std::vector<Token> tokens_of(const LeaseRecord& lease);
-// Returns what another process needs to adopt each lock of the common lease `all`. Empties `names` and `tokens`.
+// Returns what another process needs to adopt each lock of the common lease `all`. Empties `names` and
+// `tokens`.
 std::vector<Detached> detach_each(const Detached& all, std::vector<std::string>& names,
                                   std::vector<Token>& tokens);
 

@@ -1,4 +1,5 @@
-// A list whose links are a part of its items, so that adding and removing allocate nothing. It does not own the items.
+// A list whose links are a part of its items, so that adding and removing allocate nothing. It does not own
+// the items.
 #pragma once
 
 namespace redlock::detail {

@@ -128,8 +128,8 @@ void Client::close() {
   sessions_.close();
   multi_.close();
   guard_.close();
-  // A closed client no longer verifies the nodes. So deliver the votes that wait for a verification now, as not
-  // counted.
+  // A closed client no longer verifies the nodes. So deliver the votes that wait for a verification now, as
+  // not counted.
   scheduler_.begin_later([this] { deliver_early_votes(false); });
 }
 
@@ -197,9 +197,9 @@ void Client::on_reply(core::Node node, RequestTag tag, core::Reply reply, std::s
   if (tag.machine == Machine::guest) return on_guest_reply(node, tag, reply, text);
   const bool is_extension = tag.machine == Machine::session && sessions_.holds(tag);
   const core::Reply checked = guard_.check_vote(node, reply, is_extension);
-  // Hold the vote back until a majority of the nodes is verified and has reported the list of voting nodes. That
-  // costs no time, since the client cannot win a lock earlier anyway. The vote was checked above, before it waits,
-  // because a later check would not show whether the node had forgotten locks when it voted.
+  // Hold the vote back until a majority of the nodes is verified and has reported the list of voting nodes.
+  // That costs no time, since the client cannot win a lock earlier anyway. The vote was checked above, before
+  // it waits, because a later check would not show whether the node had forgotten locks when it voted.
   if (guard_.must_wait(checked)) return early_votes_.push_back({node, tag, checked, {}});
   std::string why;
   if (!checked.counted && text.empty()) text = why = guard_.why_uncounted(node, checked.cause);
@@ -262,8 +262,8 @@ void Client::on_verified(core::Node node, const core::Verification* found) {
   }
   run_guard_commands();
   scheduler_.finish_event();
-  // Deliver the votes that on_reply() held back. If this verification failed, the next one may be a second away, so
-  // deliver them now as not counted.
+  // Deliver the votes that on_reply() held back. If this verification failed, the next one may be a second
+  // away, so deliver them now as not counted.
   const bool decided = !guard_.undecided();
   if (decided || found == nullptr) deliver_early_votes(decided);
 }

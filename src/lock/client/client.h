@@ -37,9 +37,10 @@ class Client {
   // Acquires a lock, or all of several locks or none (multi/multi_calls.h). `request` must be valid; see
   // core::make_request(). The client does not watch options.stop: the caller does, and calls cancel().
   //
-  // An adopted lease is taken over by extending its keys once on all nodes. It then works like any other, and keeps
-  // its fencing token. That call does not queue behind other callers of the same lock, because the lease already has
-  // the lock. Its callback may get these errors: lost, denied, too_slow, no_quorum, cancelled.
+  // An adopted lease is taken over by extending its keys once on all nodes. It then works like any other, and
+  // keeps its fencing token. That call does not queue behind other callers of the same lock, because the
+  // lease already has the lock. Its callback may get these errors: lost, denied, too_slow, no_quorum,
+  // cancelled.
   expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events);
   // Ends a call that has not got its lock yet: it fails with `cancelled`. Has no effect on a lease or an
   // invalid id.
@@ -67,10 +68,11 @@ class Client {
   // ---- for a guest (guest.h) ----
   // Registers the guest. There can be only one, and it must exist as long as the host passes events.
   Hosting admit(Guest& guest);
-  // Call this if a lock remains on the nodes for `time` although this client has no lease for it. Until then, the
-  // guard keeps verifying the nodes as if the client were in use.
+  // Call this if a lock remains on the nodes for `time` although this client has no lease for it. Until then,
+  // the guard keeps verifying the nodes as if the client were in use.
   void stay_in_use(core::Millis time);
-  // Call this right after acquire(). Unless `prefix` is 0, it replaces the first 32 bits of the call's tokens.
+  // Call this right after acquire(). Unless `prefix` is 0, it replaces the first 32 bits of the call's
+  // tokens.
   void set_token_prefix(CallId call, std::uint32_t prefix) { sessions_.set_token_prefix(call, prefix); }
   // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.
   // Returns its votes, or nothing if the lease is lost.
@@ -81,16 +83,16 @@ class Client {
   }
 
   // ---- events, from the host ----
-  // Returns the reply to a request that must not be sent, because this client could not count the vote and its key would
-  // only get in the way of others (rule I1).
+  // Returns the reply to a request that must not be sent, because this client could not count the vote and
+  // its key would only get in the way of others (rule I1).
   [[nodiscard]] std::optional<core::Reply> withheld(core::Node node, const core::Request& request) const;
   void on_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text);
   void on_identified(core::Node node, core::ServerId server) { guard_.on_identified(node, server); }
   // Delivers the answer to Host::verify(). `found` is null if the node did not answer.
   void on_verified(core::Node node, const core::Verification* found);
   void on_repaired(core::Node node, core::RepairResult result);
-  // Delivers the answer to Host::write_voters(): the list that the node has now. It is null if the node did not
-  // answer, or refused.
+  // Delivers the answer to Host::write_voters(): the list that the node has now. It is null if the node did
+  // not answer, or refused.
   void on_voters(core::Node node, const std::string* stored) { guard_.on_voters(node, stored); }
   // Delivers the answer to Host::read_clock(): only the times are set. It is null if the node did not answer.
   void on_clock_read(core::Node node, const core::Reading* reading);
@@ -103,8 +105,9 @@ class Client {
                     const core::Reading* reading);
   // Reports whether the client is now subscribed to hand-over messages of this node.
   void on_subscribed(core::Node node, bool listening);
-  // Reports that a deployment's only node has freed a lock early, as a database with lock=session does when the
-  // connection ends. If the client holds this lock, the lease is lost. `why` becomes part of the user's error.
+  // Reports that a deployment's only node has freed a lock early, as a database with lock=session does when
+  // the connection ends. If the client holds this lock, the lease is lost. `why` becomes part of the user's
+  // error.
   void on_lost(core::Node node, std::string_view key, Token token, std::string_view why);
   void on_node_up(core::Node node);
   void on_node_down(core::Node node);

@@ -1,5 +1,5 @@
-// The functions of Client for its *guest*: a higher layer, such as the agent, that sends its own requests on the
-// client's connections.
+// The functions of Client for its *guest*: a higher layer, such as the agent, that sends its own requests on
+// the client's connections.
 #include <string>
 
 #include "lock/client/client.h"

@@ -1,6 +1,6 @@
-// All that the parser and the validation of nodes need to know about databases. The linker chooses the definition:
-// databases/url/database_urls.cpp in the whole library, and no_databases.cpp in redlock::lock. It is a constant, so it
-// needs no registration and also works before main().
+// All that the parser and the validation of nodes need to know about databases. The linker chooses the
+// definition: databases/url/database_urls.cpp in the whole library, and no_databases.cpp in redlock::lock. It
+// is a constant, so it needs no registration and also works before main().
 #pragma once
 
 #include <cstddef>

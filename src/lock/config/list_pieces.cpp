@@ -16,7 +16,8 @@ bool is_quote(char c) {
   return c == '"' || c == '\'';
 }
 
-// If `text` begins with a quote, returns the position of the next one of that kind before a separator or the end.
+// If `text` begins with a quote, returns the position of the next one of that kind before a separator or the
+// end.
 std::size_t closing_quote(std::string_view text) {
   if (text.empty() || !is_quote(text.front())) return kNowhere;
   auto at = text.find(text.front(), 1);

@@ -1,5 +1,5 @@
-// Refuses database nodes in a program that links only redlock::lock. They must still be recognized: otherwise a part
-// of a password could be mistaken for a Redis host or parameter, and appear in a message.
+// Refuses database nodes in a program that links only redlock::lock. They must still be recognized: otherwise
+// a part of a password could be mistaken for a Redis host or parameter, and appear in a message.
 //
 // The definition is weak and has an object file of its own, which the whole library leaves out or overrides.
 #include <algorithm>
@@ -13,8 +13,8 @@ constexpr const char* kNotLinked =
     "this looks like a database, but redlock::lock supports only Redis; link redlock::redlock and the "
     "database's driver, such as redlock::postgresql";
 
-// Matches Key=value and user:password@tcp(host)/database. A Redis node has a comma or a slash before any '=', and a
-// comma or a scheme before its password.
+// Matches Key=value and user:password@tcp(host)/database. A Redis node has a comma or a slash before any '=',
+// and a comma or a scheme before its password.
 bool resembles_connection_string(std::string_view text) {
   if (text.find('=') < text.find_first_of(",/")) return true;
   const std::string padded = '@' + std::string(text);

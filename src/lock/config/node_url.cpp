@@ -1,5 +1,5 @@
-// Reads the URLs of Redis servers; database_urls.h covers those of databases. No error message quotes the URL: if
-// it cannot be read, any part of it may be the password.
+// Reads the URLs of Redis servers; database_urls.h covers those of databases. No error message quotes the
+// URL: if it cannot be read, any part of it may be the password.
 #include "redlock/node_url.h"
 
 #include <algorithm>

@@ -46,8 +46,9 @@ bool goes_on_with_schemas(std::string_view list, std::size_t comma) {
          std::isalpha(static_cast<unsigned char>(list[comma + 1])) != 0;
 }
 
-// Whether this comma lies within the value of a parameter such as password. A host without a scheme cannot follow such a
-// URL. But a mistake must stay an error, so the text after the comma must look neither like a node nor like an option.
+// Whether this comma lies within the value of a parameter such as password. A host without a scheme cannot
+// follow such a URL. But a mistake must stay an error, so the text after the comma must look neither like a
+// node nor like an option.
 bool goes_on_with_password(std::string_view list, std::size_t comma) {
   const auto url = list.substr(0, comma);
   const auto name = url.find_last_of("?&");
@@ -120,10 +121,10 @@ std::size_t end_of_word(std::string_view text, std::size_t from) {
   return std::min(text.find_first_of(kSeparators, from), text.size());
 }
 
-// Returns the length of the first entry of `text`. A password may contain separators, so a URL ends at the first
-// separator at which it is valid; quotes within a word are tried as separators last. It never extends into the next
-// word with "://", which no password contains. If no length gives a valid URL, the entry extends to the last '@', or
-// over a list of hosts, so that the error is about the whole URL.
+// Returns the length of the first entry of `text`. A password may contain separators, so a URL ends at the
+// first separator at which it is valid; quotes within a word are tried as separators last. It never extends
+// into the next word with "://", which no password contains. If no length gives a valid URL, the entry
+// extends to the last '@', or over a list of hosts, so that the error is about the whole URL.
 std::size_t end_of_entry(std::string_view text) {
   const std::size_t word = end_of_word(text, 0);
   const std::size_t scheme = text.substr(0, word).find("://");
@@ -152,9 +153,9 @@ bool has_empty_quotes(std::string_view text, std::size_t from, std::size_t to) {
   return false;
 }
 
-// Splits `text` at semicolons, spaces and quotes, and appends the parts to `entries`. An empty entry next to a
-// semicolon is kept: it may come from a variable that was not set. Returns the position of the first comma that is part
-// of no entry, or the end of the text.
+// Splits `text` at semicolons, spaces and quotes, and appends the parts to `entries`. An empty entry next to
+// a semicolon is kept: it may come from a variable that was not set. Returns the position of the first comma
+// that is part of no entry, or the end of the text.
 std::size_t split_at_others(std::string_view text, std::vector<ListEntry>& entries) {
   std::size_t at = 0;
   for (bool is_last = false; !is_last;) {
@@ -171,8 +172,8 @@ std::size_t split_at_others(std::string_view text, std::vector<ListEntry>& entri
   return at;
 }
 
-// If `url` has a comma before which it is already a valid URL, writes the commas from there on as %2C. So it stays one
-// URL if it is split again without its quotes.
+// If `url` has a comma before which it is already a valid URL, writes the commas from there on as %2C. So it
+// stays one URL if it is split again without its quotes.
 std::string unambiguous(std::string url) {
   const auto end = end_of_first(url);
   if (!is_url(std::string_view(url).substr(0, end))) return url;
@@ -192,7 +193,8 @@ std::size_t joined(const std::vector<std::string_view>& parts, std::size_t first
     (url += ',') += parts[i];
     const auto read = parse_node_url(without_quotes(url));
     if (!read) continue;
-    // An empty entry or another URL must not become part of a path. That would name another file, with other locks.
+    // An empty entry or another URL must not become part of a path. That would name another file, with other
+    // locks.
     const auto last = without_quotes(parts[i]);
     const auto& path = read->path.empty() ? read->database_name : read->path;
     if (path.find(',') != std::string::npos && (last.empty() || is_url(last))) return 0;

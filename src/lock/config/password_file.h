@@ -10,8 +10,8 @@
 
 namespace redlock::options {
 
-// The CLI's credentials provider returns this while a password file is missing. The client then connects without a
-// password. An empty one cannot serve that purpose, because it is reported as the provider's error.
+// The CLI's credentials provider returns this while a password file is missing. The client then connects
+// without a password. An empty one cannot serve that purpose, because it is reported as the provider's error.
 inline constexpr std::string_view kNoPassword{"\0", 1};
 
 // Returns why `path` cannot be read as a regular file, or nothing if it can.

@@ -1,5 +1,5 @@
-// The names of the parameters of StackExchange.Redis, redis-py, ioredis, go-redis, Lettuce, Jedis, Predis, phpredis,
-// redis-rb and redis-rs, by their meaning.
+// The names of the parameters of StackExchange.Redis, redis-py, ioredis, go-redis, Lettuce, Jedis, Predis,
+// phpredis, redis-rb and redis-rs, by their meaning.
 #pragma once
 
 #include <cstdint>
@@ -55,14 +55,16 @@ inline constexpr KnownParameter kKnownParameters[] = {
     {Meaning::protocol, "protocol"},
     {Meaning::provider, "defaults"},
 
-    // The ttl of a lock decides how long the client waits for a reply, and the call decides how long it tries.
+    // The ttl of a lock decides how long the client waits for a reply, and the call decides how long it
+    // tries.
     {Meaning::no_effect,
      "timeout synctimeout asynctimeout responsetimeout sockettimeout commandtimeout readtimeout writetimeout "
      "readwritetimeout abortconnect connectretry retryontimeout retryonerror retryinterval maxretries "
      "maxretriesperrequest minretrybackoff maxretrybackoff dialerretries dialerretrytimeout "
      "reconnectattempts "
      "maxredirects failingtimeoutseconds"},
-    // The client has no pool. It keeps one connection to each node, checks it, and tries all addresses of a name.
+    // The client has no pool. It keeps one connection to each node, checks it, and tries all addresses of a
+    // name.
     {Meaning::no_effect,
      "maxconnections poolsize poolfifo pooltimeout minidleconns maxidleconns maxactiveconns "
      "maxconcurrentdials "

@@ -162,7 +162,8 @@ class RedisReader {
     return std::nullopt;
   }
 
-  // The client checks a certificate and its name together. If the parameters ask for one of them, it checks both.
+  // The client checks a certificate and its name together. If the parameters ask for one of them, it checks
+  // both.
   ParseError take_check(Meaning meaning, std::string_view name, const std::string& value) {
     const std::string plain = plain_name(value);
     auto on = truth_of(plain);
@@ -184,7 +185,8 @@ class RedisReader {
     return std::nullopt;
   }
 
-  // The value is a set such as Tls12|Tls13, or its number in .NET's SslProtocols. None leaves the choice to the system.
+  // The value is a set such as Tls12|Tls13, or its number in .NET's SslProtocols. None leaves the choice to
+  // the system.
   ParseError take_tls_versions(std::string_view name, std::string versions) {
     constexpr std::uint32_t kTls12 = 3072;
     const auto flags = parse_number(versions, UINT16_MAX);
@@ -223,8 +225,8 @@ bool runs_into_next_node(std::string_view password) {
          next.port != 0;
 }
 
-// A connection string cannot escape anything, so its names may contain spaces and slashes: name=Order Service. Text that
-// looks like the next node or parameter is still refused.
+// A connection string cannot escape anything, so its names may contain spaces and slashes: name=Order
+// Service. Text that looks like the next node or parameter is still refused.
 bool is_free_text(const Parameter& parameter) {
   const std::string_view value = parameter.value;
   const bool may_end_with_node =
@@ -233,8 +235,9 @@ bool is_free_text(const Parameter& parameter) {
          value.find_first_of("=;\"'\t\r\n") == std::string_view::npos && !may_end_with_node;
 }
 
-// After a wrong separator, a value has the next node or parameter in it. If the value is ignored, the client would
-// silently use other nodes, another database, or no TLS. Returns the text that follows the parameter's name in the error.
+// After a wrong separator, a value has the next node or parameter in it. If the value is ignored, the client
+// would silently use other nodes, another database, or no TLS. Returns the text that follows the parameter's
+// name in the error.
 ParseError swallows_more(const KnownParameter& known, const Parameter& parameter) {
   const auto has = [&](std::string_view any) {
     return parameter.value.find_first_of(any) != std::string_view::npos;

@@ -1,5 +1,5 @@
-// What the parameters of other Redis clients mean, in a URL or in a connection string. Each is honoured, refused, or
-// known to have no effect on locks. docs/reference/urls.md lists them.
+// What the parameters of other Redis clients mean, in a URL or in a connection string. Each is honoured,
+// refused, or known to have no effect on locks. docs/reference/urls.md lists them.
 //
 // TLS files and the connect timeout belong to the whole client. What a node asks of them is kept in
 // NodeUrl::parameters.

@@ -1,6 +1,6 @@
-// The grammar is that of ConfigurationOptions.Parse(): commas separate the parts, a key ends at the first '=' and has
-// any case, spaces around keys and values do not count, and nothing can be escaped. This file is stricter where the
-// rest of a password, or another node, could be taken for a host or a value.
+// The grammar is that of ConfigurationOptions.Parse(): commas separate the parts, a key ends at the first '='
+// and has any case, spaces around keys and values do not count, and nothing can be escaped. This file is
+// stricter where the rest of a password, or another node, could be taken for a host or a value.
 #include "lock/config/redis_string.h"
 
 #include <algorithm>
@@ -17,8 +17,8 @@ namespace {
 
 constexpr std::uint16_t kPortWithTls = 6380;
 
-// For Azure's hosts, StackExchange.Redis uses TLS unless the string has the key ssl: for Azure Managed Redis always, and
-// for Azure Cache for Redis on port 6380. The key defaults names the service for other hosts.
+// For Azure's hosts, StackExchange.Redis uses TLS unless the string has the key ssl: for Azure Managed Redis
+// always, and for Azure Cache for Redis on port 6380. The key defaults names the service for other hosts.
 constexpr std::string_view kAzureManaged[] = {".redis.azure.net",         ".redis.chinacloudapi.cn",
                                               ".redis.usgovcloudapi.net", ".redis.sovcloud-api.de",
                                               ".redis.sovcloud-api.fr",   ".redisenterprise.cache.azure.net"};
@@ -91,7 +91,8 @@ ParseError read_host(std::string_view host, NodeUrl::Endpoint& out) {
   return parse_endpoint(host, out);
 }
 
-// Sentinels and sockets are written as a URL, so that its parser checks them. A single host without a port gets port 0.
+// Sentinels and sockets are written as a URL, so that its parser checks them. A single host without a port
+// gets port 0.
 ParseError read_address(const StringParts& parts, std::string_view master, NodeUrl& url) {
   std::string text;
   if (!master.empty()) {
@@ -125,8 +126,8 @@ ParseError read_address(const StringParts& parts, std::string_view master, NodeU
   return std::nullopt;
 }
 
-// The Sentinels get the master's login, unless they have their own. With the user "default", a Sentinel without a
-// password accepts any.
+// The Sentinels get the master's login, unless they have their own. With the user "default", a Sentinel
+// without a password accepts any.
 void set_sentinel_login(std::optional<std::string_view> user, std::string_view password, NodeUrl& url) {
   url.sentinel_password = password;
   url.has_sentinel_password = !url.sentinel_password.empty();

@@ -1,5 +1,6 @@
-// Reads the connection strings of the .NET library StackExchange.Redis, such as host:6379,password=x,ssl=true. One
-// string is one node: a server, or with serviceName the master that some Sentinels name.
+// Reads the connection strings of the .NET library StackExchange.Redis, such as
+// host:6379,password=x,ssl=true. One string is one node: a server, or with serviceName the master that some
+// Sentinels name.
 #pragma once
 
 #include <string>
@@ -15,8 +16,8 @@ namespace redlock::options {
 inline constexpr std::string_view kSeveralStrings =
     "in a list of nodes, put each connection string in quotes or on a line of its own";
 
-// Whether the text has the form of such a string: a host, and after some comma a key with '='. Hosts alone are no
-// connection string, since host1,host2 is a list of two nodes.
+// Whether the text has the form of such a string: a host, and after some comma a key with '='. Hosts alone
+// are no connection string, since host1,host2 is a list of two nodes.
 bool is_redis_string(std::string_view text);
 
 // Whether the text begins with a key and '='.

@@ -24,7 +24,8 @@ std::optional<std::string> to_utf8(std::string_view bytes, const char* encoding)
   return whole ? std::optional(std::move(text)) : std::nullopt;
 }
 
-// glibc loads its UTF-16 converter from a module, which the static binary and minimal images lack. UCS-4 is built in.
+// glibc loads its UTF-16 converter from a module, which the static binary and minimal images lack. UCS-4 is
+// built in.
 std::optional<std::string> from_utf16(std::string_view bytes, std::endian order) {
   if (bytes.size() % 2 != 0) return std::nullopt;
   const auto next_unit = [&]() -> char32_t {

@@ -2,8 +2,8 @@
 // an Acquisition (acquisition.h) until the lock is won, then a HeldLease (held_lease.h) until the lease is
 // released or lost. The session passes each event to the current machine.
 //
-// The *driver*, lock/client/calls/sessions.h, sends the events and carries out the actions. A *round* is one request to
-// every node, with the answers. T0 is the time just before the first request is sent.
+// The *driver*, lock/client/calls/sessions.h, sends the events and carries out the actions. A *round* is one
+// request to every node, with the answers. T0 is the time just before the first request is sent.
 #pragma once
 
 #include <cstdint>
@@ -98,8 +98,8 @@ class Session {
     return lease() ? lease()->extension() : acquisition()->extension();
   }
 
-  // Visits every field that affects a decision. The state search (docs/internals/simulation.md) uses this to hash
-  // states and to shift their times.
+  // Visits every field that affects a decision. The state search (docs/internals/simulation.md) uses this to
+  // hash states and to shift their times.
   template <class V>
   void visit(V&& v) {
     const Phase now = phase();

@@ -63,8 +63,8 @@ std::optional<Error> tls_error(const ClientOptions& options, const std::vector<N
   return std::nullopt;
 }
 
-// Returns the host, program and process id that holder notes show. They are those of this process, unless the options
-// name another one on whose behalf the client works.
+// Returns the host, program and process id that holder notes show. They are those of this process, unless the
+// options name another one on whose behalf the client works.
 std::string identity_of(const HolderIdentity& holder, const std::string& host) {
   return core::holder_identity(holder.host.empty() ? host : holder.host,
                                holder.program.empty() ? os::program_name() : holder.program,
@@ -100,8 +100,8 @@ expected<Configuration, Error> configure(const ClientOptions& options, bool admi
   made.client.machine = os::machine_name();
   made.client.prefix = options.prefix;
   made.client.max_ttl = options.max_ttl;
-  // The guard detects nodes that may have forgotten locks. Session locks need none: they end with their connection, so
-  // the client knows when they are lost.
+  // The guard detects nodes that may have forgotten locks. Session locks need none: they end with their
+  // connection, so the client knows when they are lost.
   const bool guarded = options.guard.enabled && !made.client.session_locks;
   made.host.guarded = guarded;
   made.host.deployment = options.guard.deployment;
@@ -115,8 +115,8 @@ expected<Configuration, Error> configure(const ClientOptions& options, bool admi
   made.client.log_level = options.log_level;
   made.client.observer = options.observer;
   if (!made.client.session_locks) made.client.holder = identity_of(options.holder, made.client.machine);
-  // A client that works for another program, as in `redlock run`, has few locks, and people may ask at once who holds
-  // them. So it stores the holder's note with the grant, and not only with the first extension.
+  // A client that works for another program, as in `redlock run`, has few locks, and people may ask at once
+  // who holds them. So it stores the holder's note with the grant, and not only with the first extension.
   if (!options.holder.program.empty()) made.client.early_notes = 16;
   made.drain_limit =
       std::min({2 * options.min_node_timeout, core::Millis{options.max_ttl / 4}, core::Millis{1000}});

@@ -1,5 +1,5 @@
-// If a handle is still open when finish() closes the loop, the library has a bug. The process then ends, since the leak
-// would otherwise go unnoticed.
+// If a handle is still open when finish() closes the loop, the library has a bug. The process then ends,
+// since the leak would otherwise go unnoticed.
 #include "lock/net/engine.h"
 
 #include <algorithm>
@@ -51,8 +51,8 @@ Engine::~Engine() {
 
 bool Engine::run_until(const std::function<bool()>& over, std::optional<core::Millis> limit) {
   limit_passed_ = false;
-  // libuv counts the time until a timer is due from the time that the loop has cached. If the loop has not run for a
-  // while, that time is old. New timers would then fire too early, and others too late.
+  // libuv counts the time until a timer is due from the time that the loop has cached. If the loop has not
+  // run for a while, that time is old. New timers would then fire too early, and others too late.
   uv_update_time(&loop_);
   if (limit) {
     const auto on_limit = [](uv_timer_t* timer) noexcept {
@@ -90,8 +90,8 @@ void Engine::finish() {
   uv_run(&loop_, UV_RUN_DEFAULT);
   open_ = false;
 #ifdef __SANITIZE_THREAD__
-  // libuv closes these by a system call that ThreadSanitizer does not see. It would report a race as soon as another
-  // thread gets one of their numbers.
+  // libuv closes these by a system call that ThreadSanitizer does not see. It would report a race as soon as
+  // another thread gets one of their numbers.
   for (const int descriptor :
        {loop_.backend_fd, loop_.signal_pipefd[0], loop_.signal_pipefd[1], loop_.async_io_watcher.fd})
     __sanitizer_syscall_pre_impl_close(descriptor);

@@ -23,8 +23,8 @@ class Engine {
   // A client that only reads creates no database file and no table.
   enum class Purpose : std::uint8_t { locks, administration, reading };
 
-  // Checks the options. Nothing connects before host().start(). The error is `invalid`, or `overloaded` if the system has no
-  // file descriptor left for a loop.
+  // Checks the options. Nothing connects before host().start(). The error is `invalid`, or `overloaded` if
+  // the system has no file descriptor left for a loop.
   static expected<std::unique_ptr<Engine>, Error> create(const ClientOptions& options,
                                                          Purpose purpose = Purpose::locks);
   // If finish() was not called, the destructor ends the client without waiting for answers of the nodes. So

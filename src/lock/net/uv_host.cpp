@@ -18,13 +18,13 @@ namespace redlock::net {
 namespace {
 
 constexpr std::uint64_t kCheckEveryMs = 5;
-// A client that ends measures how long the nodes have confirmed nothing. One tick of its timer adds at most this much:
-// a longer gap means that our loop was busy, not that the nodes were silent.
+// A client that ends measures how long the nodes have confirmed nothing. One tick of its timer adds at most
+// this much: a longer gap means that our loop was busy, not that the nodes were silent.
 constexpr core::Micros kMaxPerCheck{2 * 1000 * kCheckEveryMs};
 // The limit even if the nodes go on confirming removals.
 constexpr core::Micros kMaxDrain{10000000};
-// How long a client that ends may go on deleting a database's old rows. Without this time, nobody would delete them if
-// all clients are short jobs.
+// How long a client that ends may go on deleting a database's old rows. Without this time, nobody would
+// delete them if all clients are short jobs.
 constexpr core::Micros kMaxCleaning{1000000};
 
 }  // namespace
@@ -113,9 +113,9 @@ void UvHost::drain(End end, std::optional<core::Millis> limit) {
       0, kCheckEveryMs);
 }
 
-// quiet() is not enough: it is true once a majority has answered the releases. The other nodes may not have got theirs
-// yet, so their links must be idle as well. A node that was never connected does not delay the end if its unsent
-// requests would together leave it unchanged.
+// quiet() is not enough: it is true once a majority has answered the releases. The other nodes may not have
+// got theirs yet, so their links must be idle as well. A node that was never connected does not delay the end
+// if its unsent requests would together leave it unchanged.
 void UvHost::check_drained() {
   if (!drain_) return;
   for (auto& node : nodes_) node->drop_needless();

@@ -1,16 +1,16 @@
-// A client::Client on a libuv loop, which the library or the user runs. The host has the connections, timers and clocks
-// that the client uses. Only the loop's thread may use it.
+// A client::Client on a libuv loop, which the library or the user runs. The host has the connections, timers
+// and clocks that the client uses. Only the loop's thread may use it.
 //
 // It always shuts down in these steps:
 //
 //   1. The owner ends its leases, so that their holders know that they lost the locks, and calls drain().
 //      This comes first, since other clients can get the locks after the releases.
 //   2. The client answers the callers that wait for a lock, and sends the releases.
-//   3. The nodes have a limited time to answer. That time starts again whenever they confirm the removal of a key,
-//      so that even thousands of locks are released.
+//   3. The nodes have a limited time to answer. That time starts again whenever they confirm the removal of a
+//      key, so that even thousands of locks are released.
 //   4. If too few nodes have answered, some callers still wait for a result. The owner answers them now.
-//   5. Connections and timers close. With the last handle, the client is destroyed. libuv uses the host's memory
-//      until then.
+//   5. Connections and timers close. With the last handle, the client is destroyed. libuv uses the host's
+//      memory until then.
 #pragma once
 
 #include <uv.h>
@@ -49,8 +49,8 @@ class UvHost final : public client::Host {
   void start(const std::vector<std::string>& warnings = {});
   // Returns true if the client is connected to all nodes.
   [[nodiscard]] bool connected() const;
-  // Sends commands, as RESP, to a Redis server. `done` is called exactly once, with all replies. Like other requests,
-  // the commands wait for the first connection, and `timeout` runs from the moment they are sent.
+  // Sends commands, as RESP, to a Redis server. `done` is called exactly once, with all replies. Like other
+  // requests, the commands wait for the first connection, and `timeout` runs from the moment they are sent.
   void raw(core::Node node, const std::string& resp, int replies, core::Micros timeout,
            std::function<void(RawAnswer)> done);
 
@@ -65,7 +65,8 @@ class UvHost final : public client::Host {
   // milliseconds. An owner that runs the loop itself also calls it after each iteration, so as not to wait
   // for the timer. Never call it from inside a callback of the client.
   void check_drained();
-  // Does only step 5. Use it for a client that has nothing to release. Requests without an answer never get one.
+  // Does only step 5. Use it for a client that has nothing to release. Requests without an answer never get
+  // one.
   void close();
   [[nodiscard]] bool is_closed() const { return client_ == nullptr; }
 

@@ -1,5 +1,5 @@
-// No other file reads the clocks for leases, timeouts and fencing tokens. Linux needs no system call for that, so each
-// reading takes only about 20 ns.
+// No other file reads the clocks for leases, timeouts and fencing tokens. Linux needs no system call for
+// that, so each reading takes only about 20 ns.
 #include "lock/os/clocks.h"
 
 #include <time.h>

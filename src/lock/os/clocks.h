@@ -1,5 +1,5 @@
-// Three clocks. read_clocks() measures the validity of leases. transport_clock() measures the timeouts, pauses
-// and round trips of connections. wall_clock() has the time of day.
+// Three clocks. read_clocks() measures the validity of leases. transport_clock() measures the timeouts,
+// pauses and round trips of connections. wall_clock() has the time of day.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// A file descriptor that any thread can make readable, to wake an event loop. Unlike a uv_async_t, it may be signalled
-// after the loop has been closed.
+// A file descriptor that any thread can make readable, to wake an event loop. Unlike a uv_async_t, it may be
+// signalled after the loop has been closed.
 #pragma once
 
 #include <sys/eventfd.h>

@@ -1,5 +1,5 @@
-// The two operations of a futex: a thread sleeps as long as a number has a given value, and another thread changes
-// the number and wakes it.
+// The two operations of a futex: a thread sleeps as long as a number has a given value, and another thread
+// changes the number and wakes it.
 #pragma once
 
 #include <linux/futex.h>
@@ -17,8 +17,8 @@ namespace redlock::os {
 
 static_assert(sizeof(std::atomic<int>) == sizeof(int) && std::atomic<int>::is_always_lock_free);
 
-// Sleeps if `number` is `seen`. May return too early: after a signal, or after a wake-up for another object that was
-// at the same address. `bits` limits who can wake the thread.
+// Sleeps if `number` is `seen`. May return too early: after a signal, or after a wake-up for another object
+// that was at the same address. `bits` limits who can wake the thread.
 inline void futex_wait(std::atomic<int>& number, int seen,
                        std::uint32_t bits = FUTEX_BITSET_MATCH_ANY) noexcept {
   ::syscall(SYS_futex, &number, FUTEX_WAIT_BITSET_PRIVATE, seen, nullptr, nullptr, bits);

@@ -89,9 +89,10 @@ bool sleeps(long thread) {
                          std::string_view::npos;
 }
 
-// Before and after it waits for a name server, getaddrinfo() holds locks of the C library. In a child they would stay
-// locked for ever. So a fork waits until each look-up has ended, or sleeps and is unlikely to wake at this moment. A
-// thread may also sleep because it waits for another one's lock, so all must be asleep in two checks in a row.
+// Before and after it waits for a name server, getaddrinfo() holds locks of the C library. In a child they
+// would stay locked for ever. So a fork waits until each look-up has ended, or sleeps and is unlikely to wake
+// at this moment. A thread may also sleep because it waits for another one's lock, so all must be asleep in
+// two checks in a row.
 void before_fork() {
   ::pthread_mutex_lock(&table_mutex);
   const auto& running = LockedTable::table().running;
@@ -149,8 +150,8 @@ void answer(Caller& caller, Found found) {
 
 void serve(const std::string& host) {
 #ifdef __GLIBC__
-  // In a forked child, a new thread may inherit the resolver state of one of the parent's threads, with its socket. The
-  // parent could then read this thread's answer.
+  // In a forked child, a new thread may inherit the resolver state of one of the parent's threads, with its
+  // socket. The parent could then read this thread's answer.
   _res = {};
 #endif
   std::atomic<long>& thread = LockedTable()->running[host].begin();

@@ -7,9 +7,9 @@
 
 namespace redlock::os {
 
-// Every call of the library checks the id, several times per lock: after a fork, the child must not touch connections
-// and locks that its parent still uses. Returns the same as getpid(), but without a system call: the id is cached in memory that the kernel clears
-// in every child.
+// Every call of the library checks the id, several times per lock: after a fork, the child must not touch
+// connections and locks that its parent still uses. Returns the same as getpid(), but without a system call:
+// the id is cached in memory that the kernel clears in every child.
 pid_t process_id() noexcept;
 std::string program_name();
 std::string machine_name();

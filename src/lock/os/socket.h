@@ -1,4 +1,5 @@
-// The system calls for a client's non-blocking sockets. Errors are returned as libuv's error numbers, which are negative.
+// The system calls for a client's non-blocking sockets. Errors are returned as libuv's error numbers, which
+// are negative.
 #pragma once
 
 #include <sys/socket.h>

@@ -48,8 +48,9 @@ void append_command(std::string& out, const std::vector<std::string_view>& argum
 
 // ---- replies ---------------------------------------------------------------------------------------------
 
-// One reply from a server. RESP3 types other than push messages are converted to RESP2: a map becomes an array of twice
-// its length, a set an array, a verbatim string a plain one, a double or a big number a status, and a boolean 1 or 0.
+// One reply from a server. RESP3 types other than push messages are converted to RESP2: a map becomes an
+// array of twice its length, a set an array, a verbatim string a plain one, a double or a big number a
+// status, and a boolean 1 or 0.
 struct Value {
   enum class Type : std::uint8_t {
     nil,

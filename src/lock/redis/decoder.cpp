@@ -1,5 +1,5 @@
-// ReplyScanner finds a complete reply within the limits, and hiredis parses it. Nearly all replies are short. They cost
-// no allocation if the caller passes the same Value each time.
+// ReplyScanner finds a complete reply within the limits, and hiredis parses it. Nearly all replies are short.
+// They cost no allocation if the caller passes the same Value each time.
 #include <utility>
 
 #include "lock/redis/codec.h"

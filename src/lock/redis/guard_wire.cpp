@@ -1,5 +1,5 @@
-// The server is not trusted, so every field is checked. If a field in a guard check is wrong, the votes that came with
-// the check do not count.
+// The server is not trusted, so every field is checked. If a field in a guard check is wrong, the votes that
+// came with the check do not count.
 #include "lock/redis/guard_wire.h"
 
 #include <algorithm>
@@ -20,8 +20,8 @@ std::string hex(const core::ServerId& id) {
 }
 
 // Returns the value of one line of INFO. `name` is "\n", the line's name and ":". `place` remembers where the
-// line was in this server's last reply, and it is nearly always still there. Otherwise the search begins a little
-// earlier, since the text before the line may be shorter now.
+// line was in this server's last reply, and it is nearly always still there. Otherwise the search begins a
+// little earlier, since the text before the line may be shorter now.
 std::string_view info_line(std::string_view info, std::string_view name, std::size_t& place) {
   constexpr std::size_t kSlack = 40;
   const bool is_in_place = place < info.size() && info.substr(place).starts_with(name);
@@ -53,8 +53,8 @@ void read_migrations(std::string_view stats, std::size_t& place, core::Migration
                          stats.find("errorstat_ERRORSTATS_", errors) != std::string_view::npos;
 }
 
-// Azure Cache for Redis shows the real server, but no more than its role of the replication. Proxies that answer for
-// a server, and so hide its failovers, lack the replication id too, but have other lines.
+// Azure Cache for Redis shows the real server, but no more than its role of the replication. Proxies that
+// answer for a server, and so hide its failovers, lack the replication id too, but have other lines.
 bool shows_only_role(std::string_view info) {
   constexpr std::string_view kHead = "# Replication\r\nrole:";
   const auto head = info.find(kHead);
@@ -101,8 +101,8 @@ bool text_or_nil(const Value& value) {
   return value.type == Value::Type::bulk || value.type == Value::Type::nil;
 }
 
-// For a server with a `volatile-*` policy. Before version 7, the errors of scripts are not counted; nor are they on a
-// server that has seen too many kinds of errors.
+// For a server with a `volatile-*` policy. Before version 7, the errors of scripts are not counted; nor are
+// they on a server that has seen too many kinds of errors.
 void read_receipts(std::string_view server, std::string_view errors, core::Verification& found) {
   const bool keeps_receipts = version_numbers(info_field(server, "redis_version"))[0] >= 7 &&
                               errors.starts_with("# Errorstats") &&

@@ -1,6 +1,6 @@
-// The guard's commands, and how to read the replies to them. lock/core/guard/guard_facts.h explains what they mean. Each
-// write that asks a node for votes ends with a *check*: commands that read whether the node may have
-// forgotten locks.
+// The guard's commands, and how to read the replies to them. lock/core/guard/guard_facts.h explains what they
+// mean. Each write that asks a node for votes ends with a *check*: commands that read whether the node may
+// have forgotten locks.
 #pragma once
 
 #include <array>
@@ -76,7 +76,7 @@ std::vector<std::uint32_t> receipted_spaces(std::string_view errors);
 // The caller must set `receipt.space` in the result.
 std::optional<core::Verification> read_verification(const Value* values);
 
-// ---- repairing ---------------------------------------------------------------------------------------------
+// ---- repairing -------------------------------------------------------------------------------------------
 
 // Appends the script that carries out `order`: it makes the node settle, or only replaces its mark. The
 // script has one reply. It leaves a mark with other deployment settings unchanged, unless `reconfigure` is

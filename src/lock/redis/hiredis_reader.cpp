@@ -8,8 +8,8 @@
 namespace redlock::redis {
 namespace {
 
-// Resets and returns the Value that hiredis is reading: the caller's, or an item of an array. hiredis passes the address
-// of an array back as `parent->obj`.
+// Resets and returns the Value that hiredis is reading: the caller's, or an item of an array. hiredis passes
+// the address of an array back as `parent->obj`.
 Value& value_for(const redisReadTask* task, Value::Type type) {
   Value& value = task->parent == nullptr
                      ? *static_cast<Value*>(task->privdata)
@@ -60,8 +60,8 @@ constinit redisReplyObjectFunctions callbacks = [] {
   return functions;
 }();
 
-// hiredis has no function that returns its version, but only 1.x accepts RESP3's null. A reader without callbacks uses
-// none of the structures whose layouts differ.
+// hiredis has no function that returns its version, but only 1.x accepts RESP3's null. A reader without
+// callbacks uses none of the structures whose layouts differ.
 bool loaded_hiredis_is_1() {
   constexpr std::string_view kNull = "_\r\n";
   redisReader* reader = redisReaderCreateWithFunctions(nullptr);

@@ -1,4 +1,5 @@
-// The commands that store, extend and delete the note that says who holds a lock (lock/core/messages/holder_note.h).
+// The commands that store, extend and delete the note that says who holds a lock
+// (lock/core/messages/holder_note.h).
 #pragma once
 
 #include <string>

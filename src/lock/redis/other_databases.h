@@ -1,5 +1,5 @@
-// Detects that clients of one deployment use different database numbers on a server. Each database has its own keys, so
-// such clients do not exclude each other.
+// Detects that clients of one deployment use different database numbers on a server. Each database has its
+// own keys, so such clients do not exclude each other.
 #pragma once
 
 #include <cstdint>

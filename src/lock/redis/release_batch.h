@@ -1,4 +1,5 @@
-// Encodes a batch of releases (lock/core/messages/batch.h) as one call of release_batch.lua, and reads its reply.
+// Encodes a batch of releases (lock/core/messages/batch.h) as one call of release_batch.lua, and reads its
+// reply.
 #pragma once
 
 #include <array>
@@ -26,8 +27,8 @@ class ReleaseBatch {
   std::size_t size_ = 0;
 };
 
-// What release.lua would have returned for each request. An empty result means that the request must be repeated alone, so
-// that an error affects only the key that causes it.
+// What release.lua would have returned for each request. An empty result means that the request must be
+// repeated alone, so that an error affects only the key that causes it.
 using BatchResults = std::array<std::optional<int>, core::kMaxBatch>;
 
 // Returns nothing if `reply` cannot be the reply to a batch of this size.

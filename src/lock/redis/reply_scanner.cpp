@@ -1,5 +1,6 @@
-// The scanner accepts everything that Redis sends after HELLO 3, the command that turns on RESP3. RESP3 has more types
-// (blob errors, attributes, streamed strings). These are refused, since no release of Redis has sent them.
+// The scanner accepts everything that Redis sends after HELLO 3, the command that turns on RESP3. RESP3 has
+// more types (blob errors, attributes, streamed strings). These are refused, since no release of Redis has
+// sent them.
 #include "lock/redis/reply_scanner.h"
 
 #include <algorithm>
@@ -35,8 +36,8 @@ std::optional<std::uint64_t> parse_length(std::string_view digits) {
   return length;
 }
 
-// Returns where the line ends, or the size of `bytes`. This is a loop because std::string_view::find_first_of calls
-// memchr for every byte, which would cost more than the rest of the scan.
+// Returns where the line ends, or the size of `bytes`. This is a loop because std::string_view::find_first_of
+// calls memchr for every byte, which would cost more than the rest of the scan.
 std::size_t find_line_end(std::string_view bytes, std::size_t from) {
   while (from < bytes.size() && bytes[from] != '\r' && bytes[from] != '\n') ++from;
   return from;

@@ -1,9 +1,10 @@
 // Does what hiredis 0.14 cannot: it enforces the limits of a reply, and converts RESP3 to RESP2
-// (https://github.com/redis/redis-specifications, protocol/RESP3.md). It reads only line ends and lengths, and leaves
-// the values to hiredis.
+// (https://github.com/redis/redis-specifications, protocol/RESP3.md). It reads only line ends and lengths,
+// and leaves the values to hiredis.
 //
-// hiredis gets only complete replies, so it never reserves memory for a length that an untrusted server merely claims.
-// Each scan continues where the last one stopped, so replies in many pieces cost no more than whole ones.
+// hiredis gets only complete replies, so it never reserves memory for a length that an untrusted server
+// merely claims. Each scan continues where the last one stopped, so replies in many pieces cost no more than
+// whole ones.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
-// The Lua scripts. Their sources are in src/lock/redis/scripts. Each begins with its arguments and replies, and
-// scripts/parts/keys.lua lists what a node stores.
+// The Lua scripts. Their sources are in src/lock/redis/scripts. Each begins with its arguments and replies,
+// and scripts/parts/keys.lua lists what a node stores.
 //
 // Scripts read a key before they change it, and Redis runs nothing else in between. All scripts keep these
 // rules:

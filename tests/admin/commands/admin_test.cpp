@@ -156,8 +156,8 @@ TEST_F(AdminTest, LeavesNoDescriptorOpen) {
   EXPECT_EQ(descriptors(), before);
 }
 
-// The second call gets the numbers of the first one's descriptors. The flag is relaxed, so that ThreadSanitizer sees no
-// order between the calls.
+// The second call gets the numbers of the first one's descriptors. The flag is relaxed, so that
+// ThreadSanitizer sees no order between the calls.
 TEST_F(AdminTest, ACallOfAnotherThreadReusesTheDescriptors) {
   std::atomic<bool> ended{false};
   const std::jthread other([&, client = options()] {

@@ -1,5 +1,5 @@
-// inspect() and inspect_in_steps() with thousands of locks on real masters: what they cost the nodes, and what
-// happens if nodes fail between two steps.
+// inspect() and inspect_in_steps() with thousands of locks on real masters: what they cost the nodes, and
+// what happens if nodes fail between two steps.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// The exact step that `redlock replace` takes in each state of the nodes (rule S11 in docs/internals/protocol.md).
-// replacement_test.cpp has whole replacements.
+// The exact step that `redlock replace` takes in each state of the nodes (rule S11 in
+// docs/internals/protocol.md). replacement_test.cpp has whole replacements.
 #include <gtest/gtest.h>
 
 #include "admin/rules/replacement.h"

@@ -1,5 +1,5 @@
-// Tests the jobs that take, read, extend and release a lock, with one agent at a time. tests/model/agents explores their
-// races.
+// Tests the jobs that take, read, extend and release a lock, with one agent at a time. tests/model/agents
+// explores their races.
 #include <gtest/gtest.h>
 
 #include <optional>

@@ -1,5 +1,5 @@
-// Two agents' keepers on three modelled nodes, in virtual time. All commands concern the lock `n`. Nodes answer at once,
-// unless a test makes them hang or settle.
+// Two agents' keepers on three modelled nodes, in virtual time. All commands concern the lock `n`. Nodes
+// answer at once, unless a test makes them hang or settle.
 #pragma once
 
 #include <gtest/gtest.h>

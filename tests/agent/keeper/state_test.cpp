@@ -1,4 +1,5 @@
-// Tests what agents store with a lock. Agents of other versions read these formats, so they are spelled out here.
+// Tests what agents store with a lock. Agents of other versions read these formats, so they are spelled out
+// here.
 #include <gtest/gtest.h>
 
 #include <chrono>

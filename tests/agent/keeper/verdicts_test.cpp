@@ -3,9 +3,9 @@
 //   ?  silent         s  settles, and has no key     g  has granted the request
 //   -  has no key     k  has our token's key         o  has another token's key
 //
-// Further letters describe the node's record: `p` has promised our epoch, `h` a higher one; a digit is its version; `c`
-// has our change, `x` another one; `t` is a tombstone; `l` is a long lock, and `L` one whose key has the full lifetime.
-// A tombstone with `a` is from the audit.
+// Further letters describe the node's record: `p` has promised our epoch, `h` a higher one; a digit is its
+// version; `c` has our change, `x` another one; `t` is a tombstone; `l` is a long lock, and `L` one whose key
+// has the full lifetime. A tombstone with `a` is from the audit.
 #include "agent/keeper/nodes/verdicts.h"
 
 #include <gtest/gtest.h>

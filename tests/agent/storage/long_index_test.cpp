@@ -10,8 +10,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A letter for each node. ?: no answer; -: no entry; k: intact; g: its key is gone; v: an older version; t: trimmed;
-// e: ends early.
+// A letter for each node. ?: no answer; -: no entry; k: intact; g: its key is gone; v: an older version; t:
+// trimmed; e: ends early.
 IndexPages index_pages(std::string_view nodes) {
   IndexPages pages;
   for (const char node : nodes) {

@@ -1,5 +1,5 @@
-// The exact actions and deadlines of `redlock run` after single events. supervision_test.cpp checks what holds in every
-// sequence of events.
+// The exact actions and deadlines of `redlock run` after single events. supervision_test.cpp checks what
+// holds in every sequence of events.
 #include <gtest/gtest.h>
 
 #include "cli/run/supervision.h"

@@ -1,5 +1,6 @@
-// Runs the state machine of `redlock run` through every sequence of up to five events, in a model of the processes, the
-// warden and the terminal. Each promise() states something that docs/use/run.md or the man page guarantees.
+// Runs the state machine of `redlock run` through every sequence of up to five events, in a model of the
+// processes, the warden and the terminal. Each promise() states something that docs/use/run.md or the man
+// page guarantees.
 #include "cli/run/supervision.h"
 
 #include <gtest/gtest.h>
@@ -17,8 +18,9 @@ using Foreground = Supervision::Foreground;
 constexpr Millis kTtl = 10s;
 constexpr EndPlan kPlan{.grace = 1s, .kill_margin = 500ms};
 
-// The command has a worker in its process group, and a daemon outside it. They survive every signal but SIGKILL, and
-// exit only in events of their own. An event returns false if it cannot happen in the current state.
+// The command has a worker in its process group, and a daemon outside it. They survive every signal but
+// SIGKILL, and exit only in events of their own. An event returns false if it cannot happen in the current
+// state.
 class World {
  public:
   World(const Supervision::Limits& limits, Foreground foreground)

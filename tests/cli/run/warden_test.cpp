@@ -1,5 +1,5 @@
-// What the warden sends, and when. The timers are hours away or already over, so no result depends on the speed of the
-// machine.
+// What the warden sends, and when. The timers are hours away or already over, so no result depends on the
+// speed of the machine.
 #include "cli/run/warden.h"
 
 #include <fcntl.h>
@@ -30,8 +30,8 @@ int fail_with(int error) {
 
 }  // namespace
 
-// CLOCK_BOOTTIME equals CLOCK_MONOTONIC until a machine is suspended, and only privileged users can simulate that.
-// So this replacement of libc's function records which clock a timer uses.
+// CLOCK_BOOTTIME equals CLOCK_MONOTONIC until a machine is suspended, and only privileged users can simulate
+// that. So this replacement of libc's function records which clock a timer uses.
 extern "C" int timerfd_create(int clock, int flags) noexcept {
   const int timer = static_cast<int>(::syscall(SYS_timerfd_create, clock, flags));
   timer_clocks[timer] = clock;

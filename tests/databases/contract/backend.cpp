@@ -64,8 +64,8 @@ class SessionsOf final : public Backend {
   Kind server_;
 };
 
-// docs/operate/databases.md has this list for users. tests/databases/locks/session_locks_test.cpp tests what a client is told, and the
-// order of those who wait.
+// docs/operate/databases.md has this list for users. tests/databases/locks/session_locks_test.cpp tests what
+// a client is told, and the order of those who wait.
 const std::map<std::string, std::string>& session_lacks() {
   static const std::string ends = "the lock ends with the process that has it";
   static const std::string plain = "a session's lock has one holder";

@@ -1,4 +1,5 @@
-// The kinds of lock nodes for the contract tests, each as the smallest deployment: one server, started by the test.
+// The kinds of lock nodes for the contract tests, each as the smallest deployment: one server, started by the
+// test.
 #pragma once
 
 #include <map>

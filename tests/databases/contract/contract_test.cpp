@@ -1,5 +1,5 @@
-// What users may rely on, whatever kind of node keeps their locks. Only the URL differs between the backends. The
-// manager in memory of redlock/testing.h must pass the same tests.
+// What users may rely on, whatever kind of node keeps their locks. Only the URL differs between the backends.
+// The manager in memory of redlock/testing.h must pass the same tests.
 #include <gtest/gtest.h>
 
 #include <atomic>

@@ -1,5 +1,5 @@
-// A connection to a database with a loop of its own. A test executes one statement after the other, and waits for
-// each outcome.
+// A connection to a database with a loop of its own. A test executes one statement after the other, and waits
+// for each outcome.
 #pragma once
 
 #include <gtest/gtest.h>

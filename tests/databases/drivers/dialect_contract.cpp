@@ -315,7 +315,8 @@ TEST_P(DialectContract, ExtensionNeverShortens) {
   EXPECT_FALSE(extend(key("expired"), kAda, kMinute)) << "the token had it";
 }
 
-// The client predicts the version and the expiry, so that it can release the lock without reading the row again.
+// The client predicts the version and the expiry, so that it can release the lock without reading the row
+// again.
 TEST_P(DialectContract, ExtensionKeepsTheQueue) {
   store(key(), kAda, kMinute, 3, kMore);
   auto expected = read(key());

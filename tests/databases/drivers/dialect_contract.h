@@ -1,5 +1,5 @@
-// The tests that the dialect of every database must pass: what databases/sql/driver/driver.h says about each statement. To run them,
-// add dialect_contract.cpp to the sources of a test, and write there:
+// The tests that the dialect of every database must pass: what databases/sql/driver/driver.h says about each
+// statement. To run them, add dialect_contract.cpp to the sources of a test, and write there:
 //
 //   const Backend& my_database() {
 //     static const Backend backend{connect, dialect()};  // starts the server first
@@ -29,7 +29,8 @@ struct Backend {
   Connect connect;
   const sql::Dialect& dialect;
   bool has_simple_case = true;  // `acquire` and `extend` do something
-  // Statements that give the same rows a new source, as a restore does. Empty if the dialect ignores the source.
+  // Statements that give the same rows a new source, as a restore does. Empty if the dialect ignores the
+  // source.
   std::vector<sql::Statement> restore{};
 };
 

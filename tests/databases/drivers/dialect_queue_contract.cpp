@@ -1,4 +1,5 @@
-// The statements that change single lines of a queue. Each test plans changes from the same row, as racing clients do.
+// The statements that change single lines of a queue. Each test plans changes from the same row, as racing
+// clients do.
 #include <chrono>
 #include <string>
 #include <vector>

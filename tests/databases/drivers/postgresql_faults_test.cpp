@@ -199,8 +199,8 @@ TEST_F(PostgresqlFaults, FailedCommitIsNotReportedAsDone) {
   EXPECT_EQ(client.changed(d.insert, row("late")), 1);
 }
 
-// Of two clients that make the tables at the same time, PostgreSQL tells one that a row, the table or its type
-// exists already.
+// Of two clients that make the tables at the same time, PostgreSQL tells one that a row, the table or its
+// type exists already.
 TEST_F(PostgresqlFaults, TablesMadeAtTheSameTimeAreAConflict) {
   SqlClient client(url_of(*server_));
   ASSERT_TRUE(client.connect());

@@ -1,5 +1,5 @@
-// Tests what the facts say about a replica before and after its promotion, and that a commit which did not reach
-// a synchronous replica is not reported as done.
+// Tests what the facts say about a replica before and after its promotion, and that a commit which did not
+// reach a synchronous replica is not reported as done.
 #include <gtest/gtest.h>
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// Tests what happens to locks in an SQLite file if the file is missing, cannot be used, or is replaced while it is open.
+// Tests what happens to locks in an SQLite file if the file is missing, cannot be used, or is replaced while
+// it is open.
 #include <grp.h>
 #include <gtest/gtest.h>
 #include <linux/magic.h>
@@ -79,7 +80,8 @@ TEST(SqliteFile, RefusalNamesTheCause) {
   EXPECT_THAT(refusal(directory.file("text") + "/locks.db").text, HasSubstr("not a directory"));
 }
 
-// Opens the file as a user who owns nothing, and returns why that failed. Without root's permissions, it is this user.
+// Opens the file as a user who owns nothing, and returns why that failed. Without root's permissions, it is
+// this user.
 std::string refusal_for_others(const std::string& path) {
   std::array<int, 2> ends{};
   EXPECT_EQ(pipe(ends.data()), 0);
@@ -161,7 +163,8 @@ TEST_P(SqliteMishap, EndsTheConnectionBeforeAnotherVote) {
   const auto path = directory.file(), backup = directory.file("backup");
   const auto before = server_of(path);
   fs::copy_file(path, backup);
-  // The locks since the backup have reached the file itself, since the last process that closes it writes them there.
+  // The locks since the backup have reached the file itself, since the last process that closes it writes
+  // them there.
   const auto use = [&] {
     Client client(to(path));
     return take(client, "since the backup").end;

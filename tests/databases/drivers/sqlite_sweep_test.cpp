@@ -1,5 +1,5 @@
-// Old rows go as fast as new ones come, even if each client takes a single lock. This runs the real statements in memory, with
-// a clock of its own. REDLOCK_TEST_NAMES sets the number of names in a day.
+// Old rows go as fast as new ones come, even if each client takes a single lock. This runs the real
+// statements in memory, with a clock of its own. REDLOCK_TEST_NAMES sets the number of names in a day.
 #include <gtest/gtest.h>
 #include <sqlite3.h>
 

@@ -1,5 +1,5 @@
-// Tests connections to an SQLite file: statements that meet those of other processes, a busy thread pool, forks, and
-// the end of a connection at any moment.
+// Tests connections to an SQLite file: statements that meet those of other processes, a busy thread pool,
+// forks, and the end of a connection at any moment.
 #include <fcntl.h>
 #include <gtest/gtest.h>
 #include <sqlite3.h>
@@ -212,8 +212,9 @@ TEST(SqliteConnection, CommitSurvivesTheEndOfTheProcess) {
   EXPECT_FALSE(takes(client, "lock", "other")) << "the lock was forgotten";
 }
 
-// Returns which other process has a lock on the file that keeps others from deleting the WAL (sqlite.org/lockingv3.html).
-// This process must not use the file meanwhile: when the descriptor is closed, it loses its own locks.
+// Returns which other process has a lock on the file that keeps others from deleting the WAL
+// (sqlite.org/lockingv3.html). This process must not use the file meanwhile: when the descriptor is closed,
+// it loses its own locks.
 pid_t locked_by(const std::string& path) {
   const int file = open(path.c_str(), O_RDWR | O_CLOEXEC);
   struct flock lock {};

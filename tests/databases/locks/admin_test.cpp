@@ -1,5 +1,5 @@
-// The functions for operators (admin.h, guard_admin.h) when the only node is a database. They must behave as with
-// Redis servers.
+// The functions for operators (admin.h, guard_admin.h) when the only node is a database. They must behave as
+// with Redis servers.
 #include "redlock/admin.h"
 
 #include <gtest/gtest.h>

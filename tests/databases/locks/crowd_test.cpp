@@ -94,7 +94,8 @@ pid_t start_process(const ClientOptions& options, const Log& log) {
 
 class Crowd : public ::testing::TestWithParam<LockServerKind> {
  protected:
-  // Each section costs about three commits, so the disk decides how long all of them take. But they must not stop.
+  // Each section costs about three commits, so the disk decides how long all of them take. But they must not
+  // stop.
   void wait_for_events(std::size_t count, const LockServer& server) {
     for (std::size_t seen = 0; (seen = log_.events().size()) < count;)
       ASSERT_TRUE(eventually([&] { return log_.events().size() > seen; }, 60s))

@@ -1,5 +1,6 @@
-// A database that keeps locks in a table, for tests through LockManager. The server confirms only what is on the
-// disk, as servers do in production. So its locks survive kill -9, and it need not settle after a restart.
+// A database that keeps locks in a table, for tests through LockManager. The server confirms only what is on
+// the disk, as servers do in production. So its locks survive kill -9, and it need not settle after a
+// restart.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-// What happens to locks while a database is looked after: old rows are deleted, tables are rebuilt, settings change.
+// What happens to locks while a database is looked after: old rows are deleted, tables are rebuilt, settings
+// change.
 #include <gtest/gtest.h>
 
 #include <memory>

@@ -67,7 +67,8 @@ class Outage : public ::testing::TestWithParam<LockServerKind> {
   }
 };
 
-// Crash recovery can take many seconds on a busy machine, so this test has a server of its own with a longer TTL.
+// Crash recovery can take many seconds on a busy machine, so this test has a server of its own with a longer
+// TTL.
 class Restart : public Outage {};
 
 TEST_P(Restart, HolderKeepsItsLease) {
@@ -91,8 +92,8 @@ TEST_P(Restart, HolderKeepsItsLease) {
   EXPECT_TRUE(rivals.acquire("kept", {.ttl = kTtl, .wait = 60s}));
 }
 
-// The statement may have been executed although the client did not get the answer. A lock that stayed behind would
-// be blocked for the rest of this test.
+// The statement may have been executed although the client did not get the answer. A lock that stayed behind
+// would be blocked for the rest of this test.
 TEST_P(Outage, ConnectionMayBreakAtAnyByte) {
   {  // MySQL's first login exchanges a key, and a break during that exchange is reported as `denied`
     auto first = lock_manager(lock_options(server().url(), kMaxTtl));
@@ -157,7 +158,8 @@ TEST_P(Outage, UserWhoMayNotMakeTablesLearnsWhatToDo) {
       << "the client needs no restart";
 }
 
-// Set forward, the server believes that all locks have expired. Set back, it believes that they last for an hour.
+// Set forward, the server believes that all locks have expired. Set back, it believes that they last for an
+// hour.
 TEST_P(Outage, ClockThatIsSetGivesNoLockTwiceAndBlocksNone) {
   constexpr auto kTtl = 3000ms;  // the nodes settle several times
   const ServerClock clock;

@@ -1,5 +1,5 @@
-// Locks in PostgreSQL when the data is not the latest: after the promotion of a replica that lagged, and after a
-// backup was restored. Also behind a pooler.
+// Locks in PostgreSQL when the data is not the latest: after the promotion of a replica that lagged, and
+// after a backup was restored. Also behind a pooler.
 #include <gtest/gtest.h>
 #include <sys/wait.h>
 
@@ -37,8 +37,8 @@ class PostgresqlOutage : public ::testing::Test {
       ASSERT_TRUE(probe) << probe.error().message();
     }
   }
-  // One client has the lock while the data is replaced by older data, which does not know that. Another client must
-  // not get the lock before the lease is over.
+  // One client has the lock while the data is replaced by older data, which does not know that. Another
+  // client must not get the lock before the lease is over.
   void replace_data(const std::function<void()>& replace) {
     const auto held = holders_.acquire("stock", {.ttl = kShortMaxTtl, .wait = 60s, .watchdog = false});
     ASSERT_TRUE(held) << held.error().message();
@@ -86,8 +86,8 @@ TEST_F(PostgresqlOutage, RestoredTablesGiveNoLockTwice) {
   });
 }
 
-// The server cannot know that its files are older than the clients' locks. So the administrator says so, before the
-// clients connect.
+// The server cannot know that its files are older than the clients' locks. So the administrator says so,
+// before the clients connect.
 TEST_F(PostgresqlOutage, RestoredFilesGiveNoLockTwiceWithoutTheGuardsRow) {
   const std::string data = server_.directory() + "/data";
   const std::string backup = server_.directory() + "/backup";

@@ -1,5 +1,5 @@
-// Moves the wall clock of database servers, as if an administrator had set it. Applies to servers that are started
-// while this object exists.
+// Moves the wall clock of database servers, as if an administrator had set it. Applies to servers that are
+// started while this object exists.
 #pragma once
 
 #include <fcntl.h>

@@ -1,5 +1,6 @@
-// Tests locks that belong to a connection (?lock=session), through the public classes and the CLI: what becomes of
-// them when connections, processes and servers end, and what a client is told that wants more than they can do.
+// Tests locks that belong to a connection (?lock=session), through the public classes and the CLI: what
+// becomes of them when connections, processes and servers end, and what a client is told that wants more than
+// they can do.
 #include <gtest/gtest.h>
 
 #include <cstdlib>

@@ -1,5 +1,6 @@
-// What databases need beyond the simulator: a limited queue, and records without expired data. The other rules
-// are tested by queue_model_test and parts_test in tests/model/sim, and by the comparison with a real Redis server.
+// What databases need beyond the simulator: a limited queue, and records without expired data. The other
+// rules are tested by queue_model_test and parts_test in tests/model/sim, and by the comparison with a real
+// Redis server.
 #include <gtest/gtest.h>
 
 #include <numeric>

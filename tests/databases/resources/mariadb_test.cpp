@@ -1,4 +1,5 @@
-// Tests that MariaDB or MySQL refuses the late write of a former lock holder, with the SQL statements of docs/concepts/fencing.md.
+// Tests that MariaDB or MySQL refuses the late write of a former lock holder, with the SQL statements of
+// docs/concepts/fencing.md.
 #include "tests/support/mariadb.h"
 
 #include <gtest/gtest.h>
@@ -57,8 +58,8 @@ TEST_F(MariadbResource, TokenMayBeAColumnOfTheResource) {
   EXPECT_EQ(run("SELECT amount, fence FROM stock"), "6\t11\n");
 }
 
-// A former holder checks its token while the next holder's transaction is open. It waits for the locked row, and
-// then sees the newer token, although its own transaction began earlier.
+// A former holder checks its token while the next holder's transaction is open. It waits for the locked row,
+// and then sees the newer token, although its own transaction began earlier.
 TEST_F(MariadbResource, FormerHolderThatWaitedForTheRowSeesTheNewerToken) {
   ASSERT_EQ(run(check("stock", "10")), "10\n");
   std::jthread next_holder([this] { run("BEGIN; " + check("stock", "11") + "; DO SLEEP(1); COMMIT"); });

@@ -29,8 +29,8 @@ std::string queue_of_one() {
   return record::more_text(record);
 }
 
-// Somebody waits for the lock. Other waiters come before the first three writes that need the row's version, and each
-// of these writes takes long.
+// Somebody waits for the lock. Other waiters come before the first three writes that need the row's version,
+// and each of these writes takes long.
 class ContestedRow final : public Connection {
  public:
   // Returns how many writes the request has tried.
@@ -94,7 +94,8 @@ TEST(LockTable, WaitersCannotKeepTheHolderFromExtending) {
   EXPECT_EQ(row.writes_of(heartbeat), 1) << "the lock was handed to this waiter";
 }
 
-// Another process with this token may have extended the lock meanwhile, without changing an end that is far away.
+// Another process with this token may have extended the lock meanwhile, without changing an end that is far
+// away.
 TEST(LockTable, ShorteningNeedsTheLatestVersion) {
   ContestedRow row;
   EXPECT_EQ(row.writes_of(core::KeepRequest{.token = kRowOwner, .ttl = core::Millis{100}}), 4);

@@ -1,5 +1,5 @@
-// What the database stores as text, and how rows are read. The formats stay readable for later versions, so the tests
-// have them in full.
+// What the database stores as text, and how rows are read. The formats stay readable for later versions, so
+// the tests have them in full.
 #include <gtest/gtest.h>
 
 #include <string>

@@ -1,5 +1,5 @@
-// Parses the URLs of databases: every part, and every way to get it wrong. Error messages never contain the password.
-// Then: which files may be nodes together.
+// Parses the URLs of databases: every part, and every way to get it wrong. Error messages never contain the
+// password. Then: which files may be nodes together.
 #include <gtest/gtest.h>
 
 #include <cstdint>
@@ -168,7 +168,8 @@ TEST(DatabaseUrl, RefusesBadUrlsWithTheReasonAndWithoutThePassword) {
   }
 }
 
-// A job of cron runs in another directory than a shell. With a relative path, each would lock a file of its own.
+// A job of cron runs in another directory than a shell. With a relative path, each would lock a file of its
+// own.
 TEST(DatabaseUrl, ARelativeFileIsRefusedWithTheAbsoluteOne) {
   const auto here = std::filesystem::current_path();
   const auto suggestion = [](const char* text) {

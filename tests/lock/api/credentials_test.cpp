@@ -1,4 +1,5 @@
-// ClientOptions::credentials with real masters: when the provider is called, and what happens when it fails or hangs.
+// ClientOptions::credentials with real masters: when the provider is called, and what happens when it fails
+// or hangs.
 #include "redlock/credentials.h"
 
 #include <gtest/gtest.h>

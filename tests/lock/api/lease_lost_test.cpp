@@ -48,9 +48,9 @@ struct ToldHolder {
   Clock::time_point valid_until = Clock::now() + lease.valid_for();
 };
 
-// Rule L4 of docs/internals/protocol.md. The simulator checks it to the microsecond. On a real clock, the holder must know
-// before the keys expire, which is at least 12 ms after the validity. All of twenty holders must, so that a client
-// fails that is late only now and then. Their leases end at different times.
+// Rule L4 of docs/internals/protocol.md. The simulator checks it to the microsecond. On a real clock, the
+// holder must know before the keys expire, which is at least 12 ms after the validity. All of twenty holders
+// must, so that a client fails that is late only now and then. Their leases end at different times.
 TEST_F(LeaseLostTimed, ReportedBeforeTheKeysExpireWhenAMajorityStops) {
   constexpr auto kDrift = 12ms;
   EXPECT_TRUE(in_time(kDrift, [&] {

@@ -1,5 +1,6 @@
-// While one thread at a time needs locks, it runs the manager's event loop itself (lock/api/blocking/loop_turns.h). The program
-// must not notice: callbacks run on the loop thread, timers fire, and nobody depends on the thread of another call.
+// While one thread at a time needs locks, it runs the manager's event loop itself
+// (lock/api/blocking/loop_turns.h). The program must not notice: callbacks run on the loop thread, timers
+// fire, and nobody depends on the thread of another call.
 #include <gtest/gtest.h>
 #include <pthread.h>
 #include <uv.h>
@@ -166,8 +167,8 @@ TEST_F(LentLoopTest, ALeaseEndsInTimeWhileNobodyCalls) {
 
 std::atomic<bool> stuck{false};
 
-// A thread that waits for long leaves the loop to the loop thread. So others get locks even if that thread gets no
-// CPU time; here a signal handler keeps it busy.
+// A thread that waits for long leaves the loop to the loop thread. So others get locks even if that thread
+// gets no CPU time; here a signal handler keeps it busy.
 TEST_F(LentLoopTest, NobodyDependsOnAThreadThatWaits) {
   auto other = manager();
   std::signal(SIGUSR1, [](int) {
@@ -192,8 +193,8 @@ std::atomic<int> handlers_begun{0};
 std::atomic<int> handlers_ended{0};
 std::atomic<bool> served{false};
 
-// A handler may call exit(), which waits for the loop. Here it waits for a lock of another thread, which needs the loop
-// as well.
+// A handler may call exit(), which waits for the loop. Here it waits for a lock of another thread, which
+// needs the loop as well.
 TEST_F(LentLoopTimed, SignalHandlersRunOnlyWhileTheThreadDoesNotRunTheLoop) {
   auto locks = manager();
   ASSERT_TRUE(takes_over(locks));

@@ -1,5 +1,5 @@
-// The loop thread and many callers take turns with one loop. Only one of them runs it at a time. Each command is
-// executed, even if nobody calls after it.
+// The loop thread and many callers take turns with one loop. Only one of them runs it at a time. Each command
+// is executed, even if nobody calls after it.
 #include "lock/api/blocking/loop_turns.h"
 
 #include <gtest/gtest.h>
@@ -25,8 +25,8 @@ struct Job : Command {
   std::atomic<bool> done{false};
 };
 
-// Stands for the event loop. Only the turns protect `executed`: if two threads run the loop at once, some jobs are not
-// counted, and ThreadSanitizer reports them.
+// Stands for the event loop. Only the turns protect `executed`: if two threads run the loop at once, some
+// jobs are not counted, and ThreadSanitizer reports them.
 class Loop {
  public:
   Loop() {
@@ -65,8 +65,8 @@ class Loop {
     if (commands_.push(job) == CommandStack::Pushed::first) wake_.signal();
     turns_.recall_if_idle();
   }
-  // Returns once the calling thread has the loop. A thread that stalls misses the time for which the loop is lent, and
-  // only another command makes the loop thread lend it again.
+  // Returns once the calling thread has the loop. A thread that stalls misses the time for which the loop is
+  // lent, and only another command makes the loop thread lend it again.
   [[nodiscard]] bool borrow() {
     return test::eventually([this] {
       if (turns_.try_take()) return true;
@@ -106,7 +106,8 @@ class Loop {
   std::thread thread_;
 };
 
-// The callers go on until the loop thread has run some of their commands, and they have run others themselves.
+// The callers go on until the loop thread has run some of their commands, and they have run others
+// themselves.
 TEST(LoopTurns, EachCommandIsExecutedOnce) {
   constexpr int kThreads = 4;
   constexpr int kEach = 5000;
@@ -132,8 +133,8 @@ TEST(LoopTurns, EachCommandIsExecutedOnce) {
   EXPECT_GT(by_others, 0);
 }
 
-// Callers come all the time, but none of them runs the timer. The loop thread may return earlier only if they leave
-// the loop unused for kPause.
+// Callers come all the time, but none of them runs the timer. The loop thread may return earlier only if they
+// leave the loop unused for kPause.
 TEST(LoopTurns, TheLoopThreadComesWhenATimerIsDue) {
   using Clock = std::chrono::steady_clock;
   Loop loop;

@@ -1,5 +1,5 @@
-// An observer of a LockManager gets its events on a thread of its own, so it can be slow without a cost for the
-// locks. See observer.h and lock/api/blocking/observer_thread.h.
+// An observer of a LockManager gets its events on a thread of its own, so it can be slow without a cost for
+// the locks. See observer.h and lock/api/blocking/observer_thread.h.
 #include "redlock/observer.h"
 
 #include <gtest/gtest.h>

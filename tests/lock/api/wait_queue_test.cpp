@@ -90,7 +90,8 @@ class WaitQueueTest : public FiveMasters {
       return true;
     });
   }
-  // Waits until each node has a queue entry, so that a release hands the lock over; or until nobody will come.
+  // Waits until each node has a queue entry, so that a release hands the lock over; or until nobody will
+  // come.
   static void await_a_waiter(const std::function<bool()>& nobody_comes) {
     for (int i = 0; i < servers().size(); ++i)
       EXPECT_TRUE(eventually([&] {

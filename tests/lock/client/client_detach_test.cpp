@@ -1,5 +1,6 @@
-// A holder that has detached its lease hears of no loss any more. So the client must leave the keys on the nodes,
-// even if the lease ends before the client has executed the call (rule S1 of docs/internals/protocol.md).
+// A holder that has detached its lease hears of no loss any more. So the client must leave the keys on the
+// nodes, even if the lease ends before the client has executed the call (rule S1 of
+// docs/internals/protocol.md).
 #include <gtest/gtest.h>
 
 #include <memory>

@@ -1,4 +1,5 @@
-// Which votes a client counts while it learns which nodes vote. See tests/lock/core/guard/voters_test.cpp for the lists themselves.
+// Which votes a client counts while it learns which nodes vote. See tests/lock/core/guard/voters_test.cpp for
+// the lists themselves.
 //
 // Comments such as S11 after a test name the rule of docs/internals/protocol.md that it checks.
 #include <array>

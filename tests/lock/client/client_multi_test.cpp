@@ -1,6 +1,6 @@
 // Calls for several locks in one client: which requests travel in one write, when locks are released, and how
-// the common lease ends. tests/lock/core/acquire/multi_acquisition_test.cpp tests which locks a call tries, waits for or
-// gives up.
+// the common lease ends. tests/lock/core/acquire/multi_acquisition_test.cpp tests which locks a call tries,
+// waits for or gives up.
 //
 // Comments such as L6 after a test name the rule of docs/internals/protocol.md that it checks.
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
-// Several callers of one client want the same lock (docs/internals/waiting.md, "The queue"). The client serves them in
-// order, limits how many may wait, and ends their calls at the deadlines.
+// Several callers of one client want the same lock (docs/internals/waiting.md, "The queue"). The client
+// serves them in order, limits how many may wait, and ends their calls at the deadlines.
 //
 // Comments such as L5 after a test name the rule of docs/internals/protocol.md that it checks.
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
-// What the client does in a loop iteration (lock/client/client.h). It sends nothing from inside a call, and runs
-// callbacks last and once. It reads the clocks for a lease's validity (T0) before the first request, and asks
-// the host for the right wake-up.
+// What the client does in a loop iteration (lock/client/client.h). It sends nothing from inside a call, and
+// runs callbacks last and once. It reads the clocks for a lease's validity (T0) before the first request, and
+// asks the host for the right wake-up.
 //
 // Comments such as S2 after a test name the rule of docs/internals/protocol.md that it checks.
 #include <gtest/gtest.h>

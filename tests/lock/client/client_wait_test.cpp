@@ -1,5 +1,5 @@
-// Calls that wait in the nodes' queues (docs/internals/waiting.md): when the client subscribes, which hand-over
-// messages count, and that all callers of a process compete for a lock as one client.
+// Calls that wait in the nodes' queues (docs/internals/waiting.md): when the client subscribes, which
+// hand-over messages count, and that all callers of a process compete for a lock as one client.
 //
 // Comments such as L5 after a test name the rule of docs/internals/protocol.md that it checks.
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // A Host whose nodes answer, and whose time passes, only when a test says so. It keeps the contract of
-// lock/client/interface/host.h. It never answers from inside send(), and each node answers in order. If a connection breaks,
-// all its requests fail before the node is up again. It also checks that the client sends nothing from inside
-// a call.
+// lock/client/interface/host.h. It never answers from inside send(), and each node answers in order. If a
+// connection breaks, all its requests fail before the node is up again. It also checks that the client sends
+// nothing from inside a call.
 #pragma once
 
 #include <gtest/gtest.h>

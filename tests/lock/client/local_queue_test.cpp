@@ -1,5 +1,6 @@
 // Callers of a lock are served in order. The first caller for each lock, the head, may send requests. The
-// number of callers behind it is limited (docs/internals/waiting.md, "The queue"; rule L5 in docs/internals/protocol.md).
+// number of callers behind it is limited (docs/internals/waiting.md, "The queue"; rule L5 in
+// docs/internals/protocol.md).
 #include "lock/client/calls/local_queue.h"
 
 #include <gtest/gtest.h>

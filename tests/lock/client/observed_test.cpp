@@ -276,8 +276,8 @@ TEST_F(HolderNotesTest, ADetachedLeaseHasOneAtOnce) {
   EXPECT_EQ(core::read_holder_text(host.notes[0].text)->note, "by hand");
 }
 
-// The command of `redlock run` may extend the lock by its token. The holder stores its note again only after a
-// while, so the note must last until then.
+// The command of `redlock run` may extend the lock by its token. The holder stores its note again only after
+// a while, so the note must last until then.
 TEST_F(HolderNotesTest, AnExtensionByTokenNeverShortensOne) {
   Caller a(host);
   hold(a);

@@ -1,5 +1,6 @@
 // Compares the timer queue with a plain map. A timer is due as soon as CLOCK_BOOTTIME or CLOCK_MONOTONIC_RAW
-// has passed its deadline (lock/core/base/time.h). Timers that were set, moved and cleared before must not matter.
+// has passed its deadline (lock/core/base/time.h). Timers that were set, moved and cleared before must not
+// matter.
 //
 // Comments such as S2 after a test name the rule of docs/internals/protocol.md that it checks.
 #include "lock/client/loop/timer_queue.h"

@@ -340,7 +340,8 @@ TEST(NodeUrlList, OtherSeparatorsAndQuotesAreAccepted) {
     EXPECT_EQ(split_node_urls(list), Urls{list}) << list;
 }
 
-// A path may contain quotes and commas, so a wrong split still gives valid URLs. They name other sockets or files.
+// A path may contain quotes and commas, so a wrong split still gives valid URLs. They name other sockets or
+// files.
 TEST(NodeUrlList, QuotesDoNotChangeThePaths) {
   for (const std::string list : {"unix:///a.sock,unix:///b.sock", "sqlite:/a.db,sqlite:/b.db",
                                  "sqlite:/a.db,", "postgresql://h/shop,", "redis://a,redis://b"}) {

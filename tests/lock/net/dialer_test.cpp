@@ -1,5 +1,5 @@
-// The look-up of a node's name while the name server hangs. This program has its own getaddrinfo(), which answers
-// when the test says so.
+// The look-up of a node's name while the name server hangs. This program has its own getaddrinfo(), which
+// answers when the test says so.
 #include <gtest/gtest.h>
 #include <netdb.h>
 

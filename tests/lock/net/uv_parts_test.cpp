@@ -1,5 +1,5 @@
-// Tests small parts of src/lock/net on a libuv loop: the end of a loop iteration, the timer, reading from a socket,
-// and random tokens after a fork.
+// Tests small parts of src/lock/net on a libuv loop: the end of a loop iteration, the timer, reading from a
+// socket, and random tokens after a fork.
 #include <gtest/gtest.h>
 #include <netinet/in.h>
 #include <sys/socket.h>

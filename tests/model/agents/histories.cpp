@@ -67,7 +67,8 @@ void partial_release(Script& s) {
   s.expect(s.ask(agent, {"DEL", "n"}) != "0");
 }
 
-// Another agent's repair makes nodes 1 and 2 refuse the release. An audit then removes the last key as a leftover.
+// Another agent's repair makes nodes 1 and 2 refuse the release. An audit then removes the last key as a
+// leftover.
 void release_finished_by_audit(Script& s) {
   const int agent = patient_holder_without_node_2(s, 1h);
   for (const int node : {1, 2}) s.promise_to_another(node, s.owner(1));
@@ -104,7 +105,8 @@ void small_clock_step(Script& s) {
   s.expect(!s.server(0).may_vote());
 }
 
-// A change reaches one node. While its agent asks for an epoch, another agent completes it and releases the lock.
+// A change reaches one node. While its agent asks for an epoch, another agent completes it and releases the
+// lock.
 void adopted_change(Script& s) {
   const int other = s.start_agent();
   const int agent = patient_holder_without_node_2(s, 10s);
@@ -119,7 +121,8 @@ void adopted_change(Script& s) {
   s.expect(s.await(change) != "nil");
 }
 
-// The token that waited for a polling client wins without node 2. A hand-over there could bring it back later.
+// The token that waited for a polling client wins without node 2. A hand-over there could bring it back
+// later.
 void stale_queue_entry(Script& s) {
   const int agent = s.start_agent();
   const int library = s.start_agent();
@@ -136,7 +139,8 @@ void stale_queue_entry(Script& s) {
   s.expect(s.server(2).redis().live_entries({}).empty());
 }
 
-// Two nodes come back with data from before the release, and the former holder extends its lock while they settle.
+// Two nodes come back with data from before the release, and the former holder extends its lock while they
+// settle.
 void forgotten_release(Script& s) {
   const int other = s.start_agent();
   const int agent = holder(s, 20s);

@@ -1,5 +1,5 @@
-// Scripted histories: sequences of events that random faults rarely produce. Unlike a seed, a script stays the same history
-// when the code changes. Each has a mutant in tests/model/mutants that makes it fail.
+// Scripted histories: sequences of events that random faults rarely produce. Unlike a seed, a script stays
+// the same history when the code changes. Each has a mutant in tests/model/mutants that makes it fail.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,6 @@
-// A simulated deployment that a history (histories.h) drives step by step. It has the guard, the wait queue and the default
-// max_ttl of 30 s. A message takes 1 ms, and nothing fails by itself. All commands are about the lock "n".
+// A simulated deployment that a history (histories.h) drives step by step. It has the guard, the wait queue
+// and the default max_ttl of 30 s. A message takes 1 ms, and nothing fails by itself. All commands are about
+// the lock "n".
 #pragma once
 
 #include <deque>
@@ -32,10 +33,12 @@ class Script {
   Pending send(int agent, keeper::Arguments command);
   std::string await(const Pending& reply);
   std::string ask(int agent, keeper::Arguments command) { return await(send(agent, std::move(command))); }
-  // Waits for a lease of 10 s with the library in this agent's process. The text becomes "held", and perhaps "lost".
+  // Waits for a lease of 10 s with the library in this agent's process. The text becomes "held", and perhaps
+  // "lost".
   Pending acquire(int agent);
   void release(int agent);
-  // Tries REDLOCK.ACQUIRE, and disconnects. The text is "held", "expired" for a grant that came too late, or "error".
+  // Tries REDLOCK.ACQUIRE, and disconnects. The text is "held", "expired" for a grant that came too late, or
+  // "error".
   Pending try_lease(int agent, core::Millis ttl);
   // From now on, the agents often lose the processor in the middle of an event.
   void preempt_agents(core::Micros longest);

@@ -1,8 +1,8 @@
-// Searches all runs of stage.h with up to a number of deviations, for each pair of commands that two agents may get at the
-// same time. See docs/internals/simulation.md.
+// Searches all runs of stage.h with up to a number of deviations, for each pair of commands that two agents
+// may get at the same time. See docs/internals/simulation.md.
 //
 //   search_agents DEVIATIONS [--break MUTANT]     with a mutant, the model checker must find a fault
-//   search_agents HISTORY [--break MUTANT]        runs one scripted history (histories.h) instead, or all "histories"
+//   search_agents HISTORY [--break MUTANT]        runs one history (histories.h) instead, or all "histories"
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
@@ -76,7 +76,8 @@ struct Search {
     return true;
   }
 
-  // A run beyond the reach of the model checker: one agent finds its change refused, and then the other agent completes it.
+  // A run beyond the reach of the model checker: one agent finds its change refused, and then the other agent
+  // completes it.
   bool try_rare_run() {
     using enum Deviation::Kind;
     const Command get = command(Command::Kind::get, "");

@@ -106,7 +106,8 @@ class Stage {
     try_library();
     run(deviations);
     const std::size_t steps = steps_;
-    // Trimmed keys depend on an agent: if their repair was disturbed, the next pass of the audit must succeed.
+    // Trimmed keys depend on an agent: if their repair was disturbed, the next pass of the audit must
+    // succeed.
     for (int pass = 0; play.damage == Damage::trimmed && pass < 2; ++pass) run({}, true);
     if (open_ == 0 &&
         std::ranges::any_of(entries_, [](const auto& entry) { return entry.command.ttl > 1min; }))
@@ -115,7 +116,8 @@ class Stage {
     for (const auto& entry : entries_) commands.push_back(entry.command);
     Performance done{steps, verify::breaches(commands)};
     if (open_ > 0) done.violations.emplace_back("L2: a command has no answer");
-    // One node whose connections break is a minority. It does not keep the only take of a lock from its answer.
+    // One node whose connections break is a minority. It does not keep the only take of a lock from its
+    // answer.
     const bool is_only_take = play.before.empty() && play.second.front().kind == verify::Command::Kind::get;
     if (is_only_take && broken_.count() <= 1 && !entries_.front().error.empty())
       done.violations.push_back("A4: " + entries_.front().error);

@@ -1,5 +1,6 @@
-// Two agents and a client of the library on three nodes, with the real code of all three. Requests run in the order in
-// which they were sent, except where a list of *deviations* says otherwise. So a run is the same for the same list.
+// Two agents and a client of the library on three nodes, with the real code of all three. Requests run in the
+// order in which they were sent, except where a list of *deviations* says otherwise. So a run is the same for
+// the same list.
 #pragma once
 
 #include <cstddef>
@@ -24,7 +25,8 @@ struct Deviation {
   Kind kind = Kind::overtaken;
 };
 
-// What happens to a long lock before the commands begin. They then race with the repair by a new agent's audit.
+// What happens to a long lock before the commands begin. They then race with the repair by a new agent's
+// audit.
 enum class Damage : std::uint8_t {
   none,
   missing_key,     // one node lacks the lock
@@ -32,7 +34,8 @@ enum class Damage : std::uint8_t {
   trimmed          // a client of version 0.3 has cut all its keys to max_ttl
 };
 
-// The commands of each agent's client, one after the other. `before` are sent through the first agent, without faults.
+// The commands of each agent's client, one after the other. `before` are sent through the first agent,
+// without faults.
 struct Play {
   std::vector<verify::Command> before;
   std::vector<verify::Command> first;
@@ -45,8 +48,9 @@ struct Performance {
   std::vector<std::string> violations;
 };
 
-// The client of the library tries once for the lock, at the same time as the agents' clients begin. If a command has
-// asked for a long lock, all agents are then stopped for ten minutes, and a new one reads and takes the lock.
+// The client of the library tries once for the lock, at the same time as the agents' clients begin. If a
+// command has asked for a long lock, all agents are then stopped for ten minutes, and a new one reads and
+// takes the lock.
 Performance perform(const Play& play, const std::vector<Deviation>& deviations);
 
 }  // namespace redlock::agents

@@ -1,5 +1,6 @@
-// The calls that scripts/conditions inserts into a copy of the sources. CONDITIONS_MUTANT is the number of the active
-// mutant. The file named by CONDITIONS_TRACE receives the number of each mutant that would have made a difference.
+// The calls that scripts/conditions inserts into a copy of the sources. CONDITIONS_MUTANT is the number of
+// the active mutant. The file named by CONDITIONS_TRACE receives the number of each mutant that would have
+// made a difference.
 #pragma once
 
 #include <fcntl.h>

@@ -1,5 +1,5 @@
-// Reads any bytes as commands of a client of the agent, and executes them. The first byte of the input chooses the size of
-// the pieces in which the rest arrives.
+// Reads any bytes as commands of a client of the agent, and executes them. The first byte of the input
+// chooses the size of the pieces in which the rest arrives.
 #include <algorithm>
 #include <string>
 #include <vector>

@@ -1,4 +1,5 @@
-// Reads the reply to CLUSTER NODES. Whatever a member says, it is no majority alone, and its addresses can be printed.
+// Reads the reply to CLUSTER NODES. Whatever a member says, it is no majority alone, and its addresses can be
+// printed.
 #include "lock/redis/cluster/cluster_view.h"
 #include "tests/model/fuzz/check.h"
 #include "tests/model/fuzz/targets.h"

@@ -1,5 +1,5 @@
-// Reads the requests and answers of health checks. A request is decided within its limit of bytes, and no later byte
-// changes the decision. What we write, we can read again.
+// Reads the requests and answers of health checks. A request is decided within its limit of bytes, and no
+// later byte changes the decision. What we write, we can read again.
 #include <string>
 
 #include "cli/health/http.h"

@@ -1,5 +1,5 @@
-// Reads the output of a password command, and the expiry of a token. An error is one of a few fixed texts, so it cannot
-// contain a secret. Credentials stay the same when they are printed as JSON and read again.
+// Reads the output of a password command, and the expiry of a token. An error is one of a few fixed texts, so
+// it cannot contain a secret. Credentials stay the same when they are printed as JSON and read again.
 #include "cli/password/password_output.h"
 
 #include <nlohmann/json.hpp>

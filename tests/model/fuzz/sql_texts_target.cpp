@@ -1,6 +1,6 @@
-// Reads texts that a client stores in a database or sends through it: the guard's mark, and hand-over messages. Anyone
-// who can write to the database may have changed them. What is accepted stays the same when it is written again, but for
-// leading zeros and the case of hexadecimal digits.
+// Reads texts that a client stores in a database or sends through it: the guard's mark, and hand-over
+// messages. Anyone who can write to the database may have changed them. What is accepted stays the same when
+// it is written again, but for leading zeros and the case of hexadecimal digits.
 #include <string>
 
 #include "databases/sql/access/facts.h"

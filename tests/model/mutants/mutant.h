@@ -1,4 +1,5 @@
-// Chooses the mutant in the copy of the sources that has them all. Every source that uses the copy begins with this header.
+// Chooses the mutant in the copy of the sources that has them all. Every source that uses the copy begins
+// with this header.
 #pragma once
 
 #include <algorithm>

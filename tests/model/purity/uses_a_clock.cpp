@@ -1,5 +1,5 @@
-// The library's core (src/lock/core) must not use clocks, threads or random numbers. This file uses all of them,
-// to test that check.cmake reports each one.
+// The library's core (src/lock/core) must not use clocks, threads or random numbers. This file uses all of
+// them, to test that check.cmake reports each one.
 #include <pthread.h>
 #include <time.h>
 

@@ -1,6 +1,6 @@
-// Every *.txt in tests/model/scenarios is one test. It lists steps, such as the answer of a node, and the lines
-// that each must lead to, such as a request of the client. If a step leads to other lines, the test shows
-// file, line and the difference.
+// Every *.txt in tests/model/scenarios is one test. It lists steps, such as the answer of a node, and the
+// lines that each must lead to, such as a request of the client. If a step leads to other lines, the test
+// shows file, line and the difference.
 #include <gtest/gtest.h>
 
 #include <algorithm>

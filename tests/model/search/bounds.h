@@ -32,9 +32,9 @@ constexpr std::uint8_t bit(LossKind kind) {
 }
 
 struct Bounds {
-  // How often each of the clients A, B and C tries to take the lock. C is simplified to keep the model checker
-  // small. Its requests for the lock reach a majority of the nodes in one step. C keeps the lock until its
-  // lease ends, and then removes all its keys in one step.
+  // How often each of the clients A, B and C tries to take the lock. C is simplified to keep the model
+  // checker small. Its requests for the lock reach a majority of the nodes in one step. C keeps the lock
+  // until its lease ends, and then removes all its keys in one step.
   std::array<std::uint8_t, kMaxClients> calls{1, 1, 0};
   std::uint8_t nodes = 3;
   std::uint8_t readers = 0;    // which clients only read: the sum of 1 for A, 2 for B and 4 for C

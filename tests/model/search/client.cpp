@@ -1,5 +1,6 @@
 // The clients in the model: they send requests, nodes execute these, and the answers come back. The clients A
-// and B run the real code of the core. So does C, but its requests are simplified to keep the state space small.
+// and B run the real code of the core. So does C, but its requests are simplified to keep the state space
+// small.
 #include <algorithm>
 #include <utility>
 
@@ -230,14 +231,14 @@ void Model::hear_idle(State& state, int client) const {
   }
 }
 
-// Whether the model checker must also try to deliver this answer later. If not, the client receives the answer at
-// once, which keeps the state space small.
+// Whether the model checker must also try to deliver this answer later. If not, the client receives the
+// answer at once, which keeps the state space small.
 //
 // Some answers cannot change a lease: answers to removals, answers to calls that are over, and votes after
 // the grant. The client only notes such votes in its write set, which matters only if a connection ends.
 //
-// Shortly before a lease ends, the model checker tries to delay every answer. An answer that came at once would make
-// the client end the lease early. The model checker would then miss the rest of the lease.
+// Shortly before a lease ends, the model checker tries to delay every answer. An answer that came at once
+// would make the client end the lease early. The model checker would then miss the rest of the lease.
 //
 // With the bound `prompt`, the client receives two more kinds of answers at once: answers to its attempt to
 // take the lock, and votes that grant an extension. The end of a lease depends on when the requests were
@@ -301,8 +302,8 @@ void Model::disconnect(State& state, int client, int node) const {
 }
 
 // The client notices the end of its connection, and all requests without an answer fail. The client connects
-// again at once, and verifies the node. A later connection would only mean fewer votes, so the model checker need
-// not try that.
+// again at once, and verifies the node. A later connection would only mean fewer votes, so the model checker
+// need not try that.
 void Model::reconnect(State& state, int client, int node) const {
   auto& caller = state.callers[at(client)];
   auto& link = caller.links[at(node)];

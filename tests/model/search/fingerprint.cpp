@@ -1,5 +1,5 @@
-// Computes the fingerprints of the model's states. These are hashes by which the model checker recognises a state
-// that it has visited. See Model::fingerprint in model.h.
+// Computes the fingerprints of the model's states. These are hashes by which the model checker recognises a
+// state that it has visited. See Model::fingerprint in model.h.
 #include <algorithm>
 #include <type_traits>
 

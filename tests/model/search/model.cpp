@@ -1,5 +1,5 @@
-// Finds the steps that are possible in a state, and applies them to the nodes. `reduced` stands for client C, which is
-// simplified to keep the state space small.
+// Finds the steps that are possible in a state, and applies them to the nodes. `reduced` stands for client C,
+// which is simplified to keep the state space small.
 #include "tests/model/search/model.h"
 
 #include <algorithm>
@@ -169,9 +169,9 @@ bool Model::may_lose(const State& state, int n) const {
   return node.ticks > 0 && relies(node.owner.client - 1, node.owner.call);
 }
 
-// Whether the model checker must also try that a client outside the model makes this node settle. The node's votes
-// count neither before that nor while it settles. So the step matters only if the node can finish settling
-// before a run ends.
+// Whether the model checker must also try that a client outside the model makes this node settle. The node's
+// votes count neither before that nor while it settles. So the step matters only if the node can finish
+// settling before a run ends.
 bool Model::may_be_repaired(const State& state, int n) const {
   const auto& node = state.at.nodes[at(n)];
   if (!bounds_.guard || bounds_.repaired_at_once || bounds_.alone || !node.wants_remedy()) return false;

@@ -2,7 +2,8 @@
 //
 // Time advances in ticks of 2 ms, and a ttl is five ticks. The drift is 2.1 ms, so a lease is valid for four
 // ticks. A node with a fast clock also drops the key after four ticks. If a lease were valid for one tick
-// more, two clients could hold the lock during that tick. So the model checker finds a mistake of a single tick.
+// more, two clients could hold the lock during that tick. So the model checker finds a mistake of a single
+// tick.
 //
 // A paused client, a slow reply and a late timer are the same in this model: whatever is due may happen at
 // any later time.

@@ -1,6 +1,6 @@
-// A state takes some kilobytes, and there are millions of states. So for each state, the model checker stores only the
-// previous state and the step that led from it to this one. When a state is needed again, it is computed by repeating
-// the steps. Neighbouring states share most of these steps.
+// A state takes some kilobytes, and there are millions of states. So for each state, the model checker stores
+// only the previous state and the step that led from it to this one. When a state is needed again, it is
+// computed by repeating the steps. Neighbouring states share most of these steps.
 #include "tests/model/search/search.h"
 
 #include <algorithm>
@@ -12,8 +12,8 @@ namespace redlock::search {
 namespace {
 
 // A hash table of the fingerprints of all known states. If two states had the same fingerprint by accident,
-// the model checker would skip one of them. With 64 bits and ten million states, the probability of that is one in
-// hundreds of thousands.
+// the model checker would skip one of them. With 64 bits and ten million states, the probability of that is
+// one in hundreds of thousands.
 class Seen {
  public:
   Seen() : slots_(std::size_t{1} << 16U) {}

@@ -19,8 +19,8 @@ struct Result {
   std::vector<std::string> history;  // the steps to the violation; empty without one
 };
 
-// The model checker calls this now and then, with the number of known states, the number of states that are done,
-// and the current depth.
+// The model checker calls this now and then, with the number of known states, the number of states that are
+// done, and the current depth.
 using Progress = std::function<void(std::uint64_t known, std::uint64_t done, std::uint64_t depth)>;
 
 // Stops after `max_states` states. Then `complete` is false in the result.

@@ -1,6 +1,6 @@
-// The model checker's main program. A space is a set of bounds with a name. The program searches the spaces and
-// prints how many states each one has. It compares these sizes with the recorded ones, because a space that
-// became smaller proves less than before. See --help.
+// The model checker's main program. A space is a set of bounds with a name. The program searches the spaces
+// and prints how many states each one has. It compares these sizes with the recorded ones, because a space
+// that became smaller proves less than before. See --help.
 #include <chrono>
 #include <cstdio>
 #include <string>

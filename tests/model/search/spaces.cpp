@@ -1,5 +1,5 @@
-// The comment of each space says what happens in it. Unless it says otherwise, there are three nodes and the clients A
-// and B, each of which calls once for the same lock.
+// The comment of each space says what happens in it. Unless it says otherwise, there are three nodes and the
+// clients A and B, each of which calls once for the same lock.
 #include "tests/model/search/spaces.h"
 
 namespace redlock::search {

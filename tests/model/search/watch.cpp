@@ -1,6 +1,7 @@
-// Connects the clients' guards to the model, as src/lock/client/nodes/node_guard.cpp connects them to real nodes. A
-// guard is the real core::Guard. It gets what its client reads from the nodes, and decides whether their
-// votes count. It can also send commands to a node: to say whether it may have forgotten votes, or to settle.
+// Connects the clients' guards to the model, as src/lock/client/nodes/node_guard.cpp connects them to real
+// nodes. A guard is the real core::Guard. It gets what its client reads from the nodes, and decides whether
+// their votes count. It can also send commands to a node: to say whether it may have forgotten votes, or to
+// settle.
 #include "tests/model/search/model.h"
 
 namespace redlock::search {
@@ -85,8 +86,8 @@ void Model::introduce_silent(State& state, int client, int n) const {
 // Sends the guard's commands to the nodes. They are verifications, which read a node's state, and orders to
 // settle or to replace the mark.
 //
-// With the bound `prompt`, a node answers a verification at once. The model checker need not delay it, because the
-// client may also send it later. But the node may execute an order late.
+// With the bound `prompt`, a node answers a verification at once. The model checker need not delay it,
+// because the client may also send it later. But the node may execute an order late.
 //
 // Without `prompt`, a verification is a message like others. Each one counts towards the bound on
 // verifications, and none is sent beyond the bound. `paid` says that the caller has already counted these

@@ -1,4 +1,5 @@
-// Faults against which even the guard cannot protect are not simulated. docs/internals/simulation.md lists them.
+// Faults against which even the guard cannot protect are not simulated. docs/internals/simulation.md lists
+// them.
 #include "tests/model/sim/faults.h"
 
 #include <algorithm>
@@ -198,8 +199,8 @@ void Faults::silence() {
 // be longer than any answer can be late. Otherwise it looks like a late answer.
 //
 // The next step of this clock waits until the node settles and all processes have read the clock again.
-// Otherwise the second step could undo the first one before anybody detects it. docs/internals/simulation.md lists the
-// cases that are left out in this way.
+// Otherwise the second step could undo the first one before anybody detects it. docs/internals/simulation.md
+// lists the cases that are left out in this way.
 void Faults::step() {
   auto& server = any_server();
   bool known = !server.stepped_unseen();

@@ -1,5 +1,5 @@
-// Searches for the parts of a run that can be left out while the same rule is still broken. A part that could be left
-// out once stays left out. Large parts are tried first, because that makes all later runs shorter.
+// Searches for the parts of a run that can be left out while the same rule is still broken. A part that could
+// be left out once stays left out. Large parts are tried first, because that makes all later runs shorter.
 #include "tests/model/sim/shrink.h"
 
 #include <algorithm>

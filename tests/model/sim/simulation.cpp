@@ -106,14 +106,14 @@ class Simulation {
     for (const auto& process : processes_) process->die();
   }
 
-  // A process whose list has too few nodes in common with the others can get no lock. That is right, but its calls would
-  // never end.
+  // A process whose list has too few nodes in common with the others can get no lock. That is right, but its
+  // calls would never end.
   void end_changes() {
     if (troublemakers_) end_trouble();
     if (!world_.swarm.lists_vary()) return;
     changes_.finish([this](Micros until) { world_.queue.run_until(until); });
-    // A node may have restarted before its list had the names of all living processes. Then another process must tell
-    // it which node it is, and one of an older version cannot.
+    // A node may have restarted before its list had the names of all living processes. Then another process
+    // must tell it which node it is, and one of an older version cannot.
     for (bool old = true; old;) {
       old = Process::is_old(world_, static_cast<int>(processes_.size()));
       add_process(false);
@@ -125,8 +125,8 @@ class Simulation {
       if (process->alive() && !changes_.enough_in(process->list())) process->die();
   }
 
-  // One process begins to make calls now, and the others at any time until the faults stop. So a fault may happen while a
-  // process still knows only what it knew when it was idle.
+  // One process begins to make calls now, and the others at any time until the faults stop. So a fault may
+  // happen while a process still knows only what it knew when it was idle.
   void end_idle_time() {
     world_.queue.run_until(world_.swarm.idle_first);
     const Micros left = world_.swarm.faults_stop - world_.swarm.idle_first;
@@ -197,8 +197,8 @@ class Simulation {
     });
   }
 
-  // Clients may have left locks without an end. A new agent releases them, so that a new process of the library gets
-  // every lock. Both begin when no step of a node's clock can mislead them.
+  // Clients may have left locks without an end. A new agent releases them, so that a new process of the
+  // library gets every lock. Both begin when no step of a node's clock can mislead them.
   void begin_tidying() {
     while (std::any_of(servers_.begin(), servers_.end(),
                        [](const auto& server) { return server->stepped_unseen(); }))

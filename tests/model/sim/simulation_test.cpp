@@ -89,7 +89,8 @@ TEST(Simulation, ComesToRestIfProcessesArePausedAtTheEnd) {
   }
 }
 
-// A process whose clocks stood still may get a lock, detach it and notice the stop, all in one loop iteration.
+// A process whose clocks stood still may get a lock, detach it and notice the stop, all in one loop
+// iteration.
 TEST(Simulation, DetachedLeasesStayValidIfClocksStop) {  // S1
   for (std::uint64_t seed = 1; seed <= from_environment("REDLOCK_SIM_SEEDS", 5000) / 5; ++seed) {
     Swarm swarm = Swarm::draw(190223245869928);  // one node, with the guard, and callers that do not wait

@@ -11,7 +11,8 @@
 
 namespace redlock::sim {
 
-// The state of a connection. It lasts until the end of the simulation, since statements may still be in flight.
+// The state of a connection. It lasts until the end of the simulation, since statements may still be in
+// flight.
 struct Wire {
   VirtualLoop& loop;
   sql::Connection::Events events;

@@ -11,7 +11,8 @@
 
 namespace redlock::sim {
 
-// The URL's transport chooses between two drivers. The second lacks the statements for the queue, as SQLite's does.
+// The URL's transport chooses between two drivers. The second lacks the statements for the queue, as SQLite's
+// does.
 inline constexpr auto kCurrentDriver = NodeUrl::Transport::postgresql;
 inline constexpr auto kOlderDriver = NodeUrl::Transport::mariadb;
 

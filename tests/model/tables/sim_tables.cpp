@@ -73,7 +73,8 @@ class TableSimulation {
     database_.faults = {sometimes(150'000), sometimes(50'000),  sometimes(30'000),
                         sometimes(1000),    sometimes(300'000), dice_.pick<Micros>({50ms, 1s, 5s})};
     has_older_clients_ = dice_.chance(300'000);
-    // Rows become old at once if nobody needs their fencing counters. Otherwise only the initial ones are old.
+    // Rows become old at once if nobody needs their fencing counters. Otherwise only the initial ones are
+    // old.
     const bool with_fencing = dice_.coin();
     if (!with_fencing) database_.tables.retention = 1ms;
     if (dice_.coin()) database_.tables.rows = {{"0", {}}, {"1", {}}, {"2", {}}};
@@ -151,7 +152,8 @@ class TableSimulation {
               << trip / 1ms << " ms: " << trips << " round trips and "
               << static_cast<double>(database_.statements) / locks
               << " statements per hand-over, idle for at most " << idle / 1ms << " ms\n";
-    // A session lock needs two round trips. Without pipelining, heartbeats and the guard fill much of a slow connection.
+    // A session lock needs two round trips. Without pipelining, heartbeats and the guard fill much of a slow
+    // connection.
     const int max_trips = database_.sends_messages || trip == 20ms ? 3 : 5;
     if (trips > max_trips || idle > trip * 15) database_.fail("L5", "hand-overs are slow");
     // The first holder can come back while the others are still joining the queue, all at once.

@@ -1,5 +1,5 @@
-// The tables of a simulated database. Each statement does what databases/sql/driver/driver.h specifies, which the dialect contract
-// in tests/databases/drivers checks for real servers. Notes are not stored.
+// The tables of a simulated database. Each statement does what databases/sql/driver/driver.h specifies, which
+// the dialect contract in tests/databases/drivers checks for real servers. Notes are not stored.
 #pragma once
 
 #include <cstdint>

@@ -104,7 +104,7 @@ int uv_random(uv_loop_t* /*loop*/, uv_random_t* /*req*/, void* buf, size_t bufle
 std::uint64_t uv_hrtime() {
   return static_cast<std::uint64_t>(running_loop->clock.read(running_loop->now()).count()) * 1000;
 }
-// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming): the linker's --wrap needs this name
+// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming): needed by the linker's --wrap
 int __wrap_clock_gettime(clockid_t clock, timespec* time) {
   const core::Micros now = running_loop->busy_until = running_loop->now() + core::Micros{1};
   const auto micros = (clock == CLOCK_REALTIME ? kEpoch + now : running_loop->clock.read(now)).count();

@@ -1,5 +1,5 @@
-// The event loop and the clocks of one simulated process. virtual_loop.cpp replaces the few functions of libuv that a
-// client of a database calls, so everything above the driver runs unchanged in virtual time.
+// The event loop and the clocks of one simulated process. virtual_loop.cpp replaces the few functions of
+// libuv that a client of a database calls, so everything above the driver runs unchanged in virtual time.
 #pragma once
 
 #include <uv.h>

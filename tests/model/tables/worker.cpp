@@ -70,8 +70,8 @@ void Worker::on_granted(const client::Granted& granted) {
   });
 }
 
-// A lease that outlasts its row is a violation even if no other client takes advantage of it. After a restore, only the
-// guard protects leases.
+// A lease that outlasts its row is a violation even if no other client takes advantage of it. After a
+// restore, only the guard protects leases.
 void Worker::check_stored(core::Instant valid_until) {
   const core::Micros until = loop_.clock.when(valid_until.boot);
   if (database_.was_restored || until <= now()) return;

@@ -1,4 +1,5 @@
-// A simulated process that acquires, holds and releases locks through the real client, and records its leases.
+// A simulated process that acquires, holds and releases locks through the real client, and records its
+// leases.
 #pragma once
 
 #include <functional>

@@ -1,10 +1,12 @@
-// Visits every order of events in which one of three nodes is replaced while two clients want a lock: A has the old
-// list of nodes, B the new one. They must never hold it together (rules S1 and S11 in docs/internals/protocol.md).
+// Visits every order of events in which one of three nodes is replaced while two clients want a lock: A has
+// the old list of nodes, B the new one. They must never hold it together (rules S1 and S11 in
+// docs/internals/protocol.md).
 //
-// The events are: a client reads the nodes' lists, writes them, asks for a vote, or gives up; the person takes a step,
-// sees all nodes or all but one, and perhaps stops half-way; and time passes. A key and a lease live for two ticks, and
-// nodes settle for three. With REDLOCK_SEARCH_RESTARTS=1, a node also restarts and forgets its locks, at any time. The
-// lists survive that: if most nodes forgot them, clients could only trust their own.
+// The events are: a client reads the nodes' lists, writes them, asks for a vote, or gives up; the person
+// takes a step, sees all nodes or all but one, and perhaps stops half-way; and time passes. A key and a lease
+// live for two ticks, and nodes settle for three. With REDLOCK_SEARCH_RESTARTS=1, a node also restarts and
+// forgets its locks, at any time. The lists survive that: if most nodes forgot them, clients could only trust
+// their own.
 #include <gtest/gtest.h>
 
 #include <array>

@@ -16,8 +16,8 @@ namespace {
 class BrokenConnectionTest : public ShopTest {};
 INSTANTIATE_TEST_SUITE_P(Each, BrokenConnectionTest, testing::Values("postgresql", "mariadb"), database_name);
 
-// Cuts the connection to the database a bit later for each order, until one is written without a cut. The steps
-// are shorter than the answer to COMMIT, so some cuts leave open whether the commit took effect.
+// Cuts the connection to the database a bit later for each order, until one is written without a cut. The
+// steps are shorter than the answer to COMMIT, so some cuts leave open whether the commit took effect.
 TEST_P(BrokenConnectionTest, EachOrderIsWrittenOnceWhereverTheConnectionBreaks) {
   constexpr int kStep = 25;  // bytes
   ASSERT_EQ(run_service({"--database", url(), "--stock", "teapot=1000", "init"}).code, 0);

@@ -112,7 +112,8 @@ TEST_P(LimitsTest, CustomerWaitsABoundedTimeForALock) {
 using LimitsTimed = LimitsTest;
 INSTANTIATE_TEST_SUITE_P(With, LimitsTimed, testing::Values("sqlite"), database_name);
 
-// More customers than the service has threads wait for a lock. The health check must be answered before they give up.
+// More customers than the service has threads wait for a lock. The health check must be answered before they
+// give up.
 TEST_P(LimitsTimed, HealthCheckIsAnsweredWhileAllOthersWait) {
   const Instance shop = instance();
   LockManager locks = manager(guarded());

@@ -131,8 +131,8 @@ TEST_P(SalesTest, CartIsSoldWholeOrNotAtAll) {
   EXPECT_EQ(number("SELECT COUNT(*) FROM ledger"), 2);
 }
 
-// The unique key covers for the look-up of the number, and the other way round. Without both, a second click buys
-// again.
+// The unique key covers for the look-up of the number, and the other way round. Without both, a second click
+// buys again.
 TEST_P(SalesTest, SafeguardsOfTheRequestNumberCoverForEachOther) {
   const std::vector<std::pair<std::string, int>> expected{
       {"requestNo", 1}, {"unique-key", 1}, {"requestNo,unique-key", 2}};

@@ -1,5 +1,5 @@
-// Parses the command lines of the simulators, the model checker and the benchmark driver. CLI11 would do as well, but it
-// takes longer to compile than some of these programs, and the mutants compile them again.
+// Parses the command lines of the simulators, the model checker and the benchmark driver. CLI11 would do as
+// well, but it takes longer to compile than some of these programs, and the mutants compile them again.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,6 @@
-// Programs with the library that fork, fill libuv's pool, or end, for tests/cli/run/test_names.py and test_process.py.
-// The first argument chooses one, and the others are the nodes. Each exits with 0 if it got its lock.
+// Programs with the library that fork, fill libuv's pool, or end, for tests/cli/run/test_names.py and
+// test_process.py. The first argument chooses one, and the others are the nodes. Each exits with 0 if it got
+// its lock.
 #include <sys/wait.h>
 #include <unistd.h>
 #include <uv.h>
@@ -47,8 +48,9 @@ bool child_exits(const ClientOptions& options) {
   return manager.acquire("parent", {.wait = 20s}) && in_child([] { return true; });
 }
 
-// A server that makes its manager, and forks a worker soon after. Each run is a new process, in which the C library has
-// not read its configuration yet. The moments cover the parent's look-ups and its first connections.
+// A server that makes its manager, and forks a worker soon after. Each run is a new process, in which the C
+// library has not read its configuration yet. The moments cover the parent's look-ups and its first
+// connections.
 bool forks_early(const ClientOptions& options) {
   for (auto pause = 0us; pause < 4000us; pause += 50us) {
     const bool done = in_child([&] {

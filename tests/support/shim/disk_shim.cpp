@@ -1,5 +1,6 @@
-// Makes the disk of one process look full, for a test. Loaded before libc, it lets no file grow while the file exists
-// that REDLOCK_FULL_DISK names. What is in a file already can still be changed. With REDLOCK_HUNG_DISK, no write returns.
+// Makes the disk of one process look full, for a test. Loaded before libc, it lets no file grow while the
+// file exists that REDLOCK_FULL_DISK names. What is in a file already can still be changed. With
+// REDLOCK_HUNG_DISK, no write returns.
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>

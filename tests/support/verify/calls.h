@@ -1,6 +1,6 @@
-// Checks rule L2 of docs/internals/protocol.md: the client answers each call exactly once and by its deadline. All
-// times are the caller's own time. It stands still while the caller's process is stopped, because a stopped
-// process cannot answer.
+// Checks rule L2 of docs/internals/protocol.md: the client answers each call exactly once and by its
+// deadline. All times are the caller's own time. It stands still while the caller's process is stopped,
+// because a stopped process cannot answer.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// Counts how often a call for several locks is overtaken (rule L6 of docs/internals/protocol.md). A call overtakes
-// another one if it began later, wants at least one of the same locks, and is granted first.
+// Counts how often a call for several locks is overtaken (rule L6 of docs/internals/protocol.md). A call
+// overtakes another one if it began later, wants at least one of the same locks, and is granted first.
 //
 // Calls for several locks have no common queue. So a call may be overtaken now and then, but not more often
 // than there are callers that compete with it.

@@ -1,4 +1,5 @@
-// Goes through the holders of each lock in the order of their grants, and remembers the largest fencing token.
+// Goes through the holders of each lock in the order of their grants, and remembers the largest fencing
+// token.
 #include "tests/support/verify/fencing_order.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Checks rule S5 of docs/internals/protocol.md: fencing tokens strictly increase in the order in which leases are
-// granted. The order must hold for leases that ended long ago, too, because a former holder may still be
+// Checks rule S5 of docs/internals/protocol.md: fencing tokens strictly increase in the order in which leases
+// are granted. The order must hold for leases that ended long ago, too, because a former holder may still be
 // about to write.
 //
 // A hold is the time for which one client had a lock (history.h).

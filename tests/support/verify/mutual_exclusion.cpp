@@ -1,5 +1,5 @@
-// Goes through the holds of each lock in the order of their grants, and remembers those that have not ended. A hold is
-// the time for which one client had the lock.
+// Goes through the holds of each lock in the order of their grants, and remembers those that have not ended.
+// A hold is the time for which one client had the lock.
 #include "tests/support/verify/mutual_exclusion.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Checks the rules S1 and S10 of docs/internals/protocol.md: a lock never has two valid leases at the same time, even
-// if both belong to the same process. One may begin at the instant at which the other ends.
+// Checks the rules S1 and S10 of docs/internals/protocol.md: a lock never has two valid leases at the same
+// time, even if both belong to the same process. One may begin at the instant at which the other ends.
 //
 // There are two exceptions. Readers may have the lock together. And as many clients may have a permit as
 // there are permits. While clients know different numbers of permits, the largest one counts.

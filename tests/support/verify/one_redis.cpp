@@ -1,5 +1,5 @@
-// Follows all states that one Redis could be in. A command is only executed when its answer arrives, together with any
-// others that are under way. If no state is left, the history is wrong.
+// Follows all states that one Redis could be in. A command is only executed when its answer arrives, together
+// with any others that are under way. If no state is left, the history is wrong.
 #include "tests/support/verify/one_redis.h"
 
 #include <algorithm>

@@ -1,8 +1,10 @@
-// Checks what clients of the agent were told against a model of one Redis (rules A1 to A3 of docs/internals/agent-protocol.md).
+// Checks what clients of the agent were told against a model of one Redis (rules A1 to A3 of
+// docs/internals/agent-protocol.md).
 //
-// The answers for a key must be those of one server that executes each command at some moment between its sending and
-// its answer. Keys may expire late, never early. A command without a definite answer may take effect or not, at any
-// later time. If that is a release or a shortening, the lock may also seem free and then come back.
+// The answers for a key must be those of one server that executes each command at some moment between its
+// sending and its answer. Keys may expire late, never early. A command without a definite answer may take
+// effect or not, at any later time. If that is a release or a shortening, the lock may also seem free and
+// then come back.
 #pragma once
 
 #include <cstddef>
@@ -41,9 +43,9 @@ struct Command {
   bool meets_keys = false;  // keys of a failed take or of the library may have been in its way
 };
 
-// Returns a text for each lock whose answers no Redis could have given. It begins with "A1" if a client got a lock that
-// another one had, otherwise with "A2", and lists the latest commands. Adds to `excused` the number of answers that only
-// `meets_keys` explains.
+// Returns a text for each lock whose answers no Redis could have given. It begins with "A1" if a client got a
+// lock that another one had, otherwise with "A2", and lists the latest commands. Adds to `excused` the number
+// of answers that only `meets_keys` explains.
 [[nodiscard]] std::vector<std::string> breaches(const std::vector<Command>& commands,
                                                 std::size_t* excused = nullptr);
 

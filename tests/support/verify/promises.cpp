@@ -1,5 +1,5 @@
-// For each lease, this file keeps its rounds: one request to every node, and the votes. A heartbeat, which a waiting
-// client sends every second, is also a round.
+// For each lease, this file keeps its rounds: one request to every node, and the votes. A heartbeat, which a
+// waiting client sends every second, is also a round.
 #include "tests/support/verify/promises.h"
 
 #include <algorithm>

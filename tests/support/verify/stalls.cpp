@@ -1,5 +1,5 @@
-// Takes the time in which clients wait, and removes all spans in which the lock could not be granted. What remains are
-// the stalls.
+// Takes the time in which clients wait, and removes all spans in which the lock could not be granted. What
+// remains are the stalls.
 #include "tests/support/verify/stalls.h"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Checks a part of rule L5 of docs/internals/protocol.md: if somebody waits for a free lock, it is soon granted.
+// Checks a part of rule L5 of docs/internals/protocol.md: if somebody waits for a free lock, it is soon
+// granted.
 //
 // Time counts as a stall while a client waits although it could get the lock. It could if a quorum can vote,
 // no lease is valid, and no dead or stopped client can have left a key. The caller finds out these times,

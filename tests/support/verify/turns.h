@@ -1,5 +1,5 @@
-// Checks rule L5 of docs/internals/protocol.md for runs without faults. Clients get a lock in about the order in which
-// they began to wait. A free lock is soon granted, and no client starves.
+// Checks rule L5 of docs/internals/protocol.md for runs without faults. Clients get a lock in about the order
+// in which they began to wait. A free lock is soon granted, and no client starves.
 //
 // The order is not exact. Each node has its own wait queue, and the nodes' clocks and delays differ. A node
 // also passes over clients that are not yet subscribed to its hand-over messages. So clients that begin to

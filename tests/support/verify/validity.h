@@ -1,6 +1,6 @@
-// Checks rule S2 of docs/internals/protocol.md as far as a history allows: validity ends no later than T0 + ttl -
-// drift. T0 is the time before the client's first request, which a history does not contain. So the check
-// uses the time when the holder got its answer, which is never earlier than T0. The check may miss a
+// Checks rule S2 of docs/internals/protocol.md as far as a history allows: validity ends no later than T0 +
+// ttl - drift. T0 is the time before the client's first request, which a history does not contain. So the
+// check uses the time when the holder got its answer, which is never earlier than T0. The check may miss a
 // violation, but never reports a correct lease.
 #pragma once
 

@@ -9,9 +9,9 @@
 namespace redlock::keeper {
 namespace {
 
-// A script that finds another owner in a hash answers with the key's TTL, and its client sleeps for that long or
-// until a message comes. Messages may be lost, and programs that use the library send none. So such a script is told
-// at most these times.
+// A script that finds another owner in a hash answers with the key's TTL, and its client sleeps for that long
+// or until a message comes. Messages may be lost, and programs that use the library send none. So such a
+// script is told at most these times.
 constexpr Millis kMaxSleep{1000};
 constexpr Millis kMaxSleepForForeign{100};
 

@@ -1,6 +1,7 @@
-// Maps a Redis database number and a key of an agent's client to the name of a lock. In database 0 the name is the
-// key, so `redlock run KEY` uses the same lock. Other databases put `db1:` and so on before the key. Database 0
-// adds `db0:` if the key itself begins with such a prefix, since two keys must never have the same lock.
+// Maps a Redis database number and a key of an agent's client to the name of a lock. In database 0 the name
+// is the key, so `redlock run KEY` uses the same lock. Other databases put `db1:` and so on before the key.
+// Database 0 adds `db0:` if the key itself begins with such a prefix, since two keys must never have the same
+// lock.
 #pragma once
 
 #include <cstdint>

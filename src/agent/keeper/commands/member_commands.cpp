@@ -1,6 +1,6 @@
-// The commands for a lock whose value is a hash or a sorted set, and for the list that signals a release. A lock has
-// one owner. So a hash has one field, and only a program that has found one of its members may add to a sorted set.
-// A foreign lock appears as a key with one member that nobody knows.
+// The commands for a lock whose value is a hash or a sorted set, and for the list that signals a release. A
+// lock has one owner. So a hash has one field, and only a program that has found one of its members may add
+// to a sorted set. A foreign lock appears as a key with one member that nobody knows.
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -189,8 +189,9 @@ Reply count_range(Transaction& /*keys*/, Key& key, const Arguments& args) {
   return found ? count_of(key.is_foreign() ? 1 : found->size()) : Reply::error(kNoRange);
 }
 
-// Libraries store the end of a lock as a score, and compare it with TIME. On one Redis that is one clock, but agents'
-// clocks may differ. So an owner is never removed by an agent's clock. The lock ends with its key instead (rule A1).
+// Libraries store the end of a lock as a score, and compare it with TIME. On one Redis that is one clock, but
+// agents' clocks may differ. So an owner is never removed by an agent's clock. The lock ends with its key
+// instead (rule A1).
 Reply remove_range(Transaction& keys, Key& key, const Arguments& args) {
   const auto found = in_range(key, args);
   if (!found) return Reply::error(kNoRange);

@@ -16,17 +16,19 @@ namespace {
 
 using Kind = KeyState::Kind;
 
-// How often a program may run before it fails. It runs again whenever another client has changed one of its locks.
+// How often a program may run before it fails. It runs again whenever another client has changed one of its
+// locks.
 constexpr int kMaxRuns = 40;
-// After this many refusals of a lock that reads as free, the agent reports it as held. Either another agent keeps
-// it for a client that polls, or leftover keys prevent a majority.
+// After this many refusals of a lock that reads as free, the agent reports it as held. Either another agent
+// keeps it for a client that polls, or leftover keys prevent a majority.
 constexpr int kMaxRefusals = 2;
-// The most programs that run in one loop iteration, and the most time for them. Then the loop serves renewals and
-// other clients.
+// The most programs that run in one loop iteration, and the most time for them. Then the loop serves renewals
+// and other clients.
 constexpr int kRunsAtOnce = 128;
 constexpr Micros kTurn{2'000};
 constexpr Millis kStrictMargin{50};
-// A key that comes with the change of another lock, and lasts no longer than this, may be over before the reply.
+// A key that comes with the change of another lock, and lasts no longer than this, may be over before the
+// reply.
 constexpr Millis kMomentary{100};
 
 bool takes(const Change& change) {
@@ -115,8 +117,8 @@ void Operations::advance(const Shared& one) {
   if (++one->runs > kMaxRuns) one->error = "ERR too many concurrent changes to this lock; try again";
   if (one->error) return finish(one, Reply::error(*one->error));
   States states = one->states;
-  // Use the remembered state only on the first run, and only for a program with one lock. With several locks, some
-  // could already be changed when the nodes show that the remembered state of another is out of date.
+  // Use the remembered state only on the first run, and only for a program with one lock. With several locks,
+  // some could already be changed when the nodes show that the remembered state of another is out of date.
   if (std::exchange(one->trusts_memory, false) && one->names.size() == 1)
     if (KeyState known = store_.known(*one->names.begin()); known.remembered)
       states.emplace(*one->names.begin(), std::move(known));
@@ -124,8 +126,8 @@ void Operations::advance(const Shared& one) {
   one->reply = one->program.run(transaction);
   const auto changes = transaction.changes();
   if (const auto wanted = transaction.wanted(); !wanted.empty()) return look(one, wanted);
-  // The remembered state may be out of date. A change of that lock verifies it on the nodes. If the program makes
-  // no such change, run it again without the remembered state.
+  // The remembered state may be out of date. A change of that lock verifies it on the nodes. If the program
+  // makes no such change, run it again without the remembered state.
   const auto checks_it = [&](const Change& change) { return change.name == *one->names.begin(); };
   if (states.size() != one->states.size() && std::none_of(changes.begin(), changes.end(), checks_it))
     return advance(one);
@@ -153,8 +155,8 @@ void Operations::advance(const Shared& one) {
   make(one, first, states);
 }
 
-// Runs the program again, on what its premises were after its takes. Of two programs that each take a lock because
-// the other's is free, at least one sees the other's take here.
+// Runs the program again, on what its premises were after its takes. Of two programs that each take a lock
+// because the other's is free, at least one sees the other's take here.
 void Operations::confirm(const Shared& one) {
   one->is_confirming = false;
   if (!one->error) {
@@ -290,8 +292,8 @@ void Operations::on_made(Operation& one, const Change& change, const KeyState& b
     Change& made = one.made.emplace(change.name, change).first->second;
     made.token = outcome->token;
     made.change = outcome->change;
-    // The reply must reach the client while the lock is still valid. A long lock sets no such deadline, because its
-    // keys outlive the agent's lease.
+    // The reply must reach the client while the lock is still valid. A long lock sets no such deadline,
+    // because its keys outlive the agent's lease.
     const bool is_momentary = !one.second.empty() && change.ttl <= kMomentary;
     const bool promises_time = change.kind != Change::Kind::release && !change.keeps_ttl && !is_momentary;
     if (promises_time && outcome->valid_until != Instant{} && !outcome->is_long)
@@ -299,7 +301,8 @@ void Operations::on_made(Operation& one, const Change& change, const KeyState& b
   }
 }
 
-// Called when all changes that were sent have a result. Goes on with the next step, or lets the program run again.
+// Called when all changes that were sent have a result. Goes on with the next step, or lets the program run
+// again.
 void Operations::settle(const Shared& one) {
   if (!one->error && !one->is_refused) {
     if (!one->second.empty()) {
@@ -311,8 +314,8 @@ void Operations::settle(const Shared& one) {
     return look(one, std::exchange(one->premises, {}));
   }
   ++one->refusals;
-  // A second change that got an error may have been made. Its takes then stay: libraries set such a key to remember
-  // that they must not repeat the change.
+  // A second change that got an error may have been made. Its takes then stay: libraries set such a key to
+  // remember that they must not repeat the change.
   if (!one->error || !one->is_second) give_back_takes(*one);
   one->good_until.reset();
   make_ready(one);

@@ -1,15 +1,17 @@
-// Runs the *programs* of the agent's clients. A program is one command, the commands between MULTI and EXEC, or a
-// script. It first runs in memory, on what the agent knows about its keys, or on the assumption that they are free.
-// Its changes are then sent to the nodes. If the nodes refuse one, the program runs again on the state that they
-// report. So it takes one round trip to get a free lock, or to extend or release one that this agent wrote last.
+// Runs the *programs* of the agent's clients. A program is one command, the commands between MULTI and EXEC,
+// or a script. It first runs in memory, on what the agent knows about its keys, or on the assumption that
+// they are free. Its changes are then sent to the nodes. If the nodes refuse one, the program runs again on
+// the state that they report. So it takes one round trip to get a free lock, or to extend or release one that
+// this agent wrote last.
 //
-// Each lock is decided by its own majority, and only a take can be given back. So a program's takes are made first. If it
-// depends on other locks, these are then read again, and the takes are given back unless the program still makes the same
-// ones. If it also extends or releases locks, that comes second. Signals and messages come last.
+// Each lock is decided by its own majority, and only a take can be given back. So a program's takes are made
+// first. If it depends on other locks, these are then read again, and the takes are given back unless the
+// program still makes the same ones. If it also extends or releases locks, that comes second. Signals and
+// messages come last.
 //
 // Programs for the same key run one after the other, in order of arrival. The nodes' answer to one program is
-// reused for those that were already waiting when the request was sent. So many clients that ask for one lock cause
-// few requests, and do not delay its holder.
+// reused for those that were already waiting when the request was sent. So many clients that ask for one lock
+// cause few requests, and do not delay its holder.
 #pragma once
 
 #include <cstddef>
@@ -57,8 +59,8 @@ class Operations {
   using Shared = std::shared_ptr<Operation>;
   struct Queue {
     std::deque<Shared> operations;  // the first one runs
-    // The nodes' latest answer about this lock. It may be reused by the operations with numbers up to `said_for`,
-    // which had arrived before the request was sent.
+    // The nodes' latest answer about this lock. It may be reused by the operations with numbers up to
+    // `said_for`, which had arrived before the request was sent.
     expected<KeyState, std::string> said{};
     std::uint64_t said_for = 0;
   };

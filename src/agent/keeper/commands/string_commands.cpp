@@ -81,8 +81,8 @@ std::optional<Reply> keep(Transaction& keys, const Arguments& args, const SetOpt
   return std::nullopt;
 }
 
-// Libraries test whether a script may write after TIME by setting a key for 1 ms, all of their processes the same one.
-// Nobody can rely on such a key, so the nodes are not asked.
+// Libraries test whether a script may write after TIME by setting a key for 1 ms, all of their processes the
+// same one. Nobody can rely on such a key, so the nodes are not asked.
 bool is_probe(const Transaction& keys, const Arguments& args, const SetOptions& options) {
   return keys.has_read_clock() && args.size() == 5 && options.ttl == kMillisecond && !keys.has_used(args[1]);
 }

@@ -22,8 +22,9 @@ constexpr Millis kSignalTtl{5000};
 // The most signals and messages of one program.
 constexpr std::size_t kMaxSignals = 16;
 constexpr std::size_t kMaxMessages = 100;
-// A script may ask a server about itself with these, under redis.pcall, and go on after an error. That is not so for
-// other refused commands: a script that ignored their errors could report a lock that it has not stored.
+// A script may ask a server about itself with these, under redis.pcall, and go on after an error. That is not
+// so for other refused commands: a script that ignored their errors could report a lock that it has not
+// stored.
 constexpr std::string_view kProbes[] = {"ACL",  "CLIENT", "CLUSTER", "COMMAND", "CONFIG", "HELLO",
                                         "INFO", "MODULE", "PUBSUB",  "ROLE",    "WAIT"};
 
@@ -93,8 +94,8 @@ std::vector<std::string> keys_of(const Arguments& args) {
   return keys;
 }
 
-// Also records on which keys the program's later commands may depend: those that it found free, or whose value it
-// has read. A lock that it only found taken does not count, since that just makes a program do less.
+// Also records on which keys the program's later commands may depend: those that it found free, or whose
+// value it has read. A lock that it only found taken does not count, since that just makes a program do less.
 Reply Transaction::execute(const Arguments& args) {
   const std::string name = upper(args.front());
   const Command* const command = find(name);
@@ -215,8 +216,8 @@ Reply Transaction::publish(Message message) {
 
 // ---- when the program has ended
 
-// A key that was assumed to be free must be read from the nodes, unless the program takes it. Taking it tests the
-// assumption anyway.
+// A key that was assumed to be free must be read from the nodes, unless the program takes it. Taking it tests
+// the assumption anyway.
 std::vector<std::string> Transaction::wanted() const {
   std::set<std::string> names = wanted_;
   for (const auto& [name, key] : keys_)
@@ -255,9 +256,10 @@ std::vector<Change> Transaction::signals() const {
   return signals;
 }
 
-// Fails the program if its changes cannot be made safely. Each lock is decided by its own majority, so the agent
-// cannot guarantee that one lock stays unchanged while it changes another. Only a take can be given back. So a program
-// that only takes locks may depend on others, and takes may come with other changes; operations.h says how.
+// Fails the program if its changes cannot be made safely. Each lock is decided by its own majority, so the
+// agent cannot guarantee that one lock stays unchanged while it changes another. Only a take can be given
+// back. So a program that only takes locks may depend on others, and takes may come with other changes;
+// operations.h says how.
 void Transaction::check(const std::vector<Change>& changes) {
   const auto changes_a_held_lock = [](const Change& change) { return change.kind != Change::Kind::take; };
   for (const Change& change : changes)
@@ -286,8 +288,8 @@ void Transaction::check(const std::vector<Change>& changes) {
       fail("ERR a script or transaction cannot set " + quoted(change.name) + " based on the state of " +
            quoted(others.front()) +
            ", which could change concurrently; acquire both locks, or access only one of the two keys");
-    // A change is allowed if the program has compared that lock's own value. So a script that compares each of its
-    // locks may skip those that it has lost.
+    // A change is allowed if the program has compared that lock's own value. So a script that compares each
+    // of its locks may skip those that it has lost.
     if (!key.compared && owned != others.end())
       fail("ERR a script or transaction cannot change " + quoted(change.name) + " based on the state of " +
            quoted(*owned) +

@@ -1,7 +1,7 @@
-// The keys of a client's *program* in memory: one command, the commands between MULTI and EXEC, or a script. The
-// program first runs here, on states that are known or assumed, and this class records its changes. operations.h then
-// makes them on the nodes. If the real states turn out to differ, the program runs again. command_table.h lists the
-// commands.
+// The keys of a client's *program* in memory: one command, the commands between MULTI and EXEC, or a script.
+// The program first runs here, on states that are known or assumed, and this class records its changes.
+// operations.h then makes them on the nodes. If the real states turn out to differ, the program runs again.
+// command_table.h lists the commands.
 #pragma once
 
 #include <cstddef>
@@ -48,8 +48,8 @@ struct Key {
   bool is_deleted = false;  // the program has sent DEL for it
   bool is_pushed = false;   // the program makes it a signal, which is set after all other changes
 
-  // Whether the lock was not taken through an agent, but for example with the library. A client of the agent cannot
-  // own it, so it may not change it.
+  // Whether the lock was not taken through an agent, but for example with the library. A client of the agent
+  // cannot own it, so it may not change it.
   [[nodiscard]] bool is_foreign() const { return exists && !changed && !before.value; }
   [[nodiscard]] bool differs() const {
     return changed && !is_pushed && (exists || before.kind == KeyState::Kind::held);
@@ -58,21 +58,22 @@ struct Key {
 
 class Transaction {
  public:
-  // The commands refer to keys of the `selected` database. A key that is not in `states` is assumed to be free. `states` must
-  // outlive this object. `now` is the time since 1970.
+  // The commands refer to keys of the `selected` database. A key that is not in `states` is assumed to be
+  // free. `states` must outlive this object. `now` is the time since 1970.
   Transaction(const States& states, std::uint32_t selected, Micros now)
       : database(selected), states_(states), now_(now) {}
 
-  // Returns the reply to one command. A command that the agent does not support, or that would do something that a
-  // lock cannot do, fails the whole program: see error().
+  // Returns the reply to one command. A command that the agent does not support, or that would do something
+  // that a lock cannot do, fails the whole program: see error().
   Reply execute(const Arguments& args);
   // Ends the whole program with this error.
   Reply fail(const std::string& text);
-  // For WATCH: returns a text that differs whenever the lock has changed; none if its holder is not known yet.
+  // For WATCH: returns a text that differs whenever the lock has changed; none if its holder is not known
+  // yet.
   std::optional<std::string> watch(const std::string& key);
 
-  // An agent of version 0.2 stores only a digest of a long value. `reveal` gets the stored text. It returns the
-  // argument of the client's command that has this digest, or else the stored text.
+  // An agent of version 0.2 stores only a digest of a long value. `reveal` gets the stored text. It returns
+  // the argument of the client's command that has this digest, or else the stored text.
   void reveal_by(std::function<std::string(const std::string&)> reveal) { reveal_ = std::move(reveal); }
 
   std::uint32_t database;
@@ -82,13 +83,15 @@ class Transaction {
   // ---- for the commands
   Key& at(const std::string& key);
   [[nodiscard]] bool has_used(const std::string& key) const { return keys_.contains(lock_of(key)); }
-  // Returns whether the key's holder is known. If not, adds the lock to wanted(), and the command must return wait().
+  // Returns whether the key's holder is known. If not, adds the lock to wanted(), and the command must return
+  // wait().
   bool sees(const std::string& key);
-  // Like sees(), but for the key's remaining TTL. A state that the agent only remembers is not enough for that.
+  // Like sees(), but for the key's remaining TTL. A state that the agent only remembers is not enough for
+  // that.
   bool sees_ttl(const std::string& key);
   static Reply wait();
-  // Returns the reply that ends a command on this existing key: wait(), or an error if the key has another type.
-  // A foreign lock has no known type, so it passes.
+  // Returns the reply that ends a command on this existing key: wait(), or an error if the key has another
+  // type. A foreign lock has no known type, so it passes.
   std::optional<Reply> refusal(const std::string& key, Contents::Type type);
   // Converts a command's duration, or with `is_moment` its time since 1970, to the TTL of a key.
   [[nodiscard]] std::optional<Millis> ttl(const std::string& number, Millis unit, bool is_moment) const;

@@ -8,9 +8,9 @@
 namespace redlock::keeper {
 namespace {
 
-// If the same token blocks this many attempts, the lock is reported as taken. A competing attempt would have been
-// withdrawn by then. So either that token has a majority that includes nodes that do not answer us, or its process
-// has died.
+// If the same token blocks this many attempts, the lock is reported as taken. A competing attempt would have
+// been withdrawn by then. So either that token has a majority that includes nodes that do not answer us, or
+// its process has died.
 constexpr int kMaxObstructed = 4;
 
 constexpr const char* kMayBeTaken =
@@ -30,7 +30,8 @@ void AcquireJob::begin() {
 
 void AcquireJob::send(Token token) {
   attempt_ = lock_.write(token, is_seen_ ? kSeen : kTaken, value_, key_ttl_);
-  // A lock that is hardly longer than max_ttl is not worth a second round. That includes the common TTL of 30 s.
+  // A lock that is hardly longer than max_ttl is not worth a second round. That includes the common TTL of 30
+  // s.
   if (value_.rest > core::renewal_due(nodes_.config().max_ttl))
     attempt_->request.ttl -= std::exchange(attempt_->request.rest, {});
   attempt_->request.shortens = true;  // the key of a lock that was kept may last longer
@@ -38,8 +39,9 @@ void AcquireJob::send(Token token) {
       {nodes_.all(), core::vote_end(first_sent_, key_ttl_)});
 }
 
-// Repeats the same take. Nodes that have accepted it already just confirm it. The repetition has the same deadline
-// for setting keys as the first request, since a client may have seen and released the lock meanwhile.
+// Repeats the same take. Nodes that have accepted it already just confirm it. The repetition has the same
+// deadline for setting keys as the first request, since a client may have seen and released the lock
+// meanwhile.
 bool AcquireJob::ask_again() {
   if (withdrawal_) retry([this] { send_withdrawal(); });
   if (!attempt_) return withdrawal_ != nullptr;
@@ -81,8 +83,8 @@ bool AcquireJob::on_take(const Round& round, bool last) {
   return true;
 }
 
-// Returns the nodes that certainly do not have our key. The answers do not show that if the take was repeated, or
-// if its token was kept for a polling client and so had keys before.
+// Returns the nodes that certainly do not have our key. The answers do not show that if the take was
+// repeated, or if its token was kept for a polling client and so had keys before.
 NodeSet AcquireJob::untouched(const Round& take) const {
   return is_repeated_ || core::is_for_poller(take.request.token) ? NodeSet() : take.untouched();
 }
@@ -108,7 +110,8 @@ void AcquireJob::win() {
   finish(taken);
 }
 
-// If the lock turns out to have ended while the lease of the take was valid, another client's command has ended it.
+// If the lock turns out to have ended while the lease of the take was valid, another client's command has
+// ended it.
 void AcquireJob::lengthen(const Outcome& taken) {
   const auto done = [this, taken](const expected<Outcome, std::string>& written) {
     if (written && (written->made || !core::passed(taken.valid_until, nodes_.now()))) return finish(taken);
@@ -117,15 +120,15 @@ void AcquireJob::lengthen(const Outcome& taken) {
   include(std::make_shared<RepairJob>(lock_, RepairJob::Aim::lengthen, taken.token, done));
 }
 
-// Removes the keys of a failed take. If the take may have a majority, a read may have reported the lock to a client
-// and raised its version to kSeen, so that it must stay. Calls `withdrawn`, which may be empty, once that is ruled
-// out.
+// Removes the keys of a failed take. If the take may have a majority, a read may have reported the lock to a
+// client and raised its version to kSeen, so that it must stay. Calls `withdrawn`, which may be empty, once
+// that is ruled out.
 void AcquireJob::withdraw(std::function<void()> withdrawn) {
   const SharedRound take = std::exchange(attempt_, nullptr);
   const SharedRound release = release_of(lock_, take->request.token, kWithdrawn, value_, value_.is_long());
   const bool is_lost = take->blocks(untouched(*take));
-  // Do not hand the keys to a waiting client. Another client may hold the lock, perhaps on nodes that do not answer
-  // us, and will set its key on the nodes that become free.
+  // Do not hand the keys to a waiting client. Another client may hold the lock, perhaps on nodes that do not
+  // answer us, and will set its key on the nodes that become free.
   if (is_lost || !core::is_for_poller(take->request.token))
     release->request.hand_over = core::HandOver::nobody;
   release->request.tombstone = !is_lost;
@@ -155,8 +158,9 @@ void AcquireJob::send_withdrawal() {
   });
 }
 
-// The nodes have refused the withdrawal. If a read has raised the version, the take had a majority, and a client may
-// have been told of it. Then the take is repeated with that version, which also sets the keys that were withdrawn.
+// The nodes have refused the withdrawal. If a read has raised the version, the take had a majority, and a
+// client may have been told of it. Then the take is repeated with that version, which also sets the keys that
+// were withdrawn.
 void AcquireJob::complete(const Round& withdrawal) {
   const Token token = withdrawal.request.token;
   const bool was_seen = !(withdrawal.owned_by(token) & withdrawal.with(kSeen)).empty();
@@ -168,8 +172,8 @@ void AcquireJob::complete(const Round& withdrawal) {
   send(token);
 }
 
-// A read may have lengthened the take under an epoch of its own. Then the lock is our client's, and an error would
-// leave it held by nobody for its whole TTL.
+// A read may have lengthened the take under an epoch of its own. Then the lock is our client's, and an error
+// would leave it held by nobody for its whole TTL.
 void AcquireJob::reclaim(Token token) {
   withdrawal_.reset();
   const auto done = [this](expected<Outcome, std::string> written) {

@@ -1,8 +1,8 @@
-// Takes a lock for a client. A *take* is one write to every node that sets the key and stores the record. If agents
-// split the votes, each withdraws its take, and tries again after a random pause.
+// Takes a lock for a client. A *take* is one write to every node that sets the key and stores the record. If
+// agents split the votes, each withdraws its take, and tries again after a random pause.
 //
-// The take of a long lock sets keys that last for max_ttl, so agents that die with split votes do not block the name for
-// long. A second write gives the keys their full TTL, and only then is the client answered.
+// The take of a long lock sets keys that last for max_ttl, so agents that die with split votes do not block
+// the name for long. A second write gives the keys their full TTL, and only then is the client answered.
 #pragma once
 
 #include <functional>
@@ -16,8 +16,8 @@ namespace redlock::keeper {
 
 class AcquireJob final : public JobFor<Outcome> {
  public:
-  // If the agent already keeps this lock for a client that polls (polling.h), `kept` is its token. Otherwise it is
-  // {}.
+  // If the agent already keeps this lock for a client that polls (polling.h), `kept` is its token. Otherwise
+  // it is {}.
   AcquireJob(Lock& lock, Change change, Token kept, Made done)
       : JobFor(lock, std::move(done)), change_(std::move(change)), kept_(kept) {}
   void begin() override;

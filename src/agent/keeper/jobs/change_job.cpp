@@ -9,8 +9,8 @@
 namespace redlock::keeper {
 namespace {
 
-// The error for a release whose result is unknown: another agent may have released the lock first, and the nodes'
-// records of that may have expired.
+// The error for a release whose result is unknown: another agent may have released the lock first, and the
+// nodes' records of that may have expired.
 constexpr const char* kTooLate = "NOQUORUM the nodes responded too slowly";
 
 }  // namespace
@@ -73,9 +73,9 @@ bool ChangeJob::ask_again() {
 
 // ---- updates
 
-// True if the time that the client asked for is over, and the key is in the last moments of its margin. A write
-// could then arrive after the key has expired on most nodes. It would extend the key on the others, and block the
-// next holder.
+// True if the time that the client asked for is over, and the key is in the last moments of its margin. A
+// write could then arrive after the key has expired on most nodes. It would extend the key on the others, and
+// block the next holder.
 bool UpdateJob::is_about_to_end() const {
   if (is_lease_ || pending_.id != 0 || lock_.known->value.is_long()) return false;
   const Micros write = std::min(4 * nodes_.round_trip() + Micros{1'000}, kHalfAMargin);
@@ -116,9 +116,9 @@ void ReleaseJob::release(LastWrite ended) {
   valid_until_ = ended.valid_until;
   const SharedRound release =
       release_of(lock_, token_, next_version(ended.version), std::move(ended.value), ended.listed);
-  // A tombstone makes the nodes refuse later writes that would set the key again. It is needed if such a write of
-  // ours may still be under way, or if an agent with an earlier epoch may still believe that the lock is held. For a
-  // long lock, it also tells an audit why keys are missing.
+  // A tombstone makes the nodes refuse later writes that would set the key again. It is needed if such a
+  // write of ours may still be under way, or if an agent with an earlier epoch may still believe that the
+  // lock is held. For a long lock, it also tells an audit why keys are missing.
   release->request.tombstone = ended.stray || ended.version.epoch != core::Epoch{} || ended.listed;
   releases_.push_back(std::make_shared<Removal>(nodes_, *release, ended.touched)->send(nodes_.all()));
   await(releases_.back(), [this](const Round& round, bool last) { return on_release(round, last); });

@@ -1,4 +1,5 @@
-// The jobs that make a client's change of a held lock, at most once, and only if the lock is still what the client saw.
+// The jobs that make a client's change of a held lock, at most once, and only if the lock is still what the
+// client saw.
 #pragma once
 
 #include <optional>
@@ -11,8 +12,8 @@ namespace redlock::keeper {
 
 class ChangeJob : public PaxosJob {
  public:
-  // `is_lease` is true for a lock of REDLOCK.ACQUIRE (locks/leases.h). Its key gets exactly the requested TTL, without
-  // a margin.
+  // `is_lease` is true for a lock of REDLOCK.ACQUIRE (locks/leases.h). Its key gets exactly the requested
+  // TTL, without a margin.
   ChangeJob(Lock& lock, Change change, bool is_lease, Made done);
   void begin() override;
 

@@ -1,5 +1,6 @@
-// Sets or removes the marker that a name is a counter. INCR stores no count, so a client that found the key missing could
-// wrongly conclude that nobody has incremented it. With the marker on a majority, it gets an error instead.
+// Sets or removes the marker that a name is a counter. INCR stores no count, so a client that found the key
+// missing could wrongly conclude that nobody has incremented it. With the marker on a majority, it gets an
+// error instead.
 #pragma once
 
 #include <utility>

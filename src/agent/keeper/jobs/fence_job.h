@@ -1,5 +1,5 @@
-// Gets a fencing token for a lock that is held already. It follows "Fencing tokens" in docs/internals/protocol.md.
-// The nodes count only where the key has the lock's token.
+// Gets a fencing token for a lock that is held already. It follows "Fencing tokens" in
+// docs/internals/protocol.md. The nodes count only where the key has the lock's token.
 #pragma once
 
 #include <utility>

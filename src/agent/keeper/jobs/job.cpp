@@ -9,12 +9,12 @@
 namespace redlock::keeper {
 namespace {
 
-// How long a round waits for a majority, unless the nodes' own timeouts are longer. A job also stops retrying after
-// this time, once it has made kMinRetries retries.
+// How long a round waits for a majority, unless the nodes' own timeouts are longer. A job also stops retrying
+// after this time, once it has made kMinRetries retries.
 constexpr Micros kRoundTimeout{1'000'000};
 constexpr int kMinRetries = 8;
-// If the answers of a majority do not decide the round, the job waits for the other nodes as long as the majority
-// took, within these limits.
+// If the answers of a majority do not decide the round, the job waits for the other nodes as long as the
+// majority took, within these limits.
 constexpr Micros kMinGrace{2'000};
 constexpr Micros kMaxGrace{50'000};
 
@@ -64,7 +64,8 @@ void Job::judge() {
     if (may_pass && core::elapsed(began_, now) < kRoundTimeout / 2 && ask_again()) return;
     return fail(nodes_.failure(*round));
   }
-  // No alarm is needed if the round only waits for silent nodes: each answer or timeout calls this function again.
+  // No alarm is needed if the round only waits for silent nodes: each answer or timeout calls this function
+  // again.
   if (has_quorum || (is_in_time && round->open != round->silent))
     alarm_.set(last_at_.value_or(timeout_at), [this] { judge(); });
 }

@@ -1,6 +1,6 @@
-// The base class of what the agent does for one lock, in one or more rounds of requests. It decides how long a
-// round may take, and when a job gives up. The derived classes act on the answers, which
-// nodes/verdicts.h interprets.
+// The base class of what the agent does for one lock, in one or more rounds of requests. It decides how long
+// a round may take, and when a job gives up. The derived classes act on the answers, which nodes/verdicts.h
+// interprets.
 #pragma once
 
 #include <functional>
@@ -16,8 +16,8 @@ namespace redlock::keeper {
 
 class Job : public std::enable_shared_from_this<Job> {
  public:
-  // A read that is faster than this counts as a snapshot of all nodes. Lock::healing() ensures that it cannot miss
-  // a held lock.
+  // A read that is faster than this counts as a snapshot of all nodes. Lock::healing() ensures that it cannot
+  // miss a held lock.
   static constexpr Micros kQuickRead{10'000};
 
   explicit Job(Lock& lock)
@@ -29,8 +29,9 @@ class Job : public std::enable_shared_from_this<Job> {
   virtual void begin() = 0;
 
  protected:
-  // Called after each answer. Returns true if the round is decided. If `last` is true, a majority has answered and
-  // the job waits for no other node, so the function must decide. If too few nodes answer, the job fails.
+  // Called after each answer. Returns true if the round is decided. If `last` is true, a majority has
+  // answered and the job waits for no other node, so the function must decide. If too few nodes answer, the
+  // job fails.
   using Judge = std::function<bool(const Round& round, bool last)>;
 
   void ask(SharedRound round, Judge judge, const Nodes::Setting& setting = {});
@@ -42,10 +43,12 @@ class Job : public std::enable_shared_from_this<Job> {
     retry([this] { begin(); });
   }
   [[nodiscard]] int retries() const { return retries_; }
-  // Called if too few answers count because nodes are unverified for the moment, as while the guard finds out whose
-  // clock jumped. Returns true if the job will ask again, by default from its beginning. Otherwise it fails.
+  // Called if too few answers count because nodes are unverified for the moment, as while the guard finds out
+  // whose clock jumped. Returns true if the job will ask again, by default from its beginning. Otherwise it
+  // fails.
   virtual bool ask_again();
-  // Whether a round that the majority has not decided is worth waiting for the slow nodes, up to their timeouts.
+  // Whether a round that the majority has not decided is worth waiting for the slow nodes, up to their
+  // timeouts.
   [[nodiscard]] virtual bool needs_slow_nodes(const Round& /*round*/) const { return false; }
   // Ends the job. `error` is the text of the error reply for the client.
   virtual void fail(std::string error) = 0;
@@ -53,7 +56,8 @@ class Job : public std::enable_shared_from_this<Job> {
   void end(const std::function<void()>& report);
   // Runs another job as a part of this one.
   void include(const std::shared_ptr<Job>& part);
-  // Whether the nodes still have the record of a write that was sent at this time. They keep it for max_ttl at least.
+  // Whether the nodes still have the record of a write that was sent at this time. They keep it for max_ttl
+  // at least.
   [[nodiscard]] bool is_on_record(Instant sent) const {
     return core::elapsed(sent, nodes_.now()) < without_drift(nodes_.config().max_ttl);
   }

@@ -10,7 +10,8 @@
 namespace redlock::keeper {
 namespace {
 
-// The most memory for remembered writes (LastWrite). Further locks are not remembered. Changing them takes more rounds.
+// The most memory for remembered writes (LastWrite). Further locks are not remembered. Changing them takes
+// more rounds.
 constexpr std::size_t kMaxKnownBytes = 96U << 20U;
 constexpr std::size_t kBytesOfALock = 1536;
 constexpr Micros kFirstRepair{5'000};
@@ -107,9 +108,9 @@ SharedRound Lock::write_known() {
   return round;
 }
 
-// A missing key may be set only until Job::kQuickRead before the existing keys expire. Otherwise a quick read could
-// reach one node before its key is set and another after its key has expired, and report the lock as free
-// (read_job.cpp).
+// A missing key may be set only until Job::kQuickRead before the existing keys expire. Otherwise a quick read
+// could reach one node before its key is set and another after its key has expired, and report the lock as
+// free (read_job.cpp).
 Nodes::Setting Lock::healing() const {
   return {known->free | known->blocked, known->valid_until - Job::kQuickRead};
 }
@@ -184,7 +185,8 @@ void Lock::care() {
   if (!jobs_.empty()) return;  // plan() runs when the last job ends
   const auto self = shared_from_this();
   const Instant now = nodes().now();
-  // A renewal that comes after the lease has ended gets a new epoch, and so finds out whether the lock is still held.
+  // A renewal that comes after the lease has ended gets a new epoch, and so finds out whether the lock is
+  // still held.
   if (known && !leads(known->token) && !renewal()) forget();
   if (!known) return plan();
   if (const auto due = renewal(); due && core::passed(*due, now)) {
@@ -196,8 +198,8 @@ void Lock::care() {
     ++known->repairs;
     is_probing_ = known->free.empty() && known->confirmed;
     if (!is_probing_) return add(std::make_shared<RepairJob>(*this, RepairJob::Aim::repeat, known->token));
-    // The lacking nodes are down or settling, or another token has the key there. Repeat the write only to them, to
-    // learn whether that has changed.
+    // The lacking nodes are down or settling, or another token has the key there. Repeat the write only to
+    // them, to learn whether that has changed.
     nodes().ask(write_known(), std::exchange(known->lacking, {}));
   }
   plan();

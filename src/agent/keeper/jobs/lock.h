@@ -1,7 +1,8 @@
-// The agent's state for one lock: the jobs that wait for their turn, and the agent's latest write if no other agent
-// is known to have written since. Between jobs, this class sets the key again on nodes that lack it, and renews a
-// *long lock*, which is one that lasts longer than max_ttl. Its keys do not depend on that: a renewal only keeps the
-// agent's lease, which allows quick repairs, and restores keys that clients of version 0.3 have trimmed.
+// The agent's state for one lock: the jobs that wait for their turn, and the agent's latest write if no other
+// agent is known to have written since. Between jobs, this class sets the key again on nodes that lack it,
+// and renews a *long lock*, which is one that lasts longer than max_ttl. Its keys do not depend on that: a
+// renewal only keeps the agent's lease, which allows quick repairs, and restores keys that clients of version
+// 0.3 have trimmed.
 #pragma once
 
 #include <algorithm>
@@ -23,8 +24,8 @@ class Job;
 // The data and callbacks that all Lock objects share.
 struct LockContext {
   Nodes& nodes;
-  // Converts a value to the form in which agents of version 0.2 read it from the holder note: a digest if it is
-  // long.
+  // Converts a value to the form in which agents of version 0.2 read it from the holder note: a digest if it
+  // is long.
   std::function<std::string(const std::string& value)> noted_value;
   // Called if a long lock has lost its keys without a release.
   std::function<void(const std::string& name, Token token, std::string_view why)> lost{};
@@ -33,18 +34,20 @@ struct LockContext {
   std::size_t long_locks = 0;         // of how many long locks this agent remembers its write
   std::size_t stored_long_locks = 0;  // how many the nodes have, as the audit estimates
 
-  // A renewal costs a node about twenty times as much as the audit of a lock. So with more locks, there are none.
+  // A renewal costs a node about twenty times as much as the audit of a lock. So with more locks, there are
+  // none.
   static constexpr std::size_t kMaxRenewedLocks = 1000;
   [[nodiscard]] bool renews() const { return std::max(long_locks, stored_long_locks) <= kMaxRenewedLocks; }
 };
 
-// The agent's latest write. Its epoch lets the agent write again in one round, until another agent has a larger one.
+// The agent's latest write. Its epoch lets the agent write again in one round, until another agent has a
+// larger one.
 struct LastWrite {
   Token token{};
   core::Version version{};
   Value value{};
-  // True only while the client's command runs: the write may then shorten the key's TTL. Later repetitions of the
-  // write must not, because a client that does not use records may have extended the key meanwhile.
+  // True only while the client's command runs: the write may then shorten the key's TTL. Later repetitions of
+  // the write must not, because a client that does not use records may have extended the key meanwhile.
   bool shortens = false;
   bool listed = false;  // nodes may list it as a long lock
   Instant written{};    // T0 of the write
@@ -83,8 +86,8 @@ class Lock : public std::enable_shared_from_this<Lock> {
   void forget();
   // The nodes have shown that this token holds the lock no more. Reports a long lock that has ended early.
   void on_ended(Token token, bool by_client);
-  // The same if it is unknown why the lock is free or has another holder. Under a valid lease, only a client can have
-  // ended it.
+  // The same if it is unknown why the lock is free or has another holder. Under a valid lease, only a client
+  // can have ended it.
   void on_replaced() {
     if (known) on_ended(known->token, leads(known->token));
   }
@@ -99,8 +102,8 @@ class Lock : public std::enable_shared_from_this<Lock> {
                                   Millis key_ttl) const;
   // Returns a request that repeats the latest write, for nodes that lack it. Their answers update `known`.
   [[nodiscard]] SharedRound write_known();
-  // Returns on which nodes a write may set the key again, and until when. These are the nodes where the key is
-  // missing, or where another token's key may have expired by now.
+  // Returns on which nodes a write may set the key again, and until when. These are the nodes where the key
+  // is missing, or where another token's key may have expired by now.
   [[nodiscard]] Nodes::Setting healing() const;
   void on_written(const Round& round, Node node);
 

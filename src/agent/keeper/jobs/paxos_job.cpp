@@ -168,8 +168,8 @@ void PaxosJob::answer(bool made) {
 }
 
 void PaxosJob::fail(std::string error) {
-  // If `known` comes only from a promise, this agent has written nothing under its epoch. So there is no write to
-  // repeat later.
+  // If `known` comes only from a promise, this agent has written nothing under its epoch. So there is no
+  // write to repeat later.
   if (lock_.known && lock_.known->version.write == 0) lock_.forget();
   if (lock_.known) lock_.known->shortens = false;
   JobFor::fail(std::move(error));

@@ -1,10 +1,11 @@
-// The base class of the jobs that write the record of a held lock. The protocol is Paxos. The agent that wrote last can
-// write again in one round. Any other agent first gets a majority's promise for a new epoch, and builds on the newest
-// record of that majority.
+// The base class of the jobs that write the record of a held lock. The protocol is Paxos. The agent that
+// wrote last can write again in one round. Any other agent first gets a majority's promise for a new epoch,
+// and builds on the newest record of that majority.
 //
 //   round    | verdict (nodes/verdicts.h) | what follows
 //   promise  | held                       | on_lead(), which writes
-//            | few_keys                   | on_few_keys(): the end, or on_lead() under a valid lease, or on_undecided()
+//            | few_keys                   | on_few_keys(): the end, or on_lead() under a valid lease,
+//            |                            | or on_undecided()
 //            | outbid                     | another promise
 //   write    | committed                  | on_commit()
 //            | ended_before               | the answer "not made"

@@ -12,8 +12,8 @@ namespace {
 
 // An agent of version 0.2 lets a key last longer than its client asked for, by the drift and this time.
 constexpr Millis kOldMargin{52};
-// After this many retries, a read gets an epoch of its own to make the nodes agree. It does not do so earlier,
-// because that would interrupt the agent with the current epoch, which may be about to write.
+// After this many retries, a read gets an epoch of its own to make the nodes agree. It does not do so
+// earlier, because that would interrupt the agent with the current epoch, which may be about to write.
 constexpr int kRetriesBeforeEpoch = 2;
 
 Seen no_holder(const Round& round) {
@@ -82,8 +82,8 @@ bool ReadJob::on_read(const Round& round, bool last) {
       spread(round);
       break;
     case ReadVerdict::cut_short:
-      // The agent of a take is about to lengthen it. Otherwise this needs a new epoch: an agent of version 0.3 that went
-      // on renewing the lock would let its record expire before its keys.
+      // The agent of a take is about to lengthen it. Otherwise this needs a new epoch: an agent of version
+      // 0.3 that went on renewing the lock would let its record expire before its keys.
       if (!round.with(kTaken).empty() && retries() < kRetriesBeforeEpoch) {
         restart();
       } else {
@@ -103,16 +103,16 @@ bool ReadJob::on_read(const Round& round, bool last) {
   return true;
 }
 
-// A slow read can miss a held lock: the holder may set its key on a node that has already answered, while the key
-// expires on one that has not. So after a slow read, report "free" only if a second read agrees.
+// A slow read can miss a held lock: the holder may set its key on a node that has already answered, while the
+// key expires on one that has not. So after a slow read, report "free" only if a second read agrees.
 void ReadJob::on_free(const Round& round) {
   const bool is_quick = core::elapsed(round.t0, nodes_.now()) < kQuickRead;
   if (std::exchange(seemed_free_, true) || is_quick) return answer(no_holder(round));
   begin();
 }
 
-// Writes the newest record to a majority, so that later reads agree with this one. It keeps the record's epoch, so
-// the agent that wrote it can still write in one round.
+// Writes the newest record to a majority, so that later reads agree with this one. It keeps the record's
+// epoch, so the agent that wrote it can still write in one round.
 void ReadJob::spread(const Round& read) {
   const Token token = read.commonest();
   const Node source = read.newest(read.owned_by(token));

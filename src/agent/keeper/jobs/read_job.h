@@ -1,5 +1,5 @@
-// Finds out who has a lock. Usually that is one round. An answer is only given once no later read can contradict it
-// (rules A2 and A3 in docs/internals/agent-protocol.md).
+// Finds out who has a lock. Usually that is one round. An answer is only given once no later read can
+// contradict it (rules A2 and A3 in docs/internals/agent-protocol.md).
 #pragma once
 
 #include <cstdint>

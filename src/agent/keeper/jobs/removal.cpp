@@ -37,8 +37,8 @@ SharedRound Removal::send(NodeSet to) {
 void Removal::follow(Round& take) {
   const auto remove = [self = shared_from_this()](const Round& round, NodeSet nodes) {
     nodes = nodes - round.untouched() - round.silent - self->asked_;
-    // If the connection broke, the node may execute the take after the release. The tombstone then makes it refuse
-    // the take.
+    // If the connection broke, the node may execute the take after the release. The tombstone then makes it
+    // refuse the take.
     if (!nodes.where([&](Node node) { return round.at(node).reply.cause == Cause::disconnected; }).empty())
       self->release_.request.tombstone = true;
     if (!nodes.empty()) self->send(nodes);
@@ -52,8 +52,8 @@ void Removal::stop() {
   alarm_.clear();
 }
 
-// A node that has promised a larger epoch refuses the release, and its key would block the next holder until it
-// expires. So once a majority has accepted the release, delete such keys regardless of the record.
+// A node that has promised a larger epoch refuses the release, and its key would block the next holder until
+// it expires. So once a majority has accepted the release, delete such keys regardless of the record.
 void Removal::sweep(const Round& round) {
   is_final_ = is_final_ || round.is_quorum(round.counted - round.ahead());
   if (!is_final_) return;

@@ -1,7 +1,7 @@
-// Deletes a lock's key on the nodes that may have it. It continues in the background until each node has answered,
-// or for max_ttl (rule L3 in docs/internals/protocol.md); the audit finds keys that last longer.
-// If a write of the token could still arrive
-// after the release, the release leaves a *tombstone*: a record that makes the node refuse that write.
+// Deletes a lock's key on the nodes that may have it. It continues in the background until each node has
+// answered, or for max_ttl (rule L3 in docs/internals/protocol.md); the audit finds keys that last longer. If
+// a write of the token could still arrive after the release, the release leaves a *tombstone*: a record that
+// makes the node refuse that write.
 #pragma once
 
 #include <memory>

@@ -21,7 +21,8 @@ void RepairJob::begin() {
   write_next();
 }
 
-// The promise has just shown a valid lease, and a majority without a later version. So the write may set missing keys.
+// The promise has just shown a valid lease, and a majority without a later version. So the write may set
+// missing keys.
 void RepairJob::on_lead() {
   if (aim_ != Aim::restore) return write_next();
   LastWrite& known = *lock_.known;
@@ -46,7 +47,8 @@ void RepairJob::on_few_keys(const Round& round) {
   PaxosJob::on_few_keys(round);
 }
 
-// The tombstone keeps the ids of the newest record, from which an interrupted change learns whether it was made.
+// The tombstone keeps the ids of the newest record, from which an interrupted change learns whether it was
+// made.
 void RepairJob::remove_leftover(const Round& promise) {
   Value value = newest_promised(promise, {});
   if (std::exchange(value.kind, Value::Kind::released) != Value::Kind::released) value.text = kLeftoverMark;
@@ -72,16 +74,16 @@ void RepairJob::on_interrupted(const Round& round) {
     lock_.forget();
     return answer(false);
   }
-  // An agent that only has a promise will write soon, if it finds the key on a majority. Otherwise it waits for
-  // us, since only the last writer knows that the lease is valid.
+  // An agent that only has a promise will write soon, if it finds the key on a majority. Otherwise it waits
+  // for us, since only the last writer knows that the lease is valid.
   const bool other_can_write = round.is_quorum(holders);
   const bool yields = aim_ == Aim::repeat || aim_ == Aim::restore;
   if (yields && (other_can_write || !lock_.leads(token_))) return answer(false);
   PaxosJob::on_interrupted(round);
 }
 
-// If the emptied node is among the fastest, only a distant node can complete the majority that has the key. Giving up
-// on it would fail every audit in the same way.
+// If the emptied node is among the fastest, only a distant node can complete the majority that has the key.
+// Giving up on it would fail every audit in the same way.
 bool RepairJob::needs_slow_nodes(const Round& round) const {
   const NodeSet holders = round.owned_by(token_);
   return aim_ == Aim::restore && round.request.step == core::ValueRequest::Step::promise &&

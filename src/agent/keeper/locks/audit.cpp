@@ -7,7 +7,8 @@
 namespace redlock::keeper {
 namespace {
 
-// The pause after a page, for each of its entries. With the slow one, an agent costs a node under 1 % of a core.
+// The pause after a page, for each of its entries. With the slow one, an agent costs a node under 1 % of a
+// core.
 constexpr Micros kSlowPause{2000};
 constexpr Micros kFastPause{100};
 // So a node that has lost its data is visited several times while it settles.

@@ -1,5 +1,6 @@
-// Compares the nodes' indexes of long locks (agent/storage/core/long_index.h), page by page and continuously, and repairs what
-// differs. It is slow while the nodes agree, and fast as long as its repairs help. Each page goes through these steps:
+// Compares the nodes' indexes of long locks (agent/storage/core/long_index.h), page by page and continuously,
+// and repairs what differs. It is slow while the nodes agree, and fast as long as its repairs help. Each page
+// goes through these steps:
 //
 //   step     | reads the page, and then
 //   find     | goes to the next page if it has no defects

@@ -1,7 +1,7 @@
-// The locks of the agent's own command REDLOCK.ACQUIRE. They are acquired through client::Client, so they wait in
-// the nodes' queue and can have a fencing token. The agent then manages them like its other locks, and extends them
-// until they are released or their client disconnects. So any agent can release such a lock, and no extension
-// brings it back.
+// The locks of the agent's own command REDLOCK.ACQUIRE. They are acquired through client::Client, so they
+// wait in the nodes' queue and can have a fencing token. The agent then manages them like its other locks,
+// and extends them until they are released or their client disconnects. So any agent can release such a lock,
+// and no extension brings it back.
 //
 // A share of a lock, and a lease of several locks, stay with client::Client, whose watchdog extends them.
 #pragma once
@@ -40,12 +40,13 @@ class Leases {
 
   // `client` identifies a connection. `done` is not called once the client has gone.
   void acquire(std::uint64_t client, Request request, const Acquired& done);
-  // Gets a number that is larger than all that any agent has given for this name before. It is the fencing token of a
-  // lock that is taken and released for this purpose. Also marks the name as a counter (jobs/counter_job.h).
+  // Gets a number that is larger than all that any agent has given for this name before. It is the fencing
+  // token of a lock that is taken and released for this purpose. Also marks the name as a counter
+  // (jobs/counter_job.h).
   void count(const LockName& name, const FenceJob::Done& done);
   void release(const LockName& name, Token token, Released done);
-  // client::Client and Renewal set missing keys again. So an agent that releases another one's lease tells it,
-  // through `released_for_another`, which may be empty. That agent then calls on_released().
+  // client::Client and Renewal set missing keys again. So an agent that releases another one's lease tells
+  // it, through `released_for_another`, which may be empty. That agent then calls on_released().
   std::function<void(const std::string& name, Token token)> released_for_another;
   void on_released(const std::string& name, Token token);
   // Call this when the client has disconnected. Cancels its calls, and releases its locks.

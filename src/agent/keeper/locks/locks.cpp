@@ -81,8 +81,8 @@ void Locks::make(const Change& change, Made done) {
   start<AcquireJob>(change.name, change, polling_.take(change.name), ended);
 }
 
-// The lock is read before and after the nodes count. Otherwise it could pass to another holder in between, whose
-// fencing token would be the smaller one.
+// The lock is read before and after the nodes count. Otherwise it could pass to another holder in between,
+// whose fencing token would be the smaller one.
 void Locks::fence(const std::string& name, const std::string& owner, FenceJob::Done done, int tries) {
   if (tries == kMaxTriesToFence)
     return done(unexpected<std::string>("NOQUORUM too few nodes have stored a fencing token for '" +
@@ -159,8 +159,8 @@ void Locks::repair(RepairJob::Aim aim, const std::string& name, Token token, Rep
   start<RepairJob>(name, aim, token, [done = std::move(done)](const auto&) { done(); });
 }
 
-// A node that has missed a renewal or a release also lists the lock as overdue. So read the lock first, and take it
-// over only if it really is.
+// A node that has missed a renewal or a release also lists the lock as overdue. So read the lock first, and
+// take it over only if it really is.
 void Locks::take_over(const std::string& name, RepairBatch::Done done) {
   const auto found = locks_.find(name);
   const bool is_renewed =

@@ -1,6 +1,6 @@
-// All locks of this agent's clients. The nodes store the whole state of a lock, so any agent can extend and release
-// any lock. What this class remembers only saves rounds. It also repairs long locks (jobs/lock.h), whichever
-// agent has taken them.
+// All locks of this agent's clients. The nodes store the whole state of a lock, so any agent can extend and
+// release any lock. What this class remembers only saves rounds. It also repairs long locks (jobs/lock.h),
+// whichever agent has taken them.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +22,8 @@ namespace redlock::keeper {
 
 class Locks final : public Store {
  public:
-  // With about so many long locks on the nodes, further ones are refused. It bounds the time to repair an empty node.
+  // With about so many long locks on the nodes, further ones are refused. It bounds the time to repair an
+  // empty node.
   static constexpr std::size_t kMaxLongLocks = 100'000;
 
   explicit Locks(LockContext context);
@@ -32,13 +33,13 @@ class Locks final : public Store {
   void make(const Change& change, Made done) override;
 
   void read(const std::string& name, ReadJob::Done done) { start<ReadJob>(name, std::move(done)); }
-  // Gets a new fencing token for the holder of a lock, or core::kNoFencing if `owner` does not hold it. `owner` is what
-  // the holder has stored (Contents::names()), or the lock's token.
+  // Gets a new fencing token for the holder of a lock, or core::kNoFencing if `owner` does not hold it.
+  // `owner` is what the holder has stored (Contents::names()), or the lock's token.
   void fence(const std::string& name, const std::string& owner, FenceJob::Done done, int tries = 0);
   // Marks the name as a counter for at least a day.
   void mark_counter(const std::string& name, Made done);
-  // Takes over a lease that client::Client has just granted, so that the agent can extend and release it. `note` is
-  // the text for its holder note.
+  // Takes over a lease that client::Client has just granted, so that the agent can extend and release it.
+  // `note` is the text for its holder note.
   void adopt(const std::string& name, const client::Granted& lease, std::string note);
   // Extends or releases a lease.
   void change_lease(const Change& change, Made done) { add_change(change, true, std::move(done)); }

@@ -1,6 +1,6 @@
-// Finds out when a lock that a client has taken through this agent ends without a release through it: because it
-// expires, is broken, or cannot be confirmed any more. That takes a read of each lock every second, so it is only done
-// while a client wants to hear of it.
+// Finds out when a lock that a client has taken through this agent ends without a release through it: because
+// it expires, is broken, or cannot be confirmed any more. That takes a read of each lock every second, so it
+// is only done while a client wants to hear of it.
 #pragma once
 
 #include <functional>

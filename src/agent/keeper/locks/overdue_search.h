@@ -1,5 +1,5 @@
-// Finds long locks whose agent no longer renews them. If that agent was of version 0.3, their keys expire soon unless
-// another agent takes them over.
+// Finds long locks whose agent no longer renews them. If that agent was of version 0.3, their keys expire
+// soon unless another agent takes them over.
 #pragma once
 
 #include <functional>

@@ -11,8 +11,8 @@ constexpr Micros kMaxPollTimeout{3'000'000};  // the longest wait for a client's
 constexpr Millis kKeptTtl{4000};
 constexpr std::size_t kMaxPollers = 20'000;
 
-// How long to wait for the next try of a client that polls at this interval. It is about twice the interval, since
-// lock libraries add random pauses.
+// How long to wait for the next try of a client that polls at this interval. It is about twice the interval,
+// since lock libraries add random pauses.
 Micros timeout_for(Micros interval) {
   return std::clamp(2 * interval + kMinPollTimeout / 2, kMinPollTimeout, kMaxPollTimeout);
 }

@@ -1,7 +1,7 @@
-// Waits for locks on behalf of clients that poll. A Redis client that was refused asks again and again. Programs
-// that use the library wait in the nodes' queue instead, and would always get the lock first. So the agent joins
-// that queue for its client, as long as the client polls and such programs want the lock. When the agent gets the
-// lock, it keeps it for the client's next try.
+// Waits for locks on behalf of clients that poll. A Redis client that was refused asks again and again.
+// Programs that use the library wait in the nodes' queue instead, and would always get the lock first. So the
+// agent joins that queue for its client, as long as the client polls and such programs want the lock. When
+// the agent gets the lock, it keeps it for the client's next try.
 #pragma once
 
 #include <optional>
@@ -16,8 +16,8 @@ class Polling {
  public:
   explicit Polling(Nodes& nodes) : nodes_(nodes) {}
 
-  // Call this when a client was refused this lock. `contested` is true if a program that uses the library has the
-  // lock or waits for it.
+  // Call this when a client was refused this lock. `contested` is true if a program that uses the library has
+  // the lock or waits for it.
   void on_refusal(const std::string& name, bool contested);
   // Returns the token of a lock that was kept for the next try, or {}. The caller is then responsible for the
   // token's keys.

@@ -1,5 +1,6 @@
 // Keeps a lease of REDLOCK.ACQUIRE alive while a majority of the nodes settles (rule S12 in
-// docs/internals/protocol.md). No record can be changed then, so this extends the keys alone, as the library does.
+// docs/internals/protocol.md). No record can be changed then, so this extends the keys alone, as the library
+// does.
 #pragma once
 
 #include <functional>
@@ -20,10 +21,11 @@ class Renewal : public std::enable_shared_from_this<Renewal> {
 
   // Call this for each reply to an ordinary extension.
   void on_written(const Round& round, Node node);
-  // Call this when an ordinary extension has failed. `extended` is called whenever renewed votes move the lease's end.
+  // Call this when an ordinary extension has failed. `extended` is called whenever renewed votes move the
+  // lease's end.
   void begin();
-  // Call this when an ordinary extension has succeeded. It renews the votes of a minority that settles, which are needed
-  // if another node fails.
+  // Call this when an ordinary extension has succeeded. It renews the votes of a minority that settles, which
+  // are needed if another node fails.
   void renew_minority();
 
  private:

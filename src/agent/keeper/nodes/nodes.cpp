@@ -33,8 +33,8 @@ std::string error_text(const Error& error) {
   return (is_final ? "ERR " : "NOQUORUM ") + error.message();
 }
 
-// The estimate rises to a slower sample at once, up to 1 s. With faster samples it falls by at most a quarter each
-// time.
+// The estimate rises to a slower sample at once, up to 1 s. With faster samples it falls by at most a quarter
+// each time.
 void Nodes::sample(Micros round_trip) {
   round_trip_ = std::max(std::min(round_trip, Micros{1'000'000}), round_trip_ - round_trip_ / 4);
 }
@@ -43,8 +43,8 @@ Millis Nodes::margin() const {
   return std::max(std::chrono::ceil<Millis>(2 * round_trip_), Millis{50});
 }
 
-// The upper 32 bits of an id are random and identify this agent. The lower 32 bits count its changes. When they run
-// out, the agent draws new upper bits.
+// The upper 32 bits of an id are random and identify this agent. The lower 32 bits count its changes. When
+// they run out, the agent draws new upper bits.
 std::uint64_t Nodes::next_change() {
   if ((change_ & UINT32_MAX) == 0 || (change_ & UINT32_MAX) == UINT32_MAX)
     change_ = random().token.low << 32U;
@@ -117,7 +117,8 @@ void Nodes::record(Round& round, Node node, const core::Reply& reply, std::strin
   }
   answer.found = std::move(*found);
   round.counted.add(node);
-  // Nearly every key with such a TTL is a long lock, which the node will not trim. So do not ask it each time.
+  // Nearly every key with such a TTL is a long lock, which the node will not trim. So do not ask it each
+  // time.
   const bool may_need_trim =
       reply.kind == ReplyKind::held && reply.time_left > core::max_key_lifetime(config().max_ttl);
   if (may_need_trim && core::passed(link(node).next_trim, now())) {
@@ -142,8 +143,8 @@ void Nodes::on_reply(Node node, client::RequestTag tag, const core::Reply& reply
   if (const auto judge = round->judge) judge();
   if (round->watch) round->watch(*round, node);
   if (round->judge) return;
-  // The round is decided, but stays in memory until every node has answered. That takes long if a node hangs, so
-  // free the bodies of the records now.
+  // The round is decided, but stays in memory until every node has answered. That takes long if a node hangs,
+  // so free the bodies of the records now.
   for (NodeAnswer& answer : round->answers)
     if (answer.found.record) std::string().swap(answer.found.record->body);
 }

@@ -37,12 +37,12 @@ class Nodes final : public client::Guest {
   // How long a majority has lately taken to answer.
   [[nodiscard]] Micros round_trip() const { return round_trip_; }
   void sample(Micros round_trip);
-  // The time that the agent adds to the TTL of a key. With it, the lock lasts as long as requested even if the
-  // client counts from the reply, not from its command.
+  // The time that the agent adds to the TTL of a key. With it, the lock lasts as long as requested even if
+  // the client counts from the reply, not from its command.
   [[nodiscard]] Millis margin() const;
 
-  // Runs `work` at the end of this loop iteration. It then runs inside an event of the client::Client, so it may
-  // send requests.
+  // Runs `work` at the end of this loop iteration. It then runs inside an event of the client::Client, so it
+  // may send requests.
   void later(std::function<void()> work);
 
   // Where a write may set a missing key, and until when. A node that executes it later sets none.
@@ -56,8 +56,8 @@ class Nodes final : public client::Guest {
   }
   // Sends the round's request to these nodes. They answer later, never from inside the call.
   void ask(const SharedRound& round, NodeSet nodes, const Setting& setting = {});
-  // Deletes the key of this release with a plain RemoveRequest, which ignores the node's record. The answer is
-  // ignored.
+  // Deletes the key of this release with a plain RemoveRequest, which ignores the node's record. The answer
+  // is ignored.
   void remove_key(const Round& release, Node node);
   // Returns the text of an error reply that says why too few answers of this round count.
   [[nodiscard]] std::string failure(const Round& round) const;

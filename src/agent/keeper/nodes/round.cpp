@@ -86,8 +86,8 @@ std::uint32_t Round::highest_promised_round() const {
   return highest;
 }
 
-// A long lock ends when its record says so, or with its key if that is later. Other locks end with their key. More than
-// max_ttl is left only on a node whose clock was set back.
+// A long lock ends when its record says so, or with its key if that is later. Other locks end with their key.
+// More than max_ttl is left only on a node whose clock was set back.
 std::vector<Millis> Round::key_ttls(NodeSet nodes, const Value& value) const {
   std::vector<Millis> ttls;
   nodes.each([&](Node node) {

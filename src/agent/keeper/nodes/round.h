@@ -81,7 +81,8 @@ struct Round {
   // The body of the node's record. Only answers to reads and promises have one.
   [[nodiscard]] std::optional<Value> value_at(Node node) const;
   [[nodiscard]] std::uint32_t highest_promised_round() const;
-  // How long the key still lasts on a quorum among these nodes, but at most max_ttl: the guard covers no more.
+  // How long the key still lasts on a quorum among these nodes, but at most max_ttl: the guard covers no
+  // more.
   [[nodiscard]] Millis ttl_on_quorum(NodeSet nodes) const;
   // The `key_ttl` (state/value.h) on these nodes, which have the key and this value; the longest first.
   [[nodiscard]] std::vector<Millis> key_ttls(NodeSet nodes, const Value& value) const;

@@ -18,8 +18,8 @@ ReadVerdict judge_holder(const Round& round, NodeSet holders, bool is_own) {
 
 // Whether the lock had ended before this write or release (I4).
 bool had_ended(const Round& round, const PendingChange& change, Instant now) {
-  // The request may have ended the lock on one node, long before the keys expired on those that were slow. If they can
-  // have expired, a release may also have done so on a node that has not answered it.
+  // The request may have ended the lock on one node, long before the keys expired on those that were slow. If
+  // they can have expired, a release may also have done so on a node that has not answered it.
   const bool has_reached = !round.granted().empty() || (change.lease_is_over && round.counted != round.all());
   const bool is_slow = core::elapsed(round.t0, now) >= kHalfAMargin;
   const bool may_have_ended_it = (change.releases || change.shortens) && has_reached && is_slow;
@@ -40,7 +40,8 @@ bool may_have_been_seen(const Round& round, const PendingChange& change, const V
          (newest.kind == Value::Kind::released || !round.blocks(without & round.promised()));
 }
 
-// Even a change that no majority accepted may have ended the lock, by shortening or deleting its key on some nodes.
+// Even a change that no majority accepted may have ended the lock, by shortening or deleting its key on some
+// nodes.
 bool may_have_ended_the_lock(const Round& round, const PendingChange& change) {
   const NodeSet keyless = round.counted - round.owned_by(round.request.token);
   if (change.shortens && !round.blocks(keyless & nodes_without(round, change))) return true;
@@ -62,8 +63,8 @@ ReadVerdict judge_read(const Round& round, Token own, bool last) {
   return last ? ReadVerdict::undecided : ReadVerdict::wait;
 }
 
-// If the take was repeated, a read may have raised its version to kSeen meanwhile. Those nodes refuse the repetition,
-// but they have our key, so they count.
+// If the take was repeated, a read may have raised its version to kSeen meanwhile. Those nodes refuse the
+// repetition, but they have our key, so they count.
 NodeSet votes_for(const Round& take) {
   return take.granted() | (take.owned_by(take.request.token) & take.with(kSeen));
 }

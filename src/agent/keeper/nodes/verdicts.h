@@ -1,10 +1,11 @@
-// What the answers of a round mean. These are pure functions; the jobs act on their results. They keep these invariants:
+// What the answers of a round mean. These are pure functions; the jobs act on their results. They keep these
+// invariants:
 //
-//   I1  Only answers that count prove anything. A node that is silent or settles may have any key and any record.
+//   I1  Only answers that count prove anything. A silent or settling node may have any key and any record.
 //   I2  A lock is held only if a majority has its key, and has ended only if no majority can have it.
 //   I3  A client is told of a version only when a majority has it, with keys that last as long as the lock.
 //   I4  A change is reported as not made only if no client can have seen it, and none ever will.
-//   I5  No verdict is `wait` if `last` is true, which means that a majority has answered and no other node is awaited.
+//   I5  No verdict is `wait` if `last` is true, that is, if a majority has answered and no node is awaited.
 #pragma once
 
 #include <cstdint>
@@ -82,7 +83,8 @@ enum class FewKeysVerdict : std::uint8_t {
 };
 FewKeysVerdict judge_few_keys(const Round& round, const PendingChange& change);
 
-// Whether the token's remaining keys may be released: no majority has the key, and no smaller epoch can restore one.
+// Whether the token's remaining keys may be released: no majority has the key, and no smaller epoch can
+// restore one.
 bool is_leftover(const Round& round);
 
 // ---- writes

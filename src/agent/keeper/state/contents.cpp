@@ -8,7 +8,8 @@
 namespace redlock::keeper {
 namespace {
 
-// The type's letter follows the mark. Then comes the text, or SIZE:MEMBER SIZE:VALUE without spaces for each member.
+// The type's letter follows the mark. Then comes the text, or SIZE:MEMBER SIZE:VALUE without spaces for each
+// member.
 constexpr std::string_view kMark = "\x01redlock:";
 
 std::optional<std::string> take_part(std::string_view& rest) {

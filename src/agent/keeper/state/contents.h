@@ -1,6 +1,6 @@
-// What a client of the agent has stored in a lock's key. Most lock libraries store a string. Some store a hash or a
-// sorted set that names the lock's owner. The record (value.h) holds all of these as one text, so the rest of the agent
-// treats them alike.
+// What a client of the agent has stored in a lock's key. Most lock libraries store a string. Some store a
+// hash or a sorted set that names the lock's owner. The record (value.h) holds all of these as one text, so
+// the rest of the agent treats them alike.
 #pragma once
 
 #include <map>
@@ -26,7 +26,8 @@ struct Contents {
   friend bool operator==(const Contents&, const Contents&) = default;
 };
 
-// A string is stored as it is. Other types begin with a mark, and so does a string that itself begins with the mark.
+// A string is stored as it is. Other types begin with a mark, and so does a string that itself begins with
+// the mark.
 std::string stored_text(const Contents& contents);
 // Any text that stored_text() cannot have returned is a string.
 Contents read_contents(std::string_view stored);

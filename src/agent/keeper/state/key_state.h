@@ -1,5 +1,5 @@
-// Each key that a client of the agent uses is a lock. These types describe what the agent knows about such a key,
-// and how a command changes it.
+// Each key that a client of the agent uses is a lock. These types describe what the agent knows about such a
+// key, and how a command changes it.
 #pragma once
 
 #include <cstdint>

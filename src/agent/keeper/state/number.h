@@ -21,7 +21,8 @@ std::optional<Number> read_number(std::string_view text) {
   return value;
 }
 
-// libc++ 19 has no std::from_chars() for fractions. Unlike that, strtod() would accept a space, a '+' and hexadecimal.
+// libc++ 19 has no std::from_chars() for fractions. Unlike that, strtod() would accept a space, a '+' and
+// hexadecimal.
 template <>
 inline std::optional<double> read_number(std::string_view text) {
   if (text.empty() || text.front() == '+' || text.find_first_of(" \t\n\v\f\rxX") != std::string_view::npos)

@@ -1,5 +1,5 @@
-// What agents store with a lock: the body of its record (agent/storage/core/value.h). The format is one line of fields,
-// followed by the client's value:
+// What agents store with a lock: the body of its record (agent/storage/core/value.h). The format is one line
+// of fields, followed by the client's value:
 //
 //   KIND REST SLACK SINCE CHANGES ID...\nVALUE
 #pragma once
@@ -26,14 +26,15 @@ struct Value {
   static constexpr std::size_t kMaxIds = 16;
 
   Kind kind = Kind::stored;
-  // How long the lock lasts after the record's `key_end`, or kEndless; 0 unless it is a long lock. Below, `key_ttl` is
-  // the time until that `key_end`. It is at most max_ttl, and negative if a long lock was not written for longer.
+  // How long the lock lasts after the record's `key_end`, or kEndless; 0 unless it is a long lock. Below,
+  // `key_ttl` is the time until that `key_end`. It is at most max_ttl, and negative if a long lock was not
+  // written for longer.
   Millis rest{0};
   Millis slack{0};  // how much longer the lock lasts than its client may rely on it
   Millis since{0};  // when it was taken, as the time since 1970
   // `changes` counts the commands that have changed the lock. `ids` has the id of each agent's latest change,
-  // newest first. The upper half of an id identifies the agent. If another agent has interrupted a change, its own
-  // agent learns from these fields whether it was made.
+  // newest first. The upper half of an id identifies the agent. If another agent has interrupted a change,
+  // its own agent learns from these fields whether it was made.
   std::uint64_t changes = 0;
   std::vector<std::uint64_t> ids{};
   std::string text{};

@@ -1,5 +1,5 @@
-// Counts the agent's replies, and logs errors and lost locks. A client that is refused usually asks again at once, so
-// each kind of log line is limited to a few in ten seconds.
+// Counts the agent's replies, and logs errors and lost locks. A client that is refused usually asks again at
+// once, so each kind of log line is limited to a few in ten seconds.
 #pragma once
 
 #include <array>
@@ -29,8 +29,8 @@ class Journal {
       : statistics_(statistics), log_(std::move(log)) {}
 
   [[nodiscard]] Statistics& statistics() const { return statistics_; }
-  // With `is_quiet`, an error is counted but not logged. That is for commands such as AUTH and HELLO: they routinely
-  // fail while a client library connects, and their arguments may contain a password.
+  // With `is_quiet`, an error is counted but not logged. That is for commands such as AUTH and HELLO: they
+  // routinely fail while a client library connects, and their arguments may contain a password.
   void on_answer(const Reply& reply, bool is_quiet, Clock::time_point now);
   void on_lost(const std::string& name, std::string_view why, Clock::time_point now);
   void on_turned_away(std::string_view why, Clock::time_point now);

@@ -15,8 +15,8 @@ class SettlingWatch {
 
   explicit SettlingWatch(std::size_t nodes) : ends_(nodes) {}
 
-  // Call this with how long a node still settles; 0 if it does not. Returns how long no majority can vote, but only
-  // once for each such time.
+  // Call this with how long a node still settles; 0 if it does not. Returns how long no majority can vote,
+  // but only once for each such time.
   std::optional<Clock::duration> on_node(std::size_t node, Clock::duration left, Clock::time_point now) {
     ends_[node] = now + left;
     if (left <= Clock::duration{0} || now < reported_until_) return std::nullopt;

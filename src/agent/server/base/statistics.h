@@ -12,8 +12,8 @@ namespace redlock::agent {
 
 struct Statistics {
   using Count = std::atomic<std::uint64_t>;
-  // The kinds of replies. `nil`: somebody else holds the lock, or the key does not exist. `no_quorum`: too few nodes
-  // answered to decide. `refused`: any other error.
+  // The kinds of replies. `nil`: somebody else holds the lock, or the key does not exist. `no_quorum`: too
+  // few nodes answered to decide. `refused`: any other error.
   enum Outcome : std::uint8_t { ok, nil, no_quorum, refused };
   static constexpr std::array<std::string_view, 4> kOutcomes{"ok", "nil", "no_quorum", "refused"};
   // The upper limits of the buckets of `latencies`, in microseconds. The last bucket has none.

@@ -12,8 +12,8 @@ namespace redlock::agent {
 namespace {
 
 constexpr int kMaxDepth = 20;  // tables within tables
-// The limit for a converted reply. Lua's memory limit does not bound it, since a table may refer to the same large
-// string or table many times.
+// The limit for a converted reply. Lua's memory limit does not bound it, since a table may refer to the same
+// large string or table many times.
 constexpr std::size_t kMaxBytes = 2U << 20U;
 
 void push_field(lua_State* state, const char* name, const std::string& text) {

@@ -1,5 +1,5 @@
-// Lua raises errors with longjmp(), which runs no destructors. So the functions that Lua calls keep their C++ objects
-// in the struct Input, not in local variables.
+// Lua raises errors with longjmp(), which runs no destructors. So the functions that Lua calls keep their C++
+// objects in the struct Input, not in local variables.
 #include "agent/server/lua/script.h"
 
 #include <time.h>
@@ -52,8 +52,8 @@ constexpr std::size_t kBytesOfAStep = 32;
 constexpr std::size_t kStepsOfACommand = 40;
 constexpr std::size_t kStepsOfARun = 20'000;
 constexpr std::size_t kStepsOfAnArgument = 400;
-// A single instruction can be slow, such as a comparison of large strings. So CPU time is limited too: this much of
-// it counts as one step, which is far more than a normal step takes.
+// A single instruction can be slow, such as a comparison of large strings. So CPU time is limited too: this
+// much of it counts as one step, which is far more than a normal step takes.
 constexpr std::chrono::nanoseconds kTimeOfAStep{400};
 // What a script may keep between runs, in global variables or as garbage.
 constexpr std::size_t kMaxKept = 128U << 10U;
@@ -219,7 +219,8 @@ int repeat(lua_State* state) {
   return 1;
 }
 
-// Replaces string.find, and refuses patterns. Matching a pattern can run for hours in C, where no steps are counted.
+// Replaces string.find, and refuses patterns. Matching a pattern can run for hours in C, where no steps are
+// counted.
 int find_plain(lua_State* state) {
   const std::string_view whole = text_argument(state, 1);
   const std::string_view wanted = text_argument(state, 2);
@@ -294,8 +295,8 @@ void push_list(lua_State* state, std::span<const std::string> texts) {
   }
 }
 
-// Lua calls this every few steps. A script could catch the error and go on, so once the limit is reached, every
-// further instruction fails.
+// Lua calls this every few steps. A script could catch the error and go on, so once the limit is reached,
+// every further instruction fails.
 void check_steps(lua_State* state, lua_Debug* /*unused*/) {
   Input& input = input_of(state);
   input.steps += kStepsBetweenChecks;
@@ -305,8 +306,8 @@ void check_steps(lua_State* state, lua_Debug* /*unused*/) {
   luaL_error(state, Script::kTooLong);
 }
 
-// Runs the script inside lua_cpcall(). The only argument is a pointer to the Input; the compiled script is in the
-// registry.
+// Runs the script inside lua_cpcall(). The only argument is a pointer to the Input; the compiled script is in
+// the registry.
 int run_protected(lua_State* state) {
   auto& input = *static_cast<Input*>(lua_touserdata(state, 1));
   lua_pushlightuserdata(state, &input);
@@ -322,7 +323,8 @@ int run_protected(lua_State* state) {
   return 0;
 }
 
-// Returns the message of the error on top of the stack, which is a string, or a table that redis.call() has raised.
+// Returns the message of the error on top of the stack, which is a string, or a table that redis.call() has
+// raised.
 std::string error_text(lua_State* state) {
   const Reply error = read_error(state);
   if (error.is_error()) return error.text;

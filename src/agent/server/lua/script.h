@@ -1,5 +1,5 @@
-// A Lua script of a client. It runs as in Redis, but its redis.call() works on a Transaction. It has no access to
-// files, has no clock but the command TIME, and cannot load code. Steps and memory have limits.
+// A Lua script of a client. It runs as in Redis, but its redis.call() works on a Transaction. It has no
+// access to files, has no clock but the command TIME, and cannot load code. Steps and memory have limits.
 #pragma once
 
 #include <cstddef>
@@ -21,8 +21,8 @@ struct ScriptMemory;
 
 class Script {
  public:
-  // The step limit of one run. A step is one Lua instruction, or a few bytes that the script allocates or passes to a
-  // command. Scripts that take a lock need about 200 steps.
+  // The step limit of one run. A step is one Lua instruction, or a few bytes that the script allocates or
+  // passes to a command. Scripts that take a lock need about 200 steps.
   static constexpr std::int64_t kMaxSteps = 500'000;
   static constexpr const char* kTooLong = "ERR the script ran for too long";
   static constexpr std::size_t kMaxBytes = 8U << 20U;
@@ -35,8 +35,8 @@ class Script {
   Script& operator=(const Script&) = delete;
   ~Script();
 
-  // Each run gets a free allowance of steps that is enough for any work on locks. Further steps are deducted from
-  // `spare`, the budget that all clients share. No run takes more than kMaxSteps.
+  // Each run gets a free allowance of steps that is enough for any work on locks. Further steps are deducted
+  // from `spare`, the budget that all clients share. No run takes more than kMaxSteps.
   Reply run(Transaction& transaction, std::span<const std::string> keys,
             std::span<const std::string> arguments, std::int64_t& spare, const Filter& filter = {});
   // The bytes that the script needs between runs.

@@ -16,8 +16,8 @@ namespace redlock::agent {
 
 class Scripts {
  public:
-  // The limits of the cache. Beyond them, the least recently used script is dropped. Its clients get NOSCRIPT, and
-  // send the text again.
+  // The limits of the cache. Beyond them, the least recently used script is dropped. Its clients get
+  // NOSCRIPT, and send the text again.
   static constexpr std::size_t kMaxScripts = 200;
   static constexpr std::size_t kMaxBytes = 32U << 20U;
 
@@ -47,7 +47,8 @@ class Scripts {
   std::list<Known> used_;  // the most recently used first
   std::unordered_map<std::string, std::list<Known>::iterator> by_sha_;
   std::size_t bytes_ = 0;
-  // A token bucket of Lua steps that all clients share. A script draws on it when it exceeds its own allowance.
+  // A token bucket of Lua steps that all clients share. A script draws on it when it exceeds its own
+  // allowance.
   std::int64_t spare_steps_ = 0;
   Clock::time_point refilled_at_{};
 };

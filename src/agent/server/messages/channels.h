@@ -1,6 +1,6 @@
-// Publish and subscribe for the agent's clients. Lock libraries use it to wake those who wait. A message reaches the
-// subscribers of this agent at once, and those of other agents as a *notice* through every Redis node. No grant depends
-// on a message, and one may be lost.
+// Publish and subscribe for the agent's clients. Lock libraries use it to wake those who wait. A message
+// reaches the subscribers of this agent at once, and those of other agents as a *notice* through every Redis
+// node. No grant depends on a message, and one may be lost.
 #pragma once
 
 #include <cstddef>

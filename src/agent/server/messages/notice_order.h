@@ -1,8 +1,10 @@
-// Merges the copies of other agents' notices, which arrive through every node, into one ordered stream per sender.
+// Merges the copies of other agents' notices, which arrive through every node, into one ordered stream per
+// sender.
 //
-// Each node forwards a sender's notices in order, but it misses those sent while either agent is not connected to it.
-// So a fast node that has just connected can deliver notice 9 while 5 to 8 are still on their way through slower ones.
-// Notice 9 is then held back until the gap is filled. A sender's stream starts at the first notice that arrives.
+// Each node forwards a sender's notices in order, but it misses those sent while either agent is not
+// connected to it. So a fast node that has just connected can deliver notice 9 while 5 to 8 are still on
+// their way through slower ones. Notice 9 is then held back until the gap is filled. A sender's stream starts
+// at the first notice that arrives.
 #pragma once
 
 #include <cstddef>
@@ -33,7 +35,8 @@ class NoticeOrder {
   explicit NoticeOrder(std::function<void(const Notice&)> deliver) : deliver_(std::move(deliver)) {}
 
   void add(std::uint64_t sender, std::uint64_t number, Notice notice, core::Instant now);
-  // Delivers the notices that have waited for kMaxDelay. Returns when to call it again, if any are still held.
+  // Delivers the notices that have waited for kMaxDelay. Returns when to call it again, if any are still
+  // held.
   std::optional<core::Instant> expire(core::Instant now);
   [[nodiscard]] bool is_waiting() const { return !held_.empty(); }
 

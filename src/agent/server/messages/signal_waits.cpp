@@ -7,9 +7,9 @@ namespace redlock::agent {
 namespace {
 
 constexpr Millis kAskAgain{500};
-// A wait without a limit ends after this time, and its library then tries the lock again. It would otherwise wait for
-// ever if the lock expires, if a program that uses the library releases it, or if an agent dies before it has set the
-// signal.
+// A wait without a limit ends after this time, and its library then tries the lock again. It would otherwise
+// wait for ever if the lock expires, if a program that uses the library releases it, or if an agent dies
+// before it has set the signal.
 constexpr Millis kWithoutLimit{2000};
 constexpr double kMaxSeconds = 1e9;
 

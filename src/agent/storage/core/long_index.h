@@ -1,6 +1,7 @@
-// Each node has an *index* of the long locks whose keys it stores with their full lifetime. Agents compare these
-// indexes to find what needs a repair, and `redlock probe` does so to wait for it. This file has the format of a page,
-// the comparison, and the order in which pages are read. docs/internals/agent-protocol.md has the rules.
+// Each node has an *index* of the long locks whose keys it stores with their full lifetime. Agents compare
+// these indexes to find what needs a repair, and `redlock probe` does so to wait for it. This file has the
+// format of a page, the comparison, and the order in which pages are read. docs/internals/agent-protocol.md
+// has the rules.
 #pragma once
 
 #include <cstddef>
@@ -47,7 +48,8 @@ std::string escape_key(std::string_view key);
 std::string index_text(const IndexPage& page);
 std::optional<IndexPage> read_index(std::string_view text);
 
-// Whether a long lock's key lacks its full lifetime. Versions up to 0.3 write such keys, and trim longer ones.
+// Whether a long lock's key lacks its full lifetime. Versions up to 0.3 write such keys, and trim longer
+// ones.
 bool is_cut_short(Millis ttl, Millis expected_ttl, Millis max_ttl);
 
 // A long lock about which the nodes differ.
@@ -65,8 +67,8 @@ struct Defect {
       nodes{};  // those that still list a leftover, or else those whose key is missing, outdated or too short
   friend bool operator==(const Defect&, const Defect&) = default;
 };
-// Returns the defects in the order of their tokens. They are only hints: the pages were read at different moments, and
-// may come from nodes that do not vote.
+// Returns the defects in the order of their tokens. They are only hints: the pages were read at different
+// moments, and may come from nodes that do not vote.
 std::vector<Defect> find_defects(const IndexPages& pages, Millis max_ttl);
 
 // Divides the index into pages of a few hundred entries, and visits each of them once in a *pass*.
@@ -74,10 +76,11 @@ class IndexCursor {
  public:
   [[nodiscard]] IndexRange range() const;
   [[nodiscard]] unsigned pages() const { return pages_; }
-  // Call this with the answers for range(). Returns true if the pass is complete; the next one then begins. After an
-  // overflow, the pass starts again with smaller pages.
+  // Call this with the answers for range(). Returns true if the pass is complete; the next one then begins.
+  // After an overflow, the pass starts again with smaller pages.
   bool advance(const IndexPages& answers);
-  // Gives the pass that begins now another order, so that several agents share the work instead of competing for it.
+  // Gives the pass that begins now another order, so that several agents share the work instead of competing
+  // for it.
   void shuffle(std::uint64_t random) { order_ = random; }
 
  private:

@@ -1,7 +1,7 @@
-// The *record* that a node stores alongside the key if a lock was taken through the agent (`redlock agent`, which
-// serves locks to ordinary Redis clients). The record is stored under the lock's token. Agents change it by Paxos,
-// so that all of them see the same changes in the same order. The nodes only compare epochs and versions;
-// src/agent/keeper interprets the body. docs/internals/agent-protocol.md has the rules.
+// The *record* that a node stores alongside the key if a lock was taken through the agent (`redlock agent`,
+// which serves locks to ordinary Redis clients). The record is stored under the lock's token. Agents change
+// it by Paxos, so that all of them see the same changes in the same order. The nodes only compare epochs and
+// versions; src/agent/keeper interprets the body. docs/internals/agent-protocol.md has the rules.
 #pragma once
 
 #include <compare>
@@ -37,16 +37,16 @@ inline constexpr Version kFirstVersion{{}, 1};
 
 struct ValueRecord {
   Epoch promised{};  // the node refuses smaller epochs
-  // Until when the latest write keeps the lock's key, on the node's clock. A long lock's key outlives this time by the
-  // rest that the body names.
+  // Until when the latest write keeps the lock's key, on the node's clock. A long lock's key outlives this
+  // time by the rest that the body names.
   Millis key_end{0};
   Version version{};
   std::string body{};
 
   // Whether the node refuses a write of this version.
   [[nodiscard]] bool refuses(const Version& write) const { return promised > write.epoch || version > write; }
-  // Whether the key should still exist at this time. If it is missing nevertheless, a client that does not use
-  // records has deleted it early.
+  // Whether the key should still exist at this time. If it is missing nevertheless, a client that does not
+  // use records has deleted it early.
   [[nodiscard]] bool outlasts_key(Millis node_time) const { return node_time + Millis{2} < key_end; }
   // Whether this is a long lock: the first number of the body, what remains after the key's end, is not 0.
   [[nodiscard]] bool is_long() const {
@@ -61,8 +61,8 @@ std::string version_text(const Version& version);
 std::string record_text(const ValueRecord& record);
 std::optional<ValueRecord> read_record(std::string_view text);
 
-// What a node has stored for a lock. The node sends this as text with its reply to a ValueRequest, unless it has
-// granted the request.
+// What a node has stored for a lock. The node sends this as text with its reply to a ValueRequest, unless it
+// has granted the request.
 struct Found {
   Token owner{};  // of the lock's key; {}: there is none
   // True if a client of the library, not of an agent, has the lock or waits for it. Such clients use the wait
@@ -71,7 +71,8 @@ struct Found {
   std::uint32_t waiting = 0;  // entries of the wait queue
   std::optional<ValueRecord> record{};
   std::string note{};  // the holder's note (holder_note.h)
-  // A client has used the name with INCR. Redis would have a number there, so the node refuses writes of kFirstVersion.
+  // A client has used the name with INCR. Redis would have a number there, so the node refuses writes of
+  // kFirstVersion.
   bool is_counter = false;
   friend bool operator==(const Found&, const Found&) = default;
 };
@@ -102,8 +103,8 @@ struct IndexRange {
   friend constexpr bool operator==(const IndexRange&, const IndexRange&) = default;
 };
 
-// A *long lock* is one that lasts longer than max_ttl. An agent that renews it does so after renewal_due(). If it has
-// not done so after renewal_overdue(), another agent takes the lock over.
+// A *long lock* is one that lasts longer than max_ttl. An agent that renews it does so after renewal_due().
+// If it has not done so after renewal_overdue(), another agent takes the lock over.
 constexpr Millis renewal_due(Millis max_ttl) {
   return max_ttl / 5;
 }

@@ -7,7 +7,8 @@
 namespace redlock::core {
 namespace {
 
-// Calls `copy` with each field but the token, and its place in the payload. The binding stops compiling if a field is added.
+// Calls `copy` with each field but the token, and its place in the payload. The binding stops compiling if a
+// field is added.
 void each_payload_field(auto& request, auto copy) {
   auto& [token, step, listing, hand_over, shortens, sets_key, unconfirmed, tombstone, announces, version,
          range, ttl, rest, sets_until, proposal, max_ttl, texts] = request;

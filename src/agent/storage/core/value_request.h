@@ -17,8 +17,8 @@ struct ValueTexts {
   std::string note{};  // the holder's note; empty: the stored one stays
 };
 
-// Reads or changes a lock together with the agent's record for it (value.h). The reply is `granted` only for a
-// write that the node has stored, and for a release that has deleted the key. If the node answers `held` or
+// Reads or changes a lock together with the agent's record for it (value.h). The reply is `granted` only for
+// a write that the node has stored, and for a release that has deleted the key. If the node answers `held` or
 // `missing`, a text comes with the reply and describes what the node has: `Found` in value.h.
 struct ValueRequest {
   enum class Step : std::uint8_t {
@@ -26,15 +26,17 @@ struct ValueRequest {
     promise,  // reads, and refuses smaller epochs than that of `version` from now on
     write,    // stores the record and sets the key's TTL, unless the record refuses `version`
     release,  // deletes the key, unless the record refuses `version`
-    // Marks the name as a counter (Found::is_counter) for `ttl`, and reads. With `shortens` and no `ttl`, removes the marker.
+    // Marks the name as a counter (Found::is_counter) for `ttl`, and reads. With `shortens` and no `ttl`,
+    // removes the marker.
     mark_counter,
-    // Lists the long locks (value.h) whose renewal is overdue. The text of the reply has their keys in hexadecimal
-    // digits, one per line.
+    // Lists the long locks (value.h) whose renewal is overdue. The text of the reply has their keys in
+    // hexadecimal digits, one per line.
     overdue,
     index  // reads a page of the index of long locks (long_index.h); the request's key is the prefix of the locks
   };
-  // Whether the node adds the lock to its list of renewed locks, or removes it from that list. Unless this is `none`,
-  // the node also updates its index: that has the lock after a write with a `rest`, and otherwise does not.
+  // Whether the node adds the lock to its list of renewed locks, or removes it from that list. Unless this is
+  // `none`, the node also updates its index: that has the lock after a write with a `rest`, and otherwise
+  // does not.
   enum class Listing : std::uint8_t { none, add, remove };
 
   Token token{};

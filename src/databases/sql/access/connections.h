@@ -21,7 +21,8 @@ class Connections {
   // Called when a connection stops waiting for a credentials provider, or begins to wait again.
   using Waits = std::function<void(bool waits)>;
 
-  // Begins to connect. Fails if the password file cannot be read. With a provider, the connection waits for it first.
+  // Begins to connect. Fails if the password file cannot be read. With a provider, the connection waits for
+  // it first.
   expected<std::unique_ptr<Connection>, std::string> open(Connection::Events events, Waits waits = {});
   [[nodiscard]] bool has_provider() const;
   // Begins to connect with the login in `url`.

@@ -1,5 +1,6 @@
-// The *facts*: what a database reports about itself for the guard. They are the first columns that most statements
-// return; databases/sql/driver/driver.h lists them. This file also converts the guard's mark to and from text.
+// The *facts*: what a database reports about itself for the guard. They are the first columns that most
+// statements return; databases/sql/driver/driver.h lists them. This file also converts the guard's mark to
+// and from text.
 #pragma once
 
 #include <cstddef>

@@ -22,8 +22,8 @@ constexpr const char* kStandby = "the server is a standby or is read-only";
 constexpr const char* kPooled =
     "lock=session does not work through a connection pooler such as pgbouncer; connect directly to the "
     "database, or use lock=table";
-// A restore drops the tables and creates them later, and fails if they exist by then. So a client that has seen the
-// tables leaves them missing for this long.
+// A restore drops the tables and creates them later, and fails if they exist by then. So a client that has
+// seen the tables leaves them missing for this long.
 constexpr std::chrono::minutes kRestoreTime{10};
 constexpr const char* kDropped =
     "the lock tables were dropped; waiting up to 10 minutes before recreating them, in case a restore is in "
@@ -74,8 +74,8 @@ const Statement& Link::facts() const {
   return lacks_tables_ ? driver_.dialect->bare_facts : driver_.dialect->facts;
 }
 
-// Reads the facts before any request, so that the guard knows the database. A client may only begin to use locks
-// when the tables exist.
+// Reads the facts before any request, so that the guard knows the database. A client may only begin to use
+// locks when the tables exist.
 void Link::read_facts() {
   const bool session_locks = connections_.url().session_locks;
   if (session_locks && connection_->is_pooled()) return go_down(Cause::other, kPooled);

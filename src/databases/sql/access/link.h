@@ -1,6 +1,6 @@
-// Keeps a connection to the database: connects, creates the tables if they are missing, reads the facts for the guard,
-// and reconnects with growing pauses when the connection ends. If the URL names several hosts, the link uses the first
-// one that is writable.
+// Keeps a connection to the database: connects, creates the tables if they are missing, reads the facts for
+// the guard, and reconnects with growing pauses when the connection ends. If the URL names several hosts, the
+// link uses the first one that is writable.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +25,8 @@ class Link {
  public:
   struct Events {
     std::function<void(const core::Verification&)> up;
-    // An attempt to connect has failed, or the connection has ended. Statements without an outcome never get one.
+    // An attempt to connect has failed, or the connection has ended. Statements without an outcome never get
+    // one.
     std::function<void(Cause, const std::string& text, bool was_up)> down;
     std::function<void(std::string_view payload)> notified;
     std::function<void()> moved;  // deadline() has changed
@@ -45,8 +46,8 @@ class Link {
   // Whether the tables are missing. That stays true only in a read-only client (`read_only`), since any other
   // client creates them.
   [[nodiscard]] bool lacks_tables() const { return lacks_tables_; }
-  // Call this when the server no longer takes writes. If the URL names other hosts, ends the connection to try them,
-  // and returns true.
+  // Call this when the server no longer takes writes. If the URL names other hosts, ends the connection to
+  // try them, and returns true.
   bool leave_standby();
   Connections& connections() { return connections_; }
   // Whether the first attempt to connect has ended.

@@ -1,5 +1,5 @@
-// The answer to a request about a lock, whether the database keeps locks in a table (lock_table.h) or as locks of its
-// connections (session_locks.h).
+// The answer to a request about a lock, whether the database keeps locks in a table (lock_table.h) or as
+// locks of its connections (session_locks.h).
 #pragma once
 
 #include <functional>

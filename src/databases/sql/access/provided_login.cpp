@@ -1,5 +1,5 @@
-// An event may close this object, which may then be destroyed at once. So each event is the last statement, and is called
-// through a copy.
+// An event may close this object, which may then be destroyed at once. So each event is the last statement,
+// and is called through a copy.
 #include "databases/sql/access/provided_login.h"
 
 #include "lock/config/password_file.h"

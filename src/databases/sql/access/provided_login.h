@@ -1,5 +1,5 @@
-// A connection whose user and password come from a credentials provider. It waits for them, and then lets the driver
-// connect. A database checks them only at the login, so an open connection needs no new ones.
+// A connection whose user and password come from a credentials provider. It waits for them, and then lets the
+// driver connect. A database checks them only at the login, so an open connection needs no new ones.
 #pragma once
 
 #include <functional>

@@ -7,8 +7,8 @@
 
 namespace redlock::sql {
 
-// Calls `done` once, with the outcome of the last statement, or of the first one that failed. Creates nothing if
-// the dialect vetoes it, as during a restore.
+// Calls `done` once, with the outcome of the last statement, or of the first one that failed. Creates nothing
+// if the dialect vetoes it, as during a restore.
 void create_tables(Connection& connection, const Driver& driver, std::function<void(const Outcome&)> done);
 
 }  // namespace redlock::sql

@@ -1,5 +1,5 @@
-// What the dialects share: placeholders in the texts of statements, and the statements that differ only in what the
-// placeholders stand for. A driver may be a separate library, so all of this is inline.
+// What the dialects share: placeholders in the texts of statements, and the statements that differ only in
+// what the placeholders stand for. A driver may be a separate library, so all of this is inline.
 #pragma once
 
 #include <span>
@@ -10,8 +10,8 @@
 
 namespace redlock::sql {
 
-// A placeholder, which is a name in braces, and the SQL that it stands for in one dialect. That SQL may contain
-// placeholders that come later in the same list.
+// A placeholder, which is a name in braces, and the SQL that it stands for in one dialect. That SQL may
+// contain placeholders that come later in the same list.
 struct Placeholder {
   std::string_view name;
   std::string_view replacement;
@@ -25,12 +25,14 @@ inline std::string expanded(std::string text, Placeholders placeholders) {
   return text;
 }
 
-// The condition that the tables are those that the parameter with this number names as the row's source (driver.h).
+// The condition that the tables are those that the parameter with this number names as the row's source
+// (driver.h).
 inline std::string same_source(int parameter) {
   return "({source} <> $" + std::to_string(parameter) + "{text}) IS NOT TRUE";
 }
 
-// The statements for a database that has a separate table for notes (PostgreSQL, SQLite). `placeholders` must define:
+// The statements for a database that has a separate table for notes (PostgreSQL, SQLite). `placeholders` must
+// define:
 //
 //   {bytes} {text} {bigint} {integer}   a cast of the preceding value, if the database needs one
 //   {us} {ms}                           the server's clock, in microseconds and in milliseconds since 1970
@@ -39,7 +41,7 @@ inline std::string same_source(int parameter) {
 //   {indexed key}                       the key that the note `n` of the index names (Dialect::index)
 //   {facts}                             the columns with the facts (driver.h)
 //   {source}                            the facts `server` and `history`, concatenated
-//   {with lock}                         the FROM clause for {facts}, with the row of the key $1, or NULLs, as `l`
+//   {with lock}                         the FROM clause for {facts}, with the row of key $1, or NULLs, as `l`
 //   {returned facts}                    the facts in a RETURNING clause
 //   {old row} {old note}                the condition that nobody has used this row or note for a day
 inline Dialect common_statements(Placeholders placeholders) {
@@ -95,7 +97,8 @@ inline Dialect common_statements(Placeholders placeholders) {
   return d;
 }
 
-// Adds the statements that change single lines of `more`. Besides the casts and {ms}, `placeholders` must define:
+// Adds the statements that change single lines of `more`. Besides the casts and {ms}, `placeholders` must
+// define:
 //
 //   {queue expiry}   the number in the line `queue`, as text
 //   {ahead}          the part of `more` before $2, or all of it
@@ -129,8 +132,8 @@ inline void add_queue_statements(Dialect& d, Placeholders placeholders, std::str
       13);
 }
 
-// Adds the privileges that locking needs on a table, which has the integer column `column`. EXPLAIN checks privileges and
-// takes table locks like the statement itself, but does not execute it.
+// Adds the privileges that locking needs on a table, which has the integer column `column`. EXPLAIN checks
+// privileges and takes table locks like the statement itself, but does not execute it.
 inline void add_privileges(Dialect& d, const std::string& table, const std::string& column) {
   const auto add = [&](const char* name, const std::string& rest) {
     d.privileges.push_back({name, table, {std::string("EXPLAIN ") + name + ' ' + rest}});

@@ -1,5 +1,5 @@
-// A connection that holds a session lock (session_locks.h), or waits for one. It accepts statements before it is up,
-// and sends them once it is.
+// A connection that holds a session lock (session_locks.h), or waits for one. It accepts statements before it
+// is up, and sends them once it is.
 #pragma once
 
 #include <functional>
@@ -28,8 +28,8 @@ class LockConnection {
 
   // Begins to connect. Returns the reason if that is impossible.
   std::optional<std::string> open();
-  // Sets what to call when the connection could not be made, or has ended. This callback and those of statements may
-  // destroy this object.
+  // Sets what to call when the connection could not be made, or has ended. This callback and those of
+  // statements may destroy this object.
   void when_ended(Ended ended) { ended_ = std::move(ended); }
   // `done` is not called if the connection ends first.
   void execute(const Statement& statement, Parameters parameters, Done done);

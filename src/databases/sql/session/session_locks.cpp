@@ -1,5 +1,5 @@
-// A callback of a connection gets its lock by reference. That is safe, since the connection is closed when the lock is
-// destroyed, and calls back no more.
+// A callback of a connection gets its lock by reference. That is safe, since the connection is closed when
+// the lock is destroyed, and calls back no more.
 #include "databases/sql/session/session_locks.h"
 
 #include <algorithm>
@@ -22,8 +22,8 @@ using End = Outcome::End;
 constexpr Millis kIdle{10000};                       // how long a connection without a lock is kept
 constexpr Millis kMinAnswerTime{5000};               // a commit may wait for a slow disk
 constexpr Millis kMaxWait = std::chrono::hours(24);  // then the wait begins again, at the queue's end
-// The expiry of the row that has the fencing counter. It lies in the past, so that the row counts as free even if the
-// server's clock is set back meanwhile.
+// The expiry of the row that has the fencing counter. It lies in the past, so that the row counts as free
+// even if the server's clock is set back meanwhile.
 constexpr Millis kLongAgo = -std::chrono::hours(24);
 
 bool says(const Outcome& outcome, std::string_view number) {
@@ -158,9 +158,9 @@ void SessionLocks::wait(Lock& lock) {
   set_timer();
 }
 
-// The server may have granted the lock some time ago, and counts the session's idle time from then on. A lease that
-// counted from a later heartbeat could outlast the lock. So confirm() sends another statement, and the hand-over names
-// the last heartbeat before that statement.
+// The server may have granted the lock some time ago, and counts the session's idle time from then on. A
+// lease that counted from a later heartbeat could outlast the lock. So confirm() sends another statement, and
+// the hand-over names the last heartbeat before that statement.
 void SessionLocks::on_waited(Lock& lock, const Outcome& outcome) {
   if (outcome.end != End::done) return drop(lock, failure(outcome));
   if (!says(outcome, "1")) return wait(lock);
@@ -170,8 +170,8 @@ void SessionLocks::on_waited(Lock& lock, const Outcome& outcome) {
   set_timer();
 }
 
-// Sets the session's idle timeout to `silence`, and checks that the server is still the primary. After a switchover it
-// is read-only, and another server grants the same locks.
+// Sets the session's idle timeout to `silence`, and checks that the server is still the primary. After a
+// switchover it is read-only, and another server grants the same locks.
 void SessionLocks::confirm(Lock& lock, Millis silence, std::function<void()> confirmed) {
   lock.connection->limit_silence(silence, [this, &lock](const Outcome& outcome) {
     if (outcome.end != End::done) drop(lock, failure(outcome));
@@ -186,8 +186,8 @@ void SessionLocks::confirm(Lock& lock, Millis silence, std::function<void()> con
                            });
 }
 
-// Raises the fencing counter in the lock's row, which clients with lock=table use as well. The session lock is held
-// meanwhile. If the row shows that such a client has the lock, this request is refused.
+// Raises the fencing counter in the lock's row, which clients with lock=table use as well. The session lock
+// is held meanwhile. If the row shows that such a client has the lock, this request is refused.
 void SessionLocks::count(Lock& lock, bool may_create) {
   lock.state = State::counting;
   if (lock.proposal == core::kNoFencing) return won(lock);
@@ -232,7 +232,8 @@ void SessionLocks::renew(Lock& lock, const core::EnterRequest& enter, Answered d
 // ---- a lock that is held ---------------------------------------------------------------------------------
 
 void SessionLocks::extend(Lock& lock, Millis ttl, Answered done) {
-  // An extension never shortens a lease, so the server's idle timeout must cover the rest of the present lease.
+  // An extension never shortens a lease, so the server's idle timeout must cover the rest of the present
+  // lease.
   const auto left = std::chrono::ceil<Millis>(core::remaining(lock.until, os::read_clocks()));
   lock.done = std::move(done);
   confirm(lock, std::max(ttl, left), [this, &lock, ttl] {
@@ -245,7 +246,8 @@ void SessionLocks::extend(Lock& lock, Millis ttl, Answered done) {
   });
 }
 
-// Locks that are taken together share one fencing token, the largest of theirs. This raises the counter to it.
+// Locks that are taken together share one fencing token, the largest of theirs. This raises the counter to
+// it.
 void SessionLocks::raise(Lock& lock, const core::RaiseRequest& request, Answered done) {
   lock.done = std::move(done);
   // A raised counter may be twice as far ahead of the clock as a proposal.
@@ -338,8 +340,8 @@ void SessionLocks::set_timer() {
   timer_.set(first);
 }
 
-// Closes the connections whose time is over: nobody has extended the lease or sent a heartbeat, or the server does not
-// answer.
+// Closes the connections whose time is over: nobody has extended the lease or sent a heartbeat, or the server
+// does not answer.
 void SessionLocks::on_timer() {
   connections_.tidy();
   const core::Instant now = os::read_clocks();

@@ -1,14 +1,14 @@
-// Locks that belong to a connection (`?lock=session`). The server frees such a lock when the connection ends, for
-// whatever reason. Each lock that this client has or waits for needs a connection of its own, since a connection waits
-// for one lock at a time, and locks that share a connection would be lost together.
+// Locks that belong to a connection (`?lock=session`). The server frees such a lock when the connection ends,
+// for whatever reason. Each lock that this client has or waits for needs a connection of its own, since a
+// connection waits for one lock at a time, and locks that share a connection would be lost together.
 //
-// A lease must never outlast the lock. So the server may end a session only after it has received nothing for as long
-// as the lease lasts. The server counts that time from the latest statement that it executed, and the client counts the
-// lease from before it sent that statement. Each extension is therefore a statement on the lock's connection, which
-// also proves that the connection still exists.
+// A lease must never outlast the lock. So the server may end a session only after it has received nothing for
+// as long as the lease lasts. The server counts that time from the latest statement that it executed, and the
+// client counts the lease from before it sent that statement. Each extension is therefore a statement on the
+// lock's connection, which also proves that the connection still exists.
 //
-// If the connection has ended, the lock may have had another holder since. So the lock is never taken again for the
-// same lease: the client learns at once that the lease is lost.
+// If the connection has ended, the lock may have had another holder since. So the lock is never taken again
+// for the same lease: the client learns at once that the lease is lost.
 #pragma once
 
 #include <cstddef>

@@ -10,7 +10,8 @@
 namespace redlock::sql {
 namespace {
 
-// A new connection costs the server more than a page of rows does. So a busy client lets the work add up for this long.
+// A new connection costs the server more than a page of rows does. So a busy client lets the work add up for
+// this long.
 constexpr core::Millis kCleanerPause{5000};
 constexpr core::Millis kPageTimeout{15000};
 

@@ -1,5 +1,5 @@
-// Does this client's part of deleting old rows (sweep.h). It opens a separate connection while it does so, so that no
-// request about a lock has to wait.
+// Does this client's part of deleting old rows (sweep.h). It opens a separate connection while it does so, so
+// that no request about a lock has to wait.
 #pragma once
 
 #include <memory>

@@ -1,5 +1,5 @@
-// The message by which a client tells another one that it was handed a lock, where the database can send messages
-// (PostgreSQL's NOTIFY). The receiver reads the lock's row before it relies on the message.
+// The message by which a client tells another one that it was handed a lock, where the database can send
+// messages (PostgreSQL's NOTIFY). The receiver reads the lock's row before it relies on the message.
 #pragma once
 
 #include <optional>

@@ -37,8 +37,8 @@ void HandOvers::on_down() {
   if (std::exchange(subscribed_, false)) events_.subscribed(false);
 }
 
-// Another client reports that it has handed a lock to this one. Reads the lock's row to confirm that, and to get the
-// facts for the guard's check.
+// Another client reports that it has handed a lock to this one. Reads the lock's row to confirm that, and to
+// get the facts for the guard's check.
 void HandOvers::on_message(std::string_view payload) {
   const auto heard = read_hand_over_text(payload);
   if (!heard || link_.connection() == nullptr) return;

@@ -1,5 +1,5 @@
-// Finds out which locks other clients have handed to this one: from their messages if the database can send any, and
-// otherwise by polling (inquiries.h).
+// Finds out which locks other clients have handed to this one: from their messages if the database can send
+// any, and otherwise by polling (inquiries.h).
 #pragma once
 
 #include <functional>
@@ -22,7 +22,8 @@ namespace redlock::sql {
 class HandOvers {
  public:
   struct Events {
-    // Gets true once this object detects hand-overs, so that the client itself need not poll; false when that ends.
+    // Gets true once this object detects hand-overs, so that the client itself need not poll; false when that
+    // ends.
     std::function<void(bool)> subscribed;
     std::function<void(const std::string& key, const core::HandOverMessage&, const core::Reading&)> found;
   };

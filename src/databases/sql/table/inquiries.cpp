@@ -8,8 +8,8 @@ namespace {
 
 using core::Micros;
 
-// The pauses of the first client in the queue. It asks again after an eighth of the time that it has waited for the
-// same holder, so it notices a hand-over later by a sixteenth of that time on average.
+// The pauses of the first client in the queue. It asks again after an eighth of the time that it has waited
+// for the same holder, so it notices a hand-over later by a sixteenth of that time on average.
 constexpr int kParts = 8;
 constexpr Micros kMinPause{5000};
 constexpr Micros kMaxPause{100000};

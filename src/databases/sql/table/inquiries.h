@@ -1,12 +1,13 @@
 // Decides when to poll a database for a hand-over to this client, if no message would report it. Such a poll
 // is an *inquiry*.
 //
-// The client sends a heartbeat every second. In between, its latest heartbeat is sent again, which usually only reads
-// the lock's row. A hand-over should be noticed soon, but many waiting clients must not load the server. So:
-//   - The first in the queue asks most often, and each client after it less. While the queue moves, a client asks again
-//     when about half of those before it should have had their turn.
-//   - The pauses grow with the time since the queue last moved. Locks that are held for a short time are handed over
-//     quickly, and one that is held for long costs few requests.
+// The client sends a heartbeat every second. In between, its latest heartbeat is sent again, which usually
+// only reads the lock's row. A hand-over should be noticed soon, but many waiting clients must not load the
+// server. So:
+//   - The first in the queue asks most often, and each client after it less. While the queue moves, a client
+//     asks again when about half of those before it should have had their turn.
+//   - The pauses grow with the time since the queue last moved. Locks that are held for a short time are
+//     handed over quickly, and one that is held for long costs few requests.
 #pragma once
 
 #include <cstdint>
@@ -25,8 +26,8 @@ namespace redlock::sql {
 // All times are those of one steady clock.
 class Inquiries {
  public:
-  // Call this with each request that the client itself sends. A heartbeat starts or continues the wait for the lock;
-  // any other request with its token ends the wait.
+  // Call this with each request that the client itself sends. A heartbeat starts or continues the wait for
+  // the lock; any other request with its token ends the wait.
   void on_request(const std::string& key, const core::Request& request, core::Micros now);
   // Call this when the answer to a heartbeat says that another client has the lock. Plans the next inquiry.
   void on_refusal(const std::string& key, const core::EnterRequest& heartbeat, const core::Reply& reply,

@@ -23,19 +23,20 @@ namespace {
 using core::ReplyKind;
 using End = Outcome::End;
 
-// The limit of conflicts with other transactions for one request. Each conflict means that another client progressed.
+// The limit of conflicts with other transactions for one request. Each conflict means that another client
+// progressed.
 constexpr int kMaxTries = 200;
-// A request that only waits for the lock stops competing for the row's version after this time. If the server is slow,
-// the waiters would otherwise keep the holder from confirming or releasing its lock.
+// A request that only waits for the lock stops competing for the row's version after this time. If the server
+// is slow, the waiters would otherwise keep the holder from confirming or releasing its lock.
 constexpr core::Millis kWaiterYields{100};
 // An older snapshot is safe, too, but would shorten the lease that is handed over.
 constexpr core::Millis kMaxSnapshotAge{250};
 // Locks that expire or are detached leave their snapshots behind.
 constexpr std::size_t kMaxSnapshots = 256;
 
-// Returns whether the request only prolongs a queue entry that is still valid for a while, so that the write can be
-// skipped. A client that may get no hand-over message polls several times a second (inquiries.h), and storing each of
-// these requests would cost a commit.
+// Returns whether the request only prolongs a queue entry that is still valid for a while, so that the write
+// can be skipped. A client that may get no hand-over message polls several times a second (inquiries.h), and
+// storing each of these requests would cost a commit.
 bool write_can_wait(const core::Request& request, const record::LockRecord& before,
                     const record::LockRecord& after, core::Millis now) {
   const auto* enter = std::get_if<core::EnterRequest>(&request);
@@ -79,8 +80,8 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
         key_(std::move(key)),
         done_(std::move(done)) {}
 
-  // Begins a request for a lock that has a queue. Only a release may be computed from the snapshot: a lease must count
-  // from a time after its request was made.
+  // Begins a request for a lock that has a queue. Only a release may be computed from the snapshot: a lease
+  // must count from a time after its request was made.
   void begin(const Snapshot& snapshot) {
     if (std::holds_alternative<core::ExtendRequest>(request_)) {
       result_ = snapshot;
@@ -117,7 +118,8 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     });
   }
 
-  // Tries to execute the request with one statement, which does nothing if the lock is shared or its queue is affected.
+  // Tries to execute the request with one statement, which does nothing if the lock is shared or its queue is
+  // affected.
   void quick(const Statement& statement, Parameters further) {
     Parameters parameters{Bytes{key_}, core::token_of(request_).to_string()};
     for (auto& parameter : further) parameters.push_back(std::move(parameter));
@@ -140,8 +142,9 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     done_(std::move(answer));
   }
 
-  // Applies an extension to the snapshot, if there is one, so that the release can still skip its read. The snapshot
-  // keeps its age, because the queue was not read again. It is dropped if the fencing counter may have changed.
+  // Applies an extension to the snapshot, if there is one, so that the release can still skip its read. The
+  // snapshot keeps its age, because the queue was not read again. It is dropped if the fencing counter may
+  // have changed.
   void update_snapshot(const core::ExtendRequest& extend, core::Micros clock) {
     LockRow& row = result_.row;
     if (!row.version || !row.record.key || extend.fencing > row.record.counter.value) return;
@@ -170,7 +173,8 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     execute(*update->statement, std::move(update->parameters), &Call::on_written);
   }
 
-  // Executes the request on a copy of the row. Returns the statement that stores the result, if one is needed.
+  // Executes the request on a copy of the row. Returns the statement that stores the result, if one is
+  // needed.
   std::optional<RowUpdate> apply(const Snapshot& snapshot) {
     result_ = snapshot;
     const record::LockRecord& before = snapshot.row.record;
@@ -295,7 +299,8 @@ void LockTable::trim(Connection& connection, const std::string& key, const core:
         record::trim(row->record, clock, core::max_key_lifetime(ours.max_ttl));
         if (row->record == before) return;
         RowUpdate update = plan_rewrite(driver_, key, *row, row->record);
-        // If somebody has changed the row meanwhile, this does nothing. The client trims again after its next refusal.
+        // If somebody has changed the row meanwhile, this does nothing. The client trims again after its next
+        // refusal.
         connection.execute(*update.statement, std::move(update.parameters), [](const Outcome&) {});
       });
 }

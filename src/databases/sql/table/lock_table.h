@@ -1,13 +1,14 @@
 // Executes the requests of a client on locks that a database keeps in a table, one row for each lock.
 //
-// Most locks are free or have a single holder, and nobody waits. One statement then does everything. Otherwise a
-// request takes two statements: the first reads the row, src/databases/record computes what becomes of it, and the second
-// writes it, but only if nobody has changed the parts on which the result depends (row_update.h). If somebody has, the
-// request starts again. A release soon after a hand-over skips the first statement, since the row has just been read.
+// Most locks are free or have a single holder, and nobody waits. One statement then does everything.
+// Otherwise a request takes two statements: the first reads the row, src/databases/record computes what
+// becomes of it, and the second writes it, but only if nobody has changed the parts on which the result
+// depends (row_update.h). If somebody has, the request starts again. A release soon after a hand-over skips
+// the first statement, since the row has just been read.
 //
-// Each statement is a transaction of its own. So a client that hangs blocks nobody, there are no deadlocks, and a
-// connection pooler does no harm. A slow client is safe as well: the key's TTL counts from the time at which the row
-// was read, and that is later than T0, from which the client counts its lease.
+// Each statement is a transaction of its own. So a client that hangs blocks nobody, there are no deadlocks,
+// and a connection pooler does no harm. A slow client is safe as well: the key's TTL counts from the time at
+// which the row was read, and that is later than T0, from which the client counts its lease.
 #pragma once
 
 #include <optional>
@@ -26,7 +27,8 @@ class LockTable {
  public:
   explicit LockTable(const Driver& driver) : driver_(driver), dialect_(*driver.dialect) {}
 
-  // Call this for each new connection. If a row then comes from other tables, as during a restore, it is not written.
+  // Call this for each new connection. If a row then comes from other tables, as during a restore, it is not
+  // written.
   void expect_server(core::ServerId server);
 
   // Calls `done` exactly once, never from inside the call. The connection must last until then.

@@ -20,8 +20,8 @@ struct LockRow {
 // Returns the source (driver.h) of a row that begins with the facts.
 std::string source_of(const Row& row);
 
-// Reads what the dialect's statement `read` returned. `now` is the database's clock. Returns nothing if the row
-// holds something that no version of this library wrote.
+// Reads what the dialect's statement `read` returned. `now` is the database's clock. Returns nothing if the
+// row holds something that no version of this library wrote.
 std::optional<LockRow> read_row(const Row& row, core::Millis now);
 
 // Appends the columns owner, expires and fence to the parameters of a statement.

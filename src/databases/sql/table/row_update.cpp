@@ -75,8 +75,8 @@ class QueueText {
     return text_.substr(begin, offset(next) - begin);
   }
 
-  // A LIKE pattern for the same text that tolerates later heartbeats. A hand-over may name an earlier heartbeat, since
-  // its lease then counts from that one.
+  // A LIKE pattern for the same text that tolerates later heartbeats. A hand-over may name an earlier
+  // heartbeat, since its lease then counts from that one.
   [[nodiscard]] std::string pattern(std::optional<core::Waiter> next) const {
     std::string text = text_.substr(0, offset(next));
     const auto mask_digits = [&text](std::size_t at) {
@@ -119,8 +119,8 @@ class QueueChange {
     if (!keeps_holders || added_.size() > 1) return std::nullopt;
     if (removed_.empty()) return add(added_.front());
     if (removed_ != added_ || old_.label(added_.front()) != new_.label(added_.front())) return std::nullopt;
-    // A heartbeat keeps the version, so that it cannot starve those who need `write`, such as agents and older clients.
-    // They may overwrite it, which is as safe as any lost heartbeat.
+    // A heartbeat keeps the version, so that it cannot starve those who need `write`, such as agents and
+    // older clients. They may overwrite it, which is as safe as any lost heartbeat.
     return replace(added_.front(), new_.line(added_.front()), 0);
   }
 
@@ -185,7 +185,8 @@ std::optional<RowUpdate> plan_partial(const Driver& driver, const std::string& k
     return RowUpdate{&driver.dialect->renew,
                      {Bytes{key}, old.key->owner.to_string(), old.key->expires.count(), old.counter.value,
                       after.key->expires.count(), after.counter.value}};
-  // Even the first waiter must not need the version, or a client that takes the lock in a loop would keep it out.
+  // Even the first waiter must not need the version, or a client that takes the lock in a loop would keep it
+  // out.
   if (driver.has(&Dialect::write_front) && after.queue && (old.queue || has_owner(old))) {
     const LockRecord base = old.queue ? old : with_empty_queue(old, after.queue->expires);
     return QueueChange(*driver.dialect, key, base, after).plan(messages);

@@ -1,11 +1,12 @@
-// Chooses the statement that stores a change to a lock's row. Each statement requires only that part of the row to be
-// unchanged on which the change depends. So holders and waiters do not make each other retry, however many there are:
+// Chooses the statement that stores a change to a lock's row. Each statement requires only that part of the
+// row to be unchanged on which the change depends. So holders and waiters do not make each other retry,
+// however many there are:
 //
 //   change                                   statement        must be unchanged
 //   the only holder extends                  renew            owner, expiry and fencing counter
 //   a waiter sends a heartbeat, or leaves    replace_waiter   its own entry
 //   a waiter joins                           add_waiter       its place in the order of arrival
-//   a hand-over, or a change of the shares   write_front      the holders, the counter and the front of the queue
+//   a hand-over, or a change of the shares   write_front      the holders, the counter and the queue's front
 //   anything else                            write            the version
 #pragma once
 

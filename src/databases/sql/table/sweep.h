@@ -1,6 +1,6 @@
-// Deletes the rows that nobody has used for a day, a page at a time. All clients go through the table together, in the
-// order of its primary key: a note stores where the next page begins. So no statement reads more than a page, and no
-// other index is needed.
+// Deletes the rows that nobody has used for a day, a page at a time. All clients go through the table
+// together, in the order of its primary key: a note stores where the next page begins. So no statement reads
+// more than a page, and no other index is needed.
 #pragma once
 
 #include <cstdint>
@@ -10,11 +10,12 @@
 
 namespace redlock::sql {
 
-// Counts how many rows this client still has to examine. If all clients examine n rows for each row that they add, a
-// row is deleted about 1/n of a day after it has become old.
+// Counts how many rows this client still has to examine. If all clients examine n rows for each row that they
+// add, a row is deleted about 1/n of a day after it has become old.
 class SweepDebt {
  public:
-  // A client that takes a single lock would never reach a whole page. So each client starts with a random part of a page.
+  // A client that takes a single lock would never reach a whole page. So each client starts with a random
+  // part of a page.
   explicit SweepDebt(std::uint64_t random) : rows_(static_cast<std::int64_t>(random % kMinPage)) {}
 
   void add_row() { rows_ += kRowsForEach; }

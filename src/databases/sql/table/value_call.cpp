@@ -18,12 +18,14 @@
 namespace redlock::sql {
 namespace {
 
-// The names of the notes in a bucket of the index of long locks begin with this. All have the same number of digits.
+// The names of the notes in a bucket of the index of long locks begin with this. All have the same number of
+// digits.
 std::string index_prefix(int bucket) {
   return "index" + std::to_string(10'000 + bucket);
 }
 
-// A key can be longer than the name of a note, so this name has the key's FNV-1a hash. A collision only causes an error.
+// A key can be longer than the name of a note, so this name has the key's FNV-1a hash. A collision only
+// causes an error.
 std::string counter_note(std::string_view key) {
   std::uint64_t hash = 0xcbf29ce484222325;
   for (const char byte : key) hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001b3;
@@ -80,7 +82,8 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   using Step = core::ValueRequest::Step;
   using Listing = core::ValueRequest::Listing;
   using Next = void (ValueCall::*)(const Outcome&);
-  // The limit of conflicts with other transactions for one request. Each conflict means that another client progressed.
+  // The limit of conflicts with other transactions for one request. Each conflict means that another client
+  // progressed.
   static constexpr int kMaxTries = 200;
   static constexpr std::int64_t kMaxIndexRows = 1500;
   static constexpr const char* kAgentNote = "running";

@@ -1,6 +1,6 @@
-// Executes a core::ValueRequest on a database. The agent's record for a lock (agent/storage/core/value.h) is stored as a
-// note. It changes only together with the lock's row, in one statement, and only if that row has not changed since
-// both were read.
+// Executes a core::ValueRequest on a database. The agent's record for a lock (agent/storage/core/value.h) is
+// stored as a note. It changes only together with the lock's row, in one statement, and only if that row has
+// not changed since both were read.
 #pragma once
 
 #include <string>
@@ -12,7 +12,8 @@
 
 namespace redlock::sql {
 
-// Dialect::read_value returns this many columns after those of the lock's row. The first is the agent's record.
+// Dialect::read_value returns this many columns after those of the lock's row. The first is the agent's
+// record.
 inline constexpr std::size_t kNoteColumns = 4;
 
 // Calls `done` exactly once, never from inside the call. The connection must last until then.

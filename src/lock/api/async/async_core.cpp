@@ -1,5 +1,6 @@
-// Implements AsyncClient and AsyncLease with the internal client of lock/client/client.h. It cancels a call when the caller's stop token requests that. Each callback runs exactly once, and
-// never before the call has returned.
+// Implements AsyncClient and AsyncLease with the internal client of lock/client/client.h. It cancels a call
+// when the caller's stop token requests that. Each callback runs exactly once, and never before the call has
+// returned.
 #include "lock/api/async/async_core.h"
 
 #include <string>

@@ -1,5 +1,5 @@
-// How threads ask the one that runs the event loop (loop_turns.h) to do something. Each command is a part of the
-// caller's own object. So posting a command allocates nothing, and a destructor can always do it.
+// How threads ask the one that runs the event loop (loop_turns.h) to do something. Each command is a part of
+// the caller's own object. So posting a command allocates nothing, and a destructor can always do it.
 #pragma once
 
 #include <atomic>
@@ -35,8 +35,8 @@ class CommandStack {
  public:
   enum class Pushed : std::uint8_t { first, later, refused };
 
-  // Any thread may call this. Do not use the command afterwards, unless it was refused: the loop may have executed and
-  // freed it.
+  // Any thread may call this. Do not use the command afterwards, unless it was refused: the loop may have
+  // executed and freed it.
   Pushed push(Command& command) noexcept {
     happens_before(this);
     Command* head = newest_.load(std::memory_order_relaxed);
@@ -53,8 +53,8 @@ class CommandStack {
     return newest == nullptr || newest == &closed_mark_;
   }
 
-  // Only the thread that runs the loop may call these two. take() returns all commands, the oldest first, linked by
-  // `next`. close() also refuses later ones.
+  // Only the thread that runs the loop may call these two. take() returns all commands, the oldest first,
+  // linked by `next`. close() also refuses later ones.
   Command* take() noexcept { return empty() ? nullptr : take_and_leave(nullptr); }
   Command* close() noexcept { return take_and_leave(&closed_mark_); }
 

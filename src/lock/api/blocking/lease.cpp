@@ -1,6 +1,6 @@
-// The public class Lease. It ends a lease by a command to the event loop, which talks to the nodes. The command is a
-// part of the lease's state, so ending a lease allocates no memory. A child after fork does not touch its copies of
-// leases, since the event loop belongs to its parent.
+// The public class Lease. It ends a lease by a command to the event loop, which talks to the nodes. The
+// command is a part of the lease's state, so ending a lease allocates no memory. A child after fork does not
+// touch its copies of leases, since the event loop belongs to its parent.
 #include "redlock/lease.h"
 
 #include <string>

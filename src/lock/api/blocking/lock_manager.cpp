@@ -1,4 +1,5 @@
-// The public class LockManager. Arguments are checked on the caller's thread. The event loop does everything else.
+// The public class LockManager. Arguments are checked on the caller's thread. The event loop does everything
+// else.
 #include "redlock/lock_manager.h"
 
 #include <stop_token>
@@ -10,8 +11,8 @@
 namespace redlock {
 namespace {
 
-// Waits for the answer to a request that make_request() has checked. The lease keeps the manager's state alive, since the
-// manager may be destroyed during this call.
+// Waits for the answer to a request that make_request() has checked. The lease keeps the manager's state
+// alive, since the manager may be destroyed during this call.
 expected<std::shared_ptr<detail::LeaseState>, Error> await_lease(
     std::shared_ptr<detail::ManagerCore> core, expected<core::LockRequest, Error>& request) {
   if (!request) return unexpected<Error>(std::move(request.error()));

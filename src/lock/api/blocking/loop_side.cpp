@@ -1,5 +1,5 @@
-// Executes the commands of the program's threads. `waiting_` lists the calls that have no answer yet. When the client
-// ends, each of them gets `closed` or `unknown`. So no thread waits for ever.
+// Executes the commands of the program's threads. `waiting_` lists the calls that have no answer yet. When
+// the client ends, each of them gets `closed` or `unknown`. So no thread waits for ever.
 #include "lock/api/blocking/loop_side.h"
 
 #include <algorithm>
@@ -11,16 +11,17 @@
 namespace redlock::detail {
 namespace {
 
-// A client lends its loop only after this many quick calls. One that seldom needs a lock would gain nothing: the
-// loop thread would have to wake once more after each call.
+// A client lends its loop only after this many quick calls. One that seldom needs a lock would gain nothing:
+// the loop thread would have to wake once more after each call.
 constexpr int kQuickCalls = 4;
 
 // Whether threads of the program may ever run the loop. They may not in these cases:
 // - The log level is trace. Passing each line to the loop thread would wake it more often than a call does.
 // - A node is a database. Their client libraries are not made to be used by changing threads.
-// - A node uses TLS. That clears OpenSSL's error queue of the calling thread, which the program may still need.
-// - min_node_timeout is short. While nobody runs the loop, answers are read up to kPause late. A node's timeout is four
-//   times its measured round trip, so this delay would raise it above that minimum.
+// - A node uses TLS. That clears OpenSSL's error queue of the calling thread, which the program may still
+//   need.
+// - min_node_timeout is short. While nobody runs the loop, answers are read up to kPause late. A node's
+//   timeout is four times its measured round trip, so this delay would raise it above that minimum.
 bool can_lend(const ClientOptions& options) {
   const bool logs_steps = options.log && options.log_level == LogLevel::trace;
   const bool plain = std::all_of(options.nodes.begin(), options.nodes.end(), [](const std::string& node) {
@@ -80,15 +81,15 @@ void LoopSide::run() {
 
 // ---- who runs the loop -----------------------------------------------------------------------------------
 
-// A thread of the program may run the loop only if no other thread waits for an answer or holds a lease. Otherwise the
-// other threads would depend on how much CPU time this one gets.
+// A thread of the program may run the loop only if no other thread waits for an answer or holds a lease.
+// Otherwise the other threads would depend on how much CPU time this one gets.
 bool LoopSide::is_alone() const {
   return waiting_.has_only(here_) && leases_.list().has_only(here_lease_);
 }
 
 // A single lease does not prevent lending: its holder will probably make the next call, to release it. A
-// disconnected node does. The loop thread must reconnect, since a thread of the program may have fewer permissions, or
-// another network namespace.
+// disconnected node does. The loop thread must reconnect, since a thread of the program may have fewer
+// permissions, or another network namespace.
 bool LoopSide::may_lend() const {
   return lends_ && quick_calls_ >= kQuickCalls && waiting_.first() == nullptr &&
          leases_.list().has_only(leases_.list().first()) && engine_->host().connected();
@@ -125,8 +126,8 @@ bool LoopSide::answer_here() noexcept {
   return answered;
 }
 
-// Executes no commands of other threads. If one of them ended the manager, this thread would have to wait for the
-// callbacks that report lost leases. But this thread is in a destructor, which must not wait.
+// Executes no commands of other threads. If one of them ended the manager, this thread would have to wait for
+// the callbacks that report lost leases. But this thread is in a destructor, which must not wait.
 void LoopSide::send_here() noexcept {
   only_sends_ = true;
   engine_->run_now();

@@ -1,5 +1,5 @@
-// The part of the manager that only the thread that runs the loop may use (loop_turns.h). It executes the commands
-// of other threads, and passes the results to them.
+// The part of the manager that only the thread that runs the loop may use (loop_turns.h). It executes the
+// commands of other threads, and passes the results to them.
 #pragma once
 
 #include <uv.h>
@@ -23,16 +23,16 @@ class LoopSide {
 
   // Makes the loop watch for commands. Returns zero, or libuv's error number.
   int watch_commands();
-  // The body of the loop thread. Runs the loop, or lends it to callers, until a shut_down command arrives and the
-  // client has ended.
+  // The body of the loop thread. Runs the loop, or lends it to callers, until a shut_down command arrives and
+  // the client has ended.
   void run();
 
-  // ---- for a thread that has taken the loop. It has given the loop back when start_here() returns false, or when one
-  // of the other two functions returns.
+  // ---- for a thread that has taken the loop. It has given the loop back when start_here() returns false, or
+  // when one of the other two functions returns.
   // Executes the command and returns true, unless other calls or leases also need the loop.
   bool start_here(Command& command) noexcept;
-  // Runs the loop until the call of start_here() is answered. Returns false if the loop thread will answer it instead,
-  // because other calls or leases need the loop now, or because the answer takes long.
+  // Runs the loop until the call of start_here() is answered. Returns false if the loop thread will answer it
+  // instead, because other calls or leases need the loop now, or because the answer takes long.
   bool answer_here() noexcept;
   // Sends the requests of start_here(). The loop thread handles the answers.
   void send_here() noexcept;

@@ -1,5 +1,6 @@
-// A thread that gives the loop back and one that needs it could miss each other. So each of them first writes, and then
-// reads what the other has written. With sequentially consistent operations, at least one of them sees the other.
+// A thread that gives the loop back and one that needs it could miss each other. So each of them first
+// writes, and then reads what the other has written. With sequentially consistent operations, at least one of
+// them sees the other.
 #include "lock/api/blocking/loop_turns.h"
 
 #include <algorithm>
@@ -76,7 +77,8 @@ void LoopTurns::lend(std::chrono::milliseconds rest) {
     const int rings = rings_.load(std::memory_order_acquire);
     const unsigned turns = turns_.load(std::memory_order_relaxed);
     run_tasks();
-    // If a caller is running the loop when it is recalled, that caller wakes this thread when it gives the loop back.
+    // If a caller is running the loop when it is recalled, that caller wakes this thread when it gives the
+    // loop back.
     if (recalled_.load(std::memory_order_seq_cst)) {
       if (take(Runner::own_thread)) return run_tasks();
       os::futex_wait(rings_, rings);

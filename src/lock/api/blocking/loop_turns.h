@@ -1,12 +1,12 @@
-// Decides which thread runs the event loop of a LockManager: the loop thread, which is the library's own, or a thread
-// of the program that waits for a lock.
+// Decides which thread runs the event loop of a LockManager: the loop thread, which is the library's own, or
+// a thread of the program that waits for a lock.
 //
-// If the loop thread always ran the loop, each call would wake two threads: first the loop thread, and later the
-// caller. That takes longer than getting the lock. So while only one thread at a time calls the manager, the loop
-// thread lends the loop. The caller then runs it until it has its answer.
+// If the loop thread always ran the loop, each call would wake two threads: first the loop thread, and later
+// the caller. That takes longer than getting the lock. So while only one thread at a time calls the manager,
+// the loop thread lends the loop. The caller then runs it until it has its answer.
 //
-// The loop thread sleeps meanwhile. It takes the loop back when others need it, or when nobody has called for a while.
-// Callbacks of the program always run on the loop thread.
+// The loop thread sleeps meanwhile. It takes the loop back when others need it, or when nobody has called for
+// a while. Callbacks of the program always run on the loop thread.
 #pragma once
 
 #include <atomic>
@@ -21,7 +21,8 @@ namespace redlock::detail {
 
 class LoopTurns {
  public:
-  // If nobody calls for this long, the loop thread takes the loop back. Until then, nobody reads from the nodes.
+  // If nobody calls for this long, the loop thread takes the loop back. Until then, nobody reads from the
+  // nodes.
   static constexpr std::chrono::milliseconds kPause{10};
 
   explicit LoopTurns(const CommandStack& commands) : commands_(commands) {}
@@ -34,8 +35,9 @@ class LoopTurns {
   }
   // Returns true if the loop is free. The calling thread may then run it until give_back().
   bool try_take() noexcept;
-  // Ends the caller's run; the loop stays free for the next caller. `rest` is the time until the loop's next timer, at
-  // which the loop thread takes it back. It does so at once if `needed` is true, or if commands are waiting.
+  // Ends the caller's run; the loop stays free for the next caller. `rest` is the time until the loop's next
+  // timer, at which the loop thread takes it back. It does so at once if `needed` is true, or if commands are
+  // waiting.
   void give_back(bool needed, std::chrono::milliseconds rest) noexcept;
   // Any thread must call this after it has pushed a command. If nobody runs the loop, the loop thread
   // takes it back.
@@ -45,8 +47,8 @@ class LoopTurns {
   [[nodiscard]] bool on_own_thread() const noexcept {
     return runner_.load(std::memory_order_relaxed) == Runner::own_thread;
   }
-  // Runs `work` on the loop thread. Called on another thread, this returns without waiting: `work` may need something
-  // that the calling thread has locked.
+  // Runs `work` on the loop thread. Called on another thread, this returns without waiting: `work` may need
+  // something that the calling thread has locked.
   void run_on_own_thread(std::function<void()> work);
 
   // ---- for the loop thread, which has the loop at first

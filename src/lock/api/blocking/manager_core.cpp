@@ -25,9 +25,9 @@ Error cannot_start(const char* what, const char* why) {
   return Error{ErrorCode::overloaded, std::string(what) + ": " + why, {}, {}};
 }
 
-// A thread of the program blocks signals while it runs the loop. A handler could deadlock there: it may call exit(),
-// which waits for the loop, or allocate memory while the loop does. The handlers for these signals, which are for
-// crashes and profilers, do neither.
+// A thread of the program blocks signals while it runs the loop. A handler could deadlock there: it may call
+// exit(), which waits for the loop, or allocate memory while the loop does. The handlers for these signals,
+// which are for crashes and profilers, do neither.
 constexpr std::initializer_list<int> kNeverBlocked = {SIGSEGV, SIGBUS,  SIGFPE, SIGILL,
                                                       SIGTRAP, SIGABRT, SIGSYS, SIGPROF};
 
@@ -107,8 +107,9 @@ std::optional<Error> ManagerCore::ask(Call& call, const std::stop_token& stop) {
   if (on_loop_thread())
     return Error{ErrorCode::wrong_thread, "this would deadlock; use a different thread", {}, {}};
   const os::NotCancelled here;
-  // An extension is always left to the loop thread. If it finds that the lease is lost, the holder's callbacks must run
-  // before the lock is freed. This thread could not wait for them, since it may have locked what they need.
+  // An extension is always left to the loop thread. If it finds that the lease is lost, the holder's
+  // callbacks must run before the lock is freed. This thread could not wait for them, since it may have
+  // locked what they need.
   std::optional<os::SignalsBlocked> signals;
   const bool runs_loop = call.command.kind != Command::Kind::extend && start_here(call.command, signals);
   if (!runs_loop && !push(call.command)) return closed_error();
@@ -144,8 +145,8 @@ bool ManagerCore::start_here(Command& command, std::optional<os::SignalsBlocked>
 bool ManagerCore::push(Command& command) noexcept {
   const auto pushed = commands_.push(command);
   if (pushed == CommandStack::Pushed::refused) return false;
-  // Only the first command wakes the loop. It then takes all of them, including those that other threads have added
-  // meanwhile.
+  // Only the first command wakes the loop. It then takes all of them, including those that other threads have
+  // added meanwhile.
   if (pushed == CommandStack::Pushed::first) has_commands_.signal();
   turns_.recall_if_idle();
   return true;

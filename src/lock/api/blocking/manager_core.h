@@ -1,6 +1,7 @@
-// The state that a LockManager, its leases and its loop thread share, and how a thread gets a command executed: it runs
-// the loop itself if that is free, and otherwise queues the command. The loop thread is the library's own and talks to
-// the nodes. This state exists as long as any lease. After the loop has ended, every call gets `closed`.
+// The state that a LockManager, its leases and its loop thread share, and how a thread gets a command
+// executed: it runs the loop itself if that is free, and otherwise queues the command. The loop thread is the
+// library's own and talks to the nodes. This state exists as long as any lease. After the loop has ended,
+// every call gets `closed`.
 #pragma once
 
 #include <sys/types.h>
@@ -74,14 +75,16 @@ class ManagerCore {
   [[nodiscard]] bool in_own_process() const;
   [[nodiscard]] bool on_loop_thread() const { return std::this_thread::get_id() == loop_thread_id_; }
 
-  // Has the loop execute the call, and waits for the answer. Returns the error `closed` or `wrong_thread` if that is
-  // not possible. If `stop` is requested, an acquire is cancelled.
+  // Has the loop execute the call, and waits for the answer. Returns the error `closed` or `wrong_thread` if
+  // that is not possible. If `stop` is requested, an acquire is cancelled.
   std::optional<Error> ask(Call& call, const std::stop_token& stop = {});
-  // Has the loop execute a command for which nobody waits. Returns false, without effect, once the manager has ended.
+  // Has the loop execute a command for which nobody waits. Returns false, without effect, once the manager
+  // has ended.
   bool post(Command& command) noexcept;
   // Like post(), but never runs the loop on the calling thread.
   bool push(Command& command) noexcept;
-  // Cancels the acquire that would get this lease. Call it after that was pushed, since the loop keeps the order.
+  // Cancels the acquire that would get this lease. Call it after that was pushed, since the loop keeps the
+  // order.
   void cancel(const std::shared_ptr<LeaseState>& lease) noexcept;
   // Ends the loop and waits for its thread. If this runs on the loop thread itself, it returns at once, and
   // the loop ends later.
@@ -93,8 +96,8 @@ class ManagerCore {
  private:
   friend class LoopSide;
 
-  // Returns true if this thread has taken the loop and executed the command. Signals are then blocked by `signals`,
-  // which the caller must keep until the loop is given back.
+  // Returns true if this thread has taken the loop and executed the command. Signals are then blocked by
+  // `signals`, which the caller must keep until the loop is given back.
   [[nodiscard]] bool start_here(Command& command, std::optional<os::SignalsBlocked>& signals) noexcept;
 
   const ClientOptions options_;

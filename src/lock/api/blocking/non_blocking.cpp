@@ -1,5 +1,5 @@
-// The non-blocking calls of LockManager and its leases. They send the same commands to the event loop as the blocking
-// ones, but keep their state on the heap and receive the answer in a callback.
+// The non-blocking calls of LockManager and its leases. They send the same commands to the event loop as the
+// blocking ones, but keep their state on the heap and receive the answer in a callback.
 #include <functional>
 #include <memory>
 #include <utility>
@@ -12,7 +12,8 @@
 namespace redlock {
 namespace {
 
-// The submitting thread shares ownership, because it may still be registering `on_stop` when the answer arrives.
+// The submitting thread shares ownership, because it may still be registering `on_stop` when the answer
+// arrives.
 struct PendingCall : detail::Call {
   using Call::Call;
   ~PendingCall() { detail::happens_after(this); }

@@ -27,8 +27,8 @@ class ThreadLeases {
   ThreadLeases(AcquireWithin acquire, std::chrono::milliseconds outage_timeout)
       : acquire_(std::move(acquire)), outage_timeout_(outage_timeout) {}
 
-  // Waits without limit while another client has the lock. Throws std::system_error after `outage_timeout` if nodes
-  // are missing or too slow, and at once for other errors.
+  // Waits without limit while another client has the lock. Throws std::system_error after `outage_timeout` if
+  // nodes are missing or too slow, and at once for other errors.
   void acquire();
   // Waits for the lock for at most `wait`. Returns false if another client has it. Throws std::system_error
   // for other errors.

@@ -1,10 +1,11 @@
-// Lets threads sleep until their calls are answered, and wakes many of them with one system call. If each thread
-// slept on a futex of its own, the loop thread would call the kernel once for each answer. On a busy machine it
-// would also lose the processor to the first thread that it wakes, before it could wake the others.
+// Lets threads sleep until their calls are answered, and wakes many of them with one system call. If each
+// thread slept on a futex of its own, the loop thread would call the kernel once for each answer. On a busy
+// machine it would also lose the processor to the first thread that it wakes, before it could wake the
+// others.
 //
-// Threads are divided into groups of 32 that share a futex. Each thread has a *seat*: one bit in the futex's bitset, so
-// the kernel can wake any subset of a group. If more than 2048 threads wait, some share a seat. They may then wake for
-// each other's answers, and go back to sleep.
+// Threads are divided into groups of 32 that share a futex. Each thread has a *seat*: one bit in the futex's
+// bitset, so the kernel can wake any subset of a group. If more than 2048 threads wait, some share a seat.
+// They may then wake for each other's answers, and go back to sleep.
 #pragma once
 
 #include <array>
@@ -18,8 +19,8 @@
 
 namespace redlock::detail {
 
-// Whether a call was answered. It is stored on the stack of the thread that waits, which may return, and so destroy
-// it, as soon as the answer is noted.
+// Whether a call was answered. It is stored on the stack of the thread that waits, which may return, and so
+// destroy it, as soon as the answer is noted.
 class Answered {
  public:
   Answered() noexcept : seat_(seat_of_thread()) {}
@@ -48,8 +49,8 @@ class Wakeups {
     }
   }
 
-  // Only the thread that runs the loop may call the functions below. note() lets the call return. Its thread may
-  // sleep on until wake().
+  // Only the thread that runs the loop may call the functions below. note() lets the call return. Its thread
+  // may sleep on until wake().
   void note(Answered& answer) noexcept {
     groups_ |= std::uint64_t{1} << group(answer);
     bits_[group(answer)] |= bit(answer);
@@ -71,7 +72,8 @@ class Wakeups {
   static std::size_t group(const Answered& answer) { return answer.seat_ / kSeats % kGroups; }
   static std::uint32_t bit(const Answered& answer) { return std::uint32_t{1} << answer.seat_ % kSeats; }
 
-  // The futex of each group. wake() increments it, so a thread that is about to sleep checks its answer again.
+  // The futex of each group. wake() increments it, so a thread that is about to sleep checks its answer
+  // again.
   std::array<std::atomic<int>, kGroups> rounds_{};
   std::array<std::uint32_t, kGroups> bits_{};  // the seats to wake, by group
   std::uint64_t groups_ = 0;                   // one bit for each group with seats to wake

@@ -1,5 +1,5 @@
-// Stores the notes that tell other people who holds a lock (lock/core/messages/holder_note.h). It sends them only to nodes
-// that are connected, and ignores the answers.
+// Stores the notes that tell other people who holds a lock (lock/core/messages/holder_note.h). It sends them
+// only to nodes that are connected, and ignores the answers.
 #pragma once
 
 #include <string>
@@ -21,12 +21,12 @@ class HolderNotes {
   void on_node_up(core::Node node) { connected_.add(node); }
   void on_node_down(core::Node node) { connected_.remove(node); }
 
-  // If the call has a value (AcquireOptions::value), stores the note together with the request for the lock. So the
-  // value can be read as soon as the lock is held.
+  // If the call has a value (AcquireOptions::value), stores the note together with the request for the lock.
+  // So the value can be read as soon as the lock is held.
   void on_attempt(SessionSlot& slot, core::Instant now);
-  // Stores the note if a connected node lacks it, and the call has a value or is within ClientConfig::early_notes.
-  // The note is missing after a hand-over, because the call made no attempt, and on nodes that connected after the
-  // attempt.
+  // Stores the note if a connected node lacks it, and the call has a value or is within
+  // ClientConfig::early_notes. The note is missing after a hand-over, because the call made no attempt, and
+  // on nodes that connected after the attempt.
   void on_granted(SessionSlot& slot, core::Instant now);
   // Call this when a lease was extended. Stores the note of the lease, unless the stored one still lasts long
   // enough.

@@ -1,6 +1,6 @@
-// Logs what observe/observed_calls.h does not report. At the level `trace`, it logs failed attempts that will be
-// repeated. For operators there are two kinds of lines, each at most once a minute, however many calls and leases
-// are affected:
+// Logs what observe/observed_calls.h does not report. At the level `trace`, it logs failed attempts that will
+// be repeated. For operators there are two kinds of lines, each at most once a minute, however many calls and
+// leases are affected:
 //   - outage: calls wait, and nobody can get a lock because no majority of the nodes votes;
 //   - danger: a lease cannot be extended, and will be lost unless the nodes recover.
 //

@@ -1,6 +1,6 @@
 // Removes the keys of tokens that are no longer needed, after a lease was released or an attempt failed. Each
-// removal continues in the background until no node can have a key (lock/core/lease/release.h), even if the call that
-// used the token has ended.
+// removal continues in the background until no node can have a key (lock/core/lease/release.h), even if the
+// call that used the token has ended.
 //
 // Replies to earlier requests of that call may still arrive. They are passed to the removal, because they may
 // show that there is nothing to remove on a node.

@@ -1,4 +1,5 @@
-// Steps a session, and carries out the actions that it returns: requests, answers to the caller, and removals.
+// Steps a session, and carries out the actions that it returns: requests, answers to the caller, and
+// removals.
 #include <chrono>
 #include <utility>
 #include <variant>
@@ -17,8 +18,8 @@ void Sessions::step(Entry& entry, const core::Event& event) {
 }
 
 // Starts an attempt to get the lock. The lease counts from T0, which step() reads before it sends anything
-// (rule S2 in docs/internals/protocol.md). Getting random bits takes time. Do it before T0, since after T0 it would
-// shorten the lease.
+// (rule S2 in docs/internals/protocol.md). Getting random bits takes time. Do it before T0, since after T0 it
+// would shorten the lease.
 void Sessions::attempt(Entry& entry) {
   notes_.on_ended(entry.value);  // deletes the note of the previous attempt's token
   const Random random = context_.host.random();
@@ -116,8 +117,8 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
   }
 }
 
-// Reports the watchdog's latest extension to the user's observer. With `extended`, reports its success. Otherwise
-// reports a failure if too few nodes answered, but only once for each extension.
+// Reports the watchdog's latest extension to the user's observer. With `extended`, reports its success.
+// Otherwise reports a failure if too few nodes answered, but only once for each extension.
 void Sessions::report_watchdog(SessionSlot& slot, core::Instant now, bool extended) {
   const core::Session& session = slot.session;
   if (session.phase() != Phase::held) return;

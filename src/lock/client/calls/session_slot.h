@@ -30,13 +30,14 @@ struct SessionSlot {
   Messages messages;
   std::optional<core::Instant> give_up_at;
   bool awaits_hand_over = false;  // the call waits in the nodes' queues
-  // Only for a `patient` call (Client::acquire()): nodes were missing or too slow when its deadline last passed.
+  // Only for a `patient` call (Client::acquire()): nodes were missing or too slow when its deadline last
+  // passed.
   bool nodes_failed = false;
   std::uint64_t order = 0;  // calls that began earlier have smaller numbers
   // The lease is being released so that an earlier call of this client gets the lock (Admission::hand_on()).
   bool hands_on = false;
-  // The holder has called detach(), so the keys must stay on the nodes. The slot is freed at the end of the loop
-  // iteration.
+  // The holder has called detach(), so the keys must stay on the nodes. The slot is freed at the end of the
+  // loop iteration.
   bool detached = false;
   std::uint32_t token_prefix = 0;  // see Client::set_token_prefix()
   bool clock_failed = false;       // the lease was given up because this machine's clock fell behind
@@ -48,14 +49,15 @@ struct SessionSlot {
   core::NodeSet noted_on{};        // the nodes to which that note was sent
   core::Round failed_extension{};  // the last extension whose failure was reported; avoids a second report
 
-  // Call this when a lease ends, before removing its keys. Returns false if the keys must stay, because the holder
-  // has detached the lease. After it has returned true, a detach on another thread reports no validity (KeyFate).
+  // Call this when a lease ends, before removing its keys. Returns false if the keys must stay, because the
+  // holder has detached the lease. After it has returned true, a detach on another thread reports no validity
+  // (KeyFate).
   [[nodiscard]] bool begin_removal() const {
     return !detached && (!events.keys || events.keys->begin_removal());
   }
 
-  // Resets the slot for the next call, which sets `session` and `key` again. Keeps the memory that the texts have
-  // allocated.
+  // Resets the slot for the next call, which sets `session` and `key` again. Keeps the memory that the texts
+  // have allocated.
   void recycle() {
     acquired = nullptr;
     clock_failed = false;

@@ -142,8 +142,8 @@ void Sessions::leave_keys(CallId lease) {
 void Sessions::forget(CallId lease) {
   Entry* entry = find(lease);
   if (entry == nullptr) return;
-  // Do not store a note with a value again. The nodes have it already, and another process may have replaced it
-  // with a newer one.
+  // Do not store a note with a value again. The nodes have it already, and another process may have replaced
+  // it with a newer one.
   if (entry->value.value.empty())
     notes_.store(entry->value, scheduler_.now(), entry->value.session.setup().ttl);
   drop(*entry);

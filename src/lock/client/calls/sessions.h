@@ -1,6 +1,6 @@
 // Manages the calls for locks, and the leases that they win. Each call has a *session*, a state machine that
-// makes the decisions (lock/core/session.h). This class passes events to the sessions (session_events.cpp), and carries out their
-// actions (session_actions.cpp). Admission (admission.h) decides when a session starts.
+// makes the decisions (lock/core/session.h). This class passes events to the sessions (session_events.cpp),
+// and carries out their actions (session_actions.cpp). Admission (admission.h) decides when a session starts.
 #pragma once
 
 #include <cstddef>
@@ -57,8 +57,8 @@ class Sessions final : private Admission::Owner {
   // Returns what the nodes' clocks showed at the time `then`, or none if that is not known. A call that began
   // at `then` uses the result as its position in the nodes' wait queues.
   [[nodiscard]] core::Arrival arrival_at(core::Instant then) const;
-  // Works like acquire(), for one lock of a call for several. The limit on waiting calls does not apply. The local
-  // queue is sorted by `part.order`.
+  // Works like acquire(), for one lock of a call for several. The limit on waiting calls does not apply. The
+  // local queue is sorted by `part.order`.
   CallId acquire_part(const LockName& name, const AcquireOptions& options, const Part& part,
                       AcquireCallback done, LeaseEvents events);
   // Cancels the call, or releases its lease.
@@ -91,8 +91,8 @@ class Sessions final : private Admission::Owner {
   // Call this if this machine's clock stood still, as in a paused virtual machine. All leases become lost,
   // and calls that wait in the nodes' queues discard the votes that they have.
   void invalidate();
-  // Call this if a deployment's only node has freed this lock early, as a database with lock=session does when the
-  // connection ends. The lease becomes lost.
+  // Call this if a deployment's only node has freed this lock early, as a database with lock=session does
+  // when the connection ends. The lease becomes lost.
   void on_lost(core::Node node, std::string_view key, Token token, std::string_view why);
 
   // ---- hand-over messages

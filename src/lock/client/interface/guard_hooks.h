@@ -10,8 +10,8 @@ namespace redlock::client {
 
 // Both functions may be empty. They must not call the client.
 struct GuardHooks {
-  // Whether the client may store a mark or a list of nodes on this server. A write that is not allowed counts as
-  // one that the node did not answer, so the next verification asks again.
+  // Whether the client may store a mark or a list of nodes on this server. A write that is not allowed counts
+  // as one that the node did not answer, so the next verification asks again.
   std::function<bool(core::Node, core::ServerId)> may_write{};
   // Gets each verification, and the verdict on votes that would have been requested with it.
   std::function<void(core::Node, const core::Verification&, core::NodeVerdict)> on_verdict{};

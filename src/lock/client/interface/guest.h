@@ -1,6 +1,6 @@
-// Lets a higher layer, the *guest*, send its own requests on a client's connections. The guard checks the replies
-// like the client's own votes. The agent (src/agent/keeper) is such a guest. A guest tags its requests and timers with
-// Machine::guest.
+// Lets a higher layer, the *guest*, send its own requests on a client's connections. The guard checks the
+// replies like the client's own votes. The agent (src/agent/keeper) is such a guest. A guest tags its
+// requests and timers with Machine::guest.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,9 @@
-// The interface between Client (client.h) and its environment. A Host has the clocks, random numbers and timers, and
-// a NodeInterface for each node. There are implementations for libuv, the simulator and unit tests.
+// The interface between Client (client.h) and its environment. A Host has the clocks, random numbers and
+// timers, and a NodeInterface for each node. There are implementations for libuv, the simulator and unit
+// tests.
 //
-// Replies to NodeInterface::send(): the host answers each request by calling Client::on_reply, but never from inside send():
+// Replies to NodeInterface::send(): the host answers each request by calling Client::on_reply, but never from
+// inside send():
 //   - at most once with {unknown, timed_out}, if the node did not reply within its timeout (at most
 //     `timeout_cap`);
 //   - exactly once with a final reply. This is the node's own reply, however late; or {unknown, disconnected}
@@ -23,8 +25,9 @@
 // If the last verification of the node was sent longer ago than Guard::kVerifyAgain, the check is a whole
 // verification. Then the host calls Client::on_verified before Client::on_check.
 //
-// Withheld requests: the host does not send a request for which Client::withheld returns a reply, and delivers that
-// reply instead. It asks in send(), and again for stored requests once the first connection is verified.
+// Withheld requests: the host does not send a request for which Client::withheld returns a reply, and
+// delivers that reply instead. It asks in send(), and again for stored requests once the first connection is
+// verified.
 //
 // Order of events: for a new connection, the host calls on_identified, then on_verified (if the guard is on),
 // then on_node_up. When the connection ends, it calls on_node_down before any later event of that node.
@@ -76,8 +79,8 @@ class NodeInterface {
   // Reads the facts about the node that the guard needs. The link answers once through Client::on_verified,
   // and never from inside the call. The client uses this only if the guard is on.
   virtual void verify() = 0;
-  // Reads the node's clock. The link answers once through Client::on_clock_read, and never from inside the call.
-  // If reading it costs as much as a verification, the link may verify the node instead.
+  // Reads the node's clock. The link answers once through Client::on_clock_read, and never from inside the
+  // call. If reading it costs as much as a verification, the link may verify the node instead.
   virtual void read_clock() = 0;
   // Makes the node settle, or stores a new mark on it, as `order` says. The link answers once through
   // Client::on_repaired, and never from inside the call. The client uses this only if the guard is on.
@@ -85,11 +88,11 @@ class NodeInterface {
   // Replaces the node's list of the nodes that vote (lock/core/guard/voters.h). The link answers once through
   // Client::on_voters, and never from inside the call. Only nodes that report a list get this request.
   virtual void write_voters(const core::Voters::Write& /*write*/) {}
-  // Cuts a key's TTL to max_ttl, if the node is marked with our settings and the key is provably a lease. Keys live too
-  // long after a node's clock was set back. The client does not wait for an answer.
+  // Cuts a key's TTL to max_ttl, if the node is marked with our settings and the key is provably a lease.
+  // Keys live too long after a node's clock was set back. The client does not wait for an answer.
   virtual void trim(std::string_view key, const core::DeploymentSettings& ours) = 0;
-  // Stores, prolongs or deletes the note that says who holds a lock; see lock/core/messages/holder_note.h. `note` is valid
-  // only during the call. The client does not wait for an answer.
+  // Stores, prolongs or deletes the note that says who holds a lock; see lock/core/messages/holder_note.h.
+  // `note` is valid only during the call. The client does not wait for an answer.
   virtual void note_holder(const core::HolderNote& note) = 0;
   // For errors: says why requests are not sent yet, if the node is not the reason. Usually empty.
   [[nodiscard]] virtual std::string delay() const { return {}; }
@@ -115,8 +118,8 @@ class Host {
   // the messages to Client::on_hand_over.
   virtual void subscribe(core::Waiter waiter) = 0;
   // Asks the host to call Client::on_wake at the time `at`. `at` has one value for CLOCK_BOOTTIME and one for
-  // CLOCK_MONOTONIC_RAW (lock/core/base/time.h). The host wakes the client as soon as either clock has reached its
-  // value. Each call replaces the previous one.
+  // CLOCK_MONOTONIC_RAW (lock/core/base/time.h). The host wakes the client as soon as either clock has
+  // reached its value. Each call replaces the previous one.
   virtual void wake_at(std::optional<core::Instant> at) = 0;
   // Asks the host to call Client::on_iteration_end once, at the end of this loop iteration.
   virtual void wake_at_iteration_end() = 0;

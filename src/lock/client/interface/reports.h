@@ -1,6 +1,6 @@
-// Stores the nodes' answers to the latest requests of a call, in the compact form of lock/core/vote/votes.h. They are
-// converted to text only on demand. After a success hardly any caller reads that text, and it takes more
-// memory than the lease.
+// Stores the nodes' answers to the latest requests of a call, in the compact form of lock/core/vote/votes.h.
+// They are converted to text only on demand. After a success hardly any caller reads that text, and it takes
+// more memory than the lease.
 #pragma once
 
 #include <memory>

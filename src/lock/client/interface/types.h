@@ -90,10 +90,11 @@ struct ClientConfig {
   std::shared_ptr<Observer> observer;                   // may be null
   // What core::holder_identity() returns for this process. Empty: store no notes about who holds a lock.
   std::string holder;
-  // For the first so many locks of this client, the holder note is stored at the grant, not at the first extension.
+  // For the first so many locks of this client, the holder note is stored at the grant, not at the first
+  // extension.
   int early_notes = 0;
-  // The only node is a database with ?lock=session. It frees a lock when the client's connection ends, and supports
-  // neither shared locks nor min_hold nor adopting a lease.
+  // The only node is a database with ?lock=session. It frees a lock when the client's connection ends, and
+  // supports neither shared locks nor min_hold nor adopting a lease.
   bool session_locks = false;
 };
 

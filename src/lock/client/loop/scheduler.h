@@ -1,7 +1,8 @@
 // Decides when the client's work runs:
 //   - A user's call is only stored at first, and starts at the end of the loop iteration. So nothing is sent
 //     from inside a call, and all requests of one iteration to the same node are sent in one write.
-//   - A timer fires as soon as CLOCK_BOOTTIME or CLOCK_MONOTONIC_RAW has passed its deadline (lock/core/base/time.h).
+//   - A timer fires as soon as CLOCK_BOOTTIME or CLOCK_MONOTONIC_RAW has passed its deadline
+//     (lock/core/base/time.h).
 //   - Users' callbacks run last, when the client's own state is consistent again.
 #pragma once
 

@@ -3,9 +3,10 @@
 // busy client sets tens of thousands of timers a second, and moves or clears nearly all of them before they
 // fire.
 //
-// The client reads two clocks, CLOCK_BOOTTIME and CLOCK_MONOTONIC_RAW (lock/core/base/time.h). There is one heap for
-// each. A deadline has passed as soon as one of the clocks has reached it (rule S2 in docs/internals/protocol.md). The
-// clocks may diverge after a timer is set, so the order of the timers can differ between them.
+// The client reads two clocks, CLOCK_BOOTTIME and CLOCK_MONOTONIC_RAW (lock/core/base/time.h). There is one
+// heap for each. A deadline has passed as soon as one of the clocks has reached it (rule S2 in
+// docs/internals/protocol.md). The clocks may diverge after a timer is set, so the order of the timers can
+// differ between them.
 #pragma once
 
 #include <cstddef>

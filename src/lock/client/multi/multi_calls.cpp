@@ -1,4 +1,5 @@
-// How a call for several locks gets them. Each of these locks is a *part* of the call, and has a session of its own.
+// How a call for several locks gets them. Each of these locks is a *part* of the call, and has a session of
+// its own.
 #include "lock/client/multi/multi_calls.h"
 
 #include <string>

@@ -1,7 +1,7 @@
-// Manages calls for several locks, and the common leases that they win. lock/core/acquire/multi_acquisition.h decides for
-// which locks a call tries, waits or gives up. Each of these locks is a *part* of the call. It has an
-// ordinary session, the state machine of a call for one lock. So nodes and other clients see only calls for
-// single locks.
+// Manages calls for several locks, and the common leases that they win. lock/core/acquire/multi_acquisition.h
+// decides for which locks a call tries, waits or gives up. Each of these locks is a *part* of the call. It
+// has an ordinary session, the state machine of a call for one lock. So nodes and other clients see only
+// calls for single locks.
 //
 // A call first attempts all its locks in the same loop iteration. These requests travel in one write, with
 // one guard check per node. If a lock is refused, the call begins new parts later, to wait for what it lacks.

@@ -1,5 +1,5 @@
-// The common lease of several locks, from the moment when all of them are held. Each of these locks is a *part* of
-// the call, and has a session of its own.
+// The common lease of several locks, from the moment when all of them are held. Each of these locks is a
+// *part* of the call, and has a session of its own.
 #include <algorithm>
 #include <memory>
 #include <utility>
@@ -109,8 +109,8 @@ void MultiCalls::grant(CallEntry& entry) {
 // ---- while the common lease is held ----------------------------------------------------------------------
 
 // Finds the end of the common lease: it ends as soon as any of its locks does. Each end has one value for
-// CLOCK_BOOTTIME and one for CLOCK_MONOTONIC_RAW (lock/core/base/time.h). So this takes the earliest value for each
-// clock.
+// CLOCK_BOOTTIME and one for CLOCK_MONOTONIC_RAW (lock/core/base/time.h). So this takes the earliest value
+// for each clock.
 void MultiCalls::find_end(Call& call) {
   std::optional<core::Instant> first;
   each_part(call, [&](const PartEntry& part) {

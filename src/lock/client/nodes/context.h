@@ -23,8 +23,9 @@ struct Context {
 };
 
 // Sends the request of `action` to each node that `action` lists. It adds what the core does not know: the
-// deployment's settings, and `waiter`, the id of a client in the wait queues. A request to join a queue adds this
-// client to it. A release never hands the lock to this client. `tag` names the state machine that sends the request.
+// deployment's settings, and `waiter`, the id of a client in the wait queues. A request to join a queue adds
+// this client to it. A release never hands the lock to this client. `tag` names the state machine that sends
+// the request.
 void send(const Context& context, const core::Action& action, const std::string& key, RequestTag tag,
           core::Waiter waiter = core::kNobody);
 

@@ -1,4 +1,5 @@
-// Tells the user what the guard has found. A wrong clock is found again every second, but is logged once a minute.
+// Tells the user what the guard has found. A wrong clock is found again every second, but is logged once a
+// minute.
 #pragma once
 
 #include <array>

@@ -90,8 +90,8 @@ void NodeGuard::on_voters(core::Node node, const std::string* stored) {
   const auto wanted = std::exchange(writing_[static_cast<std::size_t>(core::index(node))], std::nullopt);
   if (stored == nullptr) return;
   voters_.written(node, *stored);
-  // If the node has another list than we sent, another client wrote first. Then write again only after the next
-  // verification, so that two clients cannot overwrite each other in a tight loop.
+  // If the node has another list than we sent, another client wrote first. Then write again only after the
+  // next verification, so that two clients cannot overwrite each other in a tight loop.
   if (wanted == *stored) write_lists();
 }
 
@@ -141,9 +141,9 @@ void NodeGuard::on_clock_read(core::Node node, const core::Reading* reading) {
   if (reading != nullptr) guard_.clock_read(node, *reading, scheduler_.now(), commands_);
 }
 
-// An observer gets the state of each node every second, from its verification. So with an observer, the client
-// always counts as in use. So does a client that knows of a conflict: it sends no lock requests to that node, so only a
-// verification can show that the node was healed.
+// An observer gets the state of each node every second, from its verification. So with an observer, the
+// client always counts as in use. So does a client that knows of a conflict: it sends no lock requests to
+// that node, so only a verification can show that the node was healed.
 void NodeGuard::on_timer(core::Instant now, bool in_use) {
   guard_.on_wake(now, in_use || config_.observer != nullptr || !marks_.conflicts().empty(), commands_);
 }
@@ -170,8 +170,8 @@ core::NodeVerdict NodeGuard::verdict(core::Node node, const core::Reading& readi
              : with_marks(node, guard_.judge(node, reading, scheduler_.now()), false);
 }
 
-// Combines the guard's verdict on one node with what the marks of all nodes say. Only a refusal is reported as
-// `mismatch`, since that cause ends a call at once.
+// Combines the guard's verdict on one node with what the marks of all nodes say. Only a refusal is reported
+// as `mismatch`, since that cause ends a call at once.
 core::NodeVerdict NodeGuard::with_marks(core::Node node, core::NodeVerdict own, bool is_extension) const {
   if (marks_.decide(voters_, is_extension) == Decision::refuse) return {Cause::mismatch, core::kNoTimeLeft};
   if (own.cause != Cause::mismatch && !marks_.conflicts().has(node)) return own;
@@ -204,9 +204,9 @@ core::Reply NodeGuard::check_vote(core::Node node, const core::Reply& reply, boo
     checked.renews = !checked.counted && renews(node);
     return checked;
   }
-  // The node is not on the list as far as this client can tell. But a node that lost its data has lost its copy of
-  // the list, too, and another client may restore the copy while the node settles. So report `settling`, unless the
-  // node settles for ever because it was replaced.
+  // The node is not on the list as far as this client can tell. But a node that lost its data has lost its
+  // copy of the list, too, and another client may restore the copy while the node settles. So report
+  // `settling`, unless the node settles for ever because it was replaced.
   const bool waits =
       verdict.cause == Cause::settling && verdict.time_left <= 10 * core::max_key_lifetime(config_.max_ttl);
   return with_verdict(reply, waits ? verdict : kNotListed);
@@ -230,15 +230,15 @@ core::Reply NodeGuard::check_hand_over(core::Node node, const core::HandOverMess
     verdict.cause = Cause::unverified;
     const core::Instant now = scheduler_.now();
     expire_lists(now);
-    // If it is not known yet which nodes vote, this vote does not count. The reply to the next heartbeat brings a
-    // new one.
+    // If it is not known yet which nodes vote, this vote does not count. The reply to the next heartbeat
+    // brings a new one.
     if (reading != nullptr && t0 && !undecided()) {
       core::Reading checked = *reading;
       checked.sent = *t0;
       verdict = with_marks(node, guard_.checked(node, checked, now, commands_), false);
     }
-    // If the node's copy of the list has expired, it may be out of date. Report `unverified` then, so that the call
-    // asks again instead of failing.
+    // If the node's copy of the list has expired, it may be out of date. Report `unverified` then, so that
+    // the call asks again instead of failing.
     if (voters_.unlisted().has(node)) verdict = voters_.fresh().has(node) ? kNotListed : kUnverified;
   }
   return with_verdict(vote, verdict);

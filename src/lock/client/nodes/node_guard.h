@@ -1,9 +1,9 @@
-// Decides whether a node's votes count, by the rules of lock/core/guard/guard.h. When the client asks a node for votes,
-// it also reads a *check*: what the node reports about itself. This class passes checks and other events to
-// the guard, and applies the guard's verdicts to votes. It also carries out the guard's commands: to read all
-// facts about a node, or to make it settle. It also ignores votes of servers that are not on the list of nodes
-// (lock/core/guard/voters.h), and deals with nodes that have other settings (lock/core/guard/marks.h). It knows
-// nothing about calls and leases.
+// Decides whether a node's votes count, by the rules of lock/core/guard/guard.h. When the client asks a node
+// for votes, it also reads a *check*: what the node reports about itself. This class passes checks and other
+// events to the guard, and applies the guard's verdicts to votes. It also carries out the guard's commands:
+// to read all facts about a node, or to make it settle. It also ignores votes of servers that are not on the
+// list of nodes (lock/core/guard/voters.h), and deals with nodes that have other settings
+// (lock/core/guard/marks.h). It knows nothing about calls and leases.
 #pragma once
 
 #include <array>
@@ -65,8 +65,8 @@ class NodeGuard {
   [[nodiscard]] bool votes(core::Node node, const core::Reading& reading) const {
     return verdict(node, reading).cause == Cause::none;
   }
-  // True if it is not known yet whether this reply counts, because too few nodes have reported the list of voting
-  // nodes, or because a node is being repaired.
+  // True if it is not known yet whether this reply counts, because too few nodes have reported the list of
+  // voting nodes, or because a node is being repaired.
   [[nodiscard]] bool must_wait(const core::Reply& reply) const {
     return !closed_ && reply.counted && is_vote(reply) && undecided();
   }

@@ -1,5 +1,6 @@
-// Observing must not slow down a program that takes many locks. So records are reused, with the strings of their
-// events. The callbacks capture only a record's id, which std::function stores without allocating memory.
+// Observing must not slow down a program that takes many locks. So records are reused, with the strings of
+// their events. The callbacks capture only a record's id, which std::function stores without allocating
+// memory.
 #include "lock/client/observe/observed_calls.h"
 
 #include <algorithm>

@@ -33,8 +33,8 @@ class ObservedCalls {
     std::uint32_t generation = 0;
   };
 
-  // Call begin() first, then pass the callbacks of the call through watch(). If the client refuses the call at
-  // once, call refused().
+  // Call begin() first, then pass the callbacks of the call through watch(). If the client refuses the call
+  // at once, call refused().
   RecordId begin(std::span<const LockName> names, const AcquireOptions& options);
   void refused(RecordId id, const Error& why);
   AcquireCallback watch(RecordId id, AcquireCallback done);
@@ -87,7 +87,8 @@ class ObservedCalls {
   const ClientConfig& config_;
   bool logs_;
   Slots<Record> records_;
-  // The records of leases, by the slot of their CallId. Leases of one lock and of several have their own slots.
+  // The records of leases, by the slot of their CallId. Leases of one lock and of several have their own
+  // slots.
   std::array<std::vector<RecordId>, 2> by_lease_;
   std::size_t locks_held_ = 0;
   std::size_t waiting_ = 0;

@@ -18,8 +18,8 @@ class ObservedNodes {
 
   void on_up(core::Node node);
   void on_down(core::Node node);
-  // The guard asked the node for its state. `votes` says whether the node's votes count. `round_trip` is empty
-  // if the node did not answer.
+  // The guard asked the node for its state. `votes` says whether the node's votes count. `round_trip` is
+  // empty if the node did not answer.
   void on_verified(core::Node node, bool votes, std::optional<core::Micros> round_trip);
 
  private:

@@ -1,5 +1,5 @@
-// Detects a key prefix that was probably damaged by copy and paste. It is never corrected, since other clients may
-// already use it as it is.
+// Detects a key prefix that was probably damaged by copy and paste. It is never corrected, since other
+// clients may already use it as it is.
 #pragma once
 
 #include <optional>

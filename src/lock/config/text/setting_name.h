@@ -1,5 +1,6 @@
-// What messages call a setting. The library names the field, such as `tls.ca_file`; the CLI names its own option,
-// such as `--tls-ca`. The name is chosen when a message is built, so finished messages are never edited.
+// What messages call a setting. The library names the field, such as `tls.ca_file`; the CLI names its own
+// option, such as `--tls-ca`. The name is chosen when a message is built, so finished messages are never
+// edited.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,6 @@
-// Reads the parts that the URLs of Redis servers and of databases have in common. The functions remove what they
-// have read, or return the error as one line without any part of the URL, since that may be the password.
+// Reads the parts that the URLs of Redis servers and of databases have in common. The functions remove what
+// they have read, or return the error as one line without any part of the URL, since that may be the
+// password.
 #pragma once
 
 #include <cstdint>
@@ -39,8 +40,8 @@ std::optional<bool> truth_of(const std::string& plain);
 // Reads user:password.
 ParseError parse_login(std::string_view login, NodeUrl& url);
 
-// Removes user:password@hosts from the front of `text`, reads the credentials, and sets `hosts`. `misplaced_at` is the
-// error for an @ in the rest.
+// Removes user:password@hosts from the front of `text`, reads the credentials, and sets `hosts`.
+// `misplaced_at` is the error for an @ in the rest.
 ParseError take_authority(std::string_view& text, std::string_view& hosts, NodeUrl& url,
                           const char* misplaced_at);
 inline constexpr const char* kMisplacedAt =

@@ -1,5 +1,6 @@
-// The events and deadlines of an acquisition, adoption, and how it ends. It is specified in docs/internals/protocol.md
-// ("Acquire", steps 4 to 6; "Hold", detach and adopt; rules S1, S2, L2, L3 and L5).
+// The events and deadlines of an acquisition, adoption, and how it ends. It is specified in
+// docs/internals/protocol.md ("Acquire", steps 4 to 6; "Hold", detach and adopt; rules S1, S2, L2, L3 and
+// L5).
 #include "lock/core/acquire/acquisition.h"
 
 #include <algorithm>
@@ -97,9 +98,9 @@ void Acquisition::on_wake(Instant now, Actions& out) {
   if (state_ == State::backing_off && passed(retry_at_, now)) await_token(out);
 }
 
-// Returns true if the call must end because its deadline has passed. With `outage_timeout`, the call waits for
-// other holders without limit, but not for nodes that fail. So each deadline is replaced by a later one. The
-// call ends only if nodes were missing or too slow at two deadlines in a row.
+// Returns true if the call must end because its deadline has passed. With `outage_timeout`, the call waits
+// for other holders without limit, but not for nodes that fail. So each deadline is replaced by a later one.
+// The call ends only if nodes were missing or too slow at two deadlines in a row.
 bool Acquisition::gives_up(Instant now) {
   if (!setup_.give_up_at || !passed(*setup_.give_up_at, now)) return false;
   if (!setup_.outage_timeout) return true;

@@ -1,7 +1,7 @@
 // One call of acquire or adopt, until the lock is won or the call has failed. This state machine makes
 // attempts and waits in the queue. Once the lock is won, held_lease.h takes over. The *driver*,
-// lock/client/calls/sessions.h, sends the events and carries out the actions. A *round* is one request to every node,
-// with the answers.
+// lock/client/calls/sessions.h, sends the events and carries out the actions. A *round* is one request to
+// every node, with the answers.
 //
 //   state            | event                        | next state     | function: what it does
 //   idle             | begin                        | awaiting token | await_token: asks for a new token
@@ -93,8 +93,8 @@ class Acquisition {
   friend bool operator==(const Acquisition&, const Acquisition&) = default;
 
  private:
-  // The round in progress. Its type T follows from the state: Attempt if attempting, and Extend if adopting or
-  // confirming.
+  // The round in progress. Its type T follows from the state: Attempt if attempting, and Extend if adopting
+  // or confirming.
   template <class T>
   [[nodiscard]] T& running() {
     return std::get<T>(round_);

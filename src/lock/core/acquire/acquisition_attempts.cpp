@@ -1,5 +1,5 @@
-// How an acquisition makes an attempt, and what it does after a failed one. A *single try* is a call that does not
-// wait if another client has the lock.
+// How an acquisition makes an attempt, and what it does after a failed one. A *single try* is a call that
+// does not wait if another client has the lock.
 #include <algorithm>
 
 #include "lock/core/acquire/acquisition.h"
@@ -15,9 +15,9 @@ constexpr Micros kMaxWait{50000};
 // clients with the other votes may have died. Then nobody gets the lock until their keys expire.
 constexpr Micros kUndecided{1000000};
 
-// When two nodes' clocks disagree, the guard discards the votes in flight while it finds out which one is wrong. One bad
-// node must not fail a call (rule I3), so even a single try repeats such an attempt. The bad node
-// may be disputed with each of the others in turn.
+// When two nodes' clocks disagree, the guard discards the votes in flight while it finds out which one is
+// wrong. One bad node must not fail a call (rule I3), so even a single try repeats such an attempt. The bad
+// node may be disputed with each of the others in turn.
 constexpr Round kMaxTryRounds{4};
 bool was_discarded(const Votes& votes) {
   const int possible = (votes.tally().granted() | votes.tally().pending()).count();

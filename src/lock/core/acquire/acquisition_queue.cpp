@@ -1,5 +1,5 @@
-// How an acquisition waits in the nodes' queue (docs/internals/waiting.md). Each wait has one token. A call that
-// gives up the token joins again under a new one.
+// How an acquisition waits in the nodes' queue (docs/internals/waiting.md). Each wait has one token. A call
+// that gives up the token joins again under a new one.
 #include <algorithm>
 
 #include "lock/core/acquire/acquisition.h"
@@ -60,15 +60,17 @@ void Acquisition::after_queue(Instant now, Actions& out) {
   }
 }
 
-// A key that was handed over lives for at most 4 s. If the validity certainly stays above the caller's `min_validity`
-// until the watchdog extends it, the lease is granted at once. Otherwise the keys are first extended to a full ttl.
+// A key that was handed over lives for at most 4 s. If the validity certainly stays above the caller's
+// `min_validity` until the watchdog extends it, the lease is granted at once. Otherwise the keys are first
+// extended to a full ttl.
 void Acquisition::after_hand_over(Instant now, Actions& out) {
   claim_.fencing = claim_.wait->fencing();
   claim_.share = claim_.wait->share();
   const Instant valid_until = term_.valid_until = claim_.wait->valid_until();
   const Micros left = remaining(valid_until, now);
   if (setup_.watchdog && left / 2 > Micros{setup_.min_validity}) {
-    // Short critical sections need no extension. Longer ones get their full ttl soon, so that they survive a restart.
+    // Short critical sections need no extension. Longer ones get their full ttl soon, so that they survive a
+    // restart.
     constexpr Micros kShortSection{250000};
     const Micros delay = setup_.ttl > QueueWait::kEntryTtl ? std::min(left / 3, kShortSection) : left / 3;
     if (!win(valid_until, now + delay, now, now, out)) claim_.wait->ask_soon(now);

@@ -1,7 +1,7 @@
-// One attempt to take a free lock. In a first round of requests, the client asks every node for the lock. If the caller
-// wants a fencing token, a majority of the nodes must have stored it in their counters. If the replies do not show
-// that, a second round raises the lower counters. It is specified in docs/internals/protocol.md: "Acquire", steps 1 to
-// 3; "Fencing tokens"; rules S2, S5, S6 and L1.
+// One attempt to take a free lock. In a first round of requests, the client asks every node for the lock. If
+// the caller wants a fencing token, a majority of the nodes must have stored it in their counters. If the
+// replies do not show that, a second round raises the lower counters. It is specified in
+// docs/internals/protocol.md: "Acquire", steps 1 to 3; "Fencing tokens"; rules S2, S5, S6 and L1.
 #include "lock/core/acquire/attempt.h"
 
 #include "lock/core/vote/grant.h"

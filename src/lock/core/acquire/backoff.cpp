@@ -1,5 +1,5 @@
-// The pause is uniformly random below an upper limit that doubles ("full jitter", Brooker, "Exponential Backoff and
-// Jitter", 2015).
+// The pause is uniformly random below an upper limit that doubles ("full jitter", Brooker, "Exponential
+// Backoff and Jitter", 2015).
 #include "lock/core/acquire/backoff.h"
 
 #include <algorithm>

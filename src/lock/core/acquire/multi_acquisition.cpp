@@ -1,5 +1,6 @@
-// How one call gets several locks: all of them or none. The *idle timeout* is how long it keeps locks idle while it waits for
-// the others. It is specified in docs/internals/protocol.md: "Several names at once"; rules S9, L2 and L6.
+// How one call gets several locks: all of them or none. The *idle timeout* is how long it keeps locks idle
+// while it waits for the others. It is specified in docs/internals/protocol.md: "Several names at once";
+// rules S9, L2 and L6.
 #include "lock/core/acquire/multi_acquisition.h"
 
 #include <algorithm>
@@ -11,12 +12,13 @@ namespace {
 
 using Kind = MultiAction::Kind;
 
-// The idle timeout lasts at least this long, and at least four round trips. That is enough to collect locks that are
-// free. The time until the first answer counts as the round trip, but only up to kSlowRoundTrip, because a
-// node that is down delays the answer.
+// The idle timeout lasts at least this long, and at least four round trips. That is enough to collect locks
+// that are free. The time until the first answer counts as the round trip, but only up to kSlowRoundTrip,
+// because a node that is down delays the answer.
 constexpr Micros kMinIdleTimeout{20000};
 constexpr Micros kSlowRoundTrip{125000};
-// Without the wait queue, only the end of their idle timeout separates two calls that each have what the other needs.
+// Without the wait queue, only the end of their idle timeout separates two calls that each have what the
+// other needs.
 constexpr Micros kMaxIdleTimeoutWithoutQueue{1000000};
 // While the call keeps locks and waits for others, it asks the nodes whether an earlier client waits for its
 // locks. If so, it gives them up. These are the shortest and the longest time between two such questions.

@@ -1,6 +1,7 @@
 // Decides how one call gets the locks of several names: all of them or none (rules S9 and L6 in
-// docs/internals/protocol.md). It sees a name as its index in the list. Its driver (lock/client/multi/multi_calls.h)
-// carries out the actions. The nodes see several single locks, each with its own token.
+// docs/internals/protocol.md). It sees a name as its index in the list. Its driver
+// (lock/client/multi/multi_calls.h) carries out the actions. The nodes see several single locks, each with
+// its own token.
 //
 // The *idle timeout* is how long the call keeps locks idle while it waits for the others.
 //

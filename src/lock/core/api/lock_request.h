@@ -1,7 +1,8 @@
-// What a caller asks for. Every API turns its arguments into a LockRequest with make_request(), which is the only place
-// that checks them. Everything below relies on that.
+// What a caller asks for. Every API turns its arguments into a LockRequest with make_request(), which is the
+// only place that checks them. Everything below relies on that.
 //
-// The functions are inline because redlock::testing needs them too, and the shared library exports nothing of the core.
+// The functions are inline because redlock::testing needs them too, and the shared library exports nothing of
+// the core.
 #pragma once
 
 #include <algorithm>
@@ -45,8 +46,8 @@ struct LockRequest {
   LockName name;  // of the first lock
   AcquireOptions options{};
   Sharing sharing = Sharing::exclusive;
-  // The call waits without limit while another client has the lock. options.wait then limits only how long nodes may
-  // be missing or too slow.
+  // The call waits without limit while another client has the lock. options.wait then limits only how long
+  // nodes may be missing or too slow.
   bool patient = false;
   std::optional<Adopted> adopted{};
   std::vector<LockName> all{};  // for several locks, their distinct names; one lock needs no allocation
@@ -94,7 +95,8 @@ inline expected<Sharing, Error> sharing_of(bool shared, std::optional<int> permi
 
 // Interprets the values that are not meant literally.
 inline void adapt_options(AcquireOptions& options, const ClientOptions& client) {
-  // An explicit 10 s looks like the default. Without the watchdog, the caller may rely on it, so it stays an error.
+  // An explicit 10 s looks like the default. Without the watchdog, the caller may rely on it, so it stays an
+  // error.
   if (options.ttl == AcquireOptions::kDefaultTtl && options.watchdog)
     options.ttl = std::min(options.ttl, client.max_ttl);
   constexpr std::chrono::years kUnlimited{100};  // also covers nanoseconds::max(), which is 292 years
@@ -122,7 +124,8 @@ inline expected<LockRequest, Error> make_request(std::string_view name, AcquireO
   return LockRequest{std::move(*lock_name), std::move(options), *sharing, mode.patient, adopted};
 }
 
-// The same for a list of names. If only one distinct name remains, the result is an ordinary request for one lock.
+// The same for a list of names. If only one distinct name remains, the result is an ordinary request for one
+// lock.
 inline expected<LockRequest, Error> make_request(const std::vector<std::string>& names,
                                                  AcquireOptions&& options, const detail::LockMode& mode,
                                                  const ClientOptions& client) {

@@ -62,7 +62,8 @@ class NodeSet {
   }
 
  private:
-  // On baseline x86-64, std::popcount is a call into the compiler's library, and counting votes needs it often.
+  // On baseline x86-64, std::popcount is a call into the compiler's library, and counting votes needs it
+  // often.
   static constexpr std::array<std::uint8_t, 256> kBitCounts = [] {
     std::array<std::uint8_t, 256> counts{};
     for (unsigned byte = 0; byte < counts.size(); ++byte)
@@ -74,10 +75,10 @@ class NodeSet {
   std::uint16_t bits_ = 0;
 };
 
-// For the visit() functions, by which the state search of the tests (docs/internals/simulation.md) reads the fields
-// of a state machine. Calls `fn`, which visits the fields of one node. If the visitor has a member `of_node`, calls
-// that instead, and passes it the node and `fn`. The search needs to know the node, because it treats states as
-// equal that differ only in the order of the nodes.
+// For the visit() functions, by which the state search of the tests (docs/internals/simulation.md) reads the
+// fields of a state machine. Calls `fn`, which visits the fields of one node. If the visitor has a member
+// `of_node`, calls that instead, and passes it the node and `fn`. The search needs to know the node, because
+// it treats states as equal that differ only in the order of the nodes.
 template <class V, class Fn>
 constexpr void visit_node(V& v, Node node, Fn&& fn) {
   if constexpr (requires { v.of_node(node, fn); }) {

@@ -1,7 +1,8 @@
 // Represents time as a pair of readings, one from each of the holder's two clocks. The core never reads a
 // clock: its caller passes the time with every event. A real client reads CLOCK_BOOTTIME, which continues
 // while the machine is suspended, and CLOCK_MONOTONIC_RAW, whose speed is never adjusted. A simulator invents
-// both values. A deadline has passed as soon as *either* clock has reached it (rule S2 in docs/internals/protocol.md).
+// both values. A deadline has passed as soon as *either* clock has reached it (rule S2 in
+// docs/internals/protocol.md).
 #pragma once
 
 #include <algorithm>

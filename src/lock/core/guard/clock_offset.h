@@ -1,5 +1,6 @@
-// Tracks the difference between two clocks as an interval that must contain it. Passing time widens the interval by the
-// allowed drift, and each sample narrows it. A sample outside the interval shows that one of the clocks misbehaved.
+// Tracks the difference between two clocks as an interval that must contain it. Passing time widens the
+// interval by the allowed drift, and each sample narrows it. A sample outside the interval shows that one of
+// the clocks misbehaved.
 //
 // It would not be enough to compare each sample only with the one before. A clock could then be changed
 // unnoticed in many steps, each smaller than the uncertainty of one round trip.

@@ -17,8 +17,8 @@ constexpr Micros kResolution{2};  // clock readings are rounded to microseconds
 constexpr Micros kMaxSampleGap{10000};
 constexpr Micros kCompareEvery{100000};
 
-// The true time from `from` to `to`, if one of our two clocks is accurate to one part in `parts`. NTP slews only
-// CLOCK_BOOTTIME, and a suspend stops only CLOCK_MONOTONIC_RAW, so neither makes a node look wrong.
+// The true time from `from` to `to`, if one of our two clocks is accurate to one part in `parts`. NTP slews
+// only CLOCK_BOOTTIME, and a suspend stops only CLOCK_MONOTONIC_RAW, so neither makes a node look wrong.
 TimeRange time_between(Instant from, Instant to, int parts) {
   const Micros low = remaining(to, from);
   const Micros high = elapsed(from, to);
@@ -26,7 +26,8 @@ TimeRange time_between(Instant from, Instant to, int parts) {
           high + std::chrono::abs(high) / parts + kResolution};
 }
 
-// How far the clock of `sample` is ahead of that of `other`. This holds even if our own clock runs at a wrong rate.
+// How far the clock of `sample` is ahead of that of `other`. This holds even if our own clock runs at a wrong
+// rate.
 TimeRange lead(const ClockSample& sample, const ClockSample& other) {
   const Micros difference = sample.node_time - other.node_time;
   return {difference - time_between(other.sent, sample.received, kMaxRateError).high,
@@ -38,7 +39,8 @@ TimeRange node_drift(Instant from, Instant to) {
   return {-slack, slack};
 }
 
-// lead() for two nodes. It holds from the first request to the last reply, which are far apart if this process stalls.
+// lead() for two nodes. It holds from the first request to the last reply, which are far apart if this
+// process stalls.
 TimeRange pair_offset(const ClockSample& sample, const ClockSample& other) {
   const Instant first = sooner(sample.sent, other.sent, sample.sent);
   return lead(sample, other) + node_drift(first, later(sample.received, other.received, first));
@@ -166,11 +168,13 @@ ClockFindings ClockWatch::investigate(NodeSet reachable, Instant now) {
   if (!found.to_sample.empty()) return found;
 
   found.own = own_skew(sampled, now);
-  // A gradual gain on a minority is more likely the fault of those nodes, so the others still count when they answer.
+  // A gradual gain on a minority is more likely the fault of those nodes, so the others still count when they
+  // answer.
   const bool only_in_doubt =
       stepped_.empty() && skewed(opposite(found.own), now).count() < quorum_of(all_.count());
   if (found.own != Skew::none && !only_in_doubt) own_error_at_ = now;
-  // Without enough nodes to compare, a node that may have dropped keys settles although our own clock may be the wrong one.
+  // Without enough nodes to compare, a node that may have dropped keys settles although our own clock may be
+  // the wrong one.
   const NodeSet unexplained = suspects_.where([&](Node node) {
     const bool only_node_gained = all_.count() == 1 && at(node).skew == Skew::ahead;
     return only_node_gained || (stepped_.has(node) && !is_corroborated(node, sampled, now));
@@ -183,8 +187,9 @@ ClockFindings ClockWatch::investigate(NodeSet reachable, Instant now) {
   return found;
 }
 
-// Whether the suspect has moved away from both our clock and a node that agrees with ours. Losing time gradually does not
-// count: it frees no lock, and a fast host that runs this client and the witness would look the same.
+// Whether the suspect has moved away from both our clock and a node that agrees with ours. Losing time
+// gradually does not count: it frees no lock, and a fast host that runs this client and the witness would
+// look the same.
 bool ClockWatch::is_refuted_by(Node suspect, Node witness, Instant now) const {
   const Skew skew = skew_from_us(suspect, now);
   if (skew != Skew::ahead && !stepped_.has(suspect)) return false;

@@ -1,12 +1,12 @@
-// Detects a wrong clock, and decides whether it is a node's or this client's. Redis expires keys by its wall clock, so a
-// node whose clock gains time drops locks early. It is specified in docs/internals/protocol.md, "Clocks"; rules S7
-// and I2.
+// Detects a wrong clock, and decides whether it is a node's or this client's. Redis expires keys by its wall
+// clock, so a node whose clock gains time drops locks early. It is specified in docs/internals/protocol.md,
+// "Clocks"; rules S7 and I2.
 //
 // Two comparisons run side by side:
-//   - Each node against our own clocks, within the 1 % that leases allow. Either side may be wrong, so a failure only
-//     makes this client ignore the node.
-//   - The nodes against each other, within 0.1 %, using samples taken at about the same moment. Our clock hardly enters
-//     this comparison, so it can justify making a node settle, which affects everybody.
+//   - Each node against our own clocks, within the 1 % that leases allow. Either side may be wrong, so a
+//     failure only makes this client ignore the node.
+//   - The nodes against each other, within 0.1 %, using samples taken at about the same moment. Our clock
+//     hardly enters this comparison, so it can justify making a node settle, which affects everybody.
 //
 // A failure of either starts an *inquiry*: the client samples all nodes again, and then assigns the blame.
 #pragma once
@@ -36,12 +36,13 @@ struct ClockFindings {
 
 class ClockWatch {
  public:
-  // An inquiry ends after this time even if some nodes have not answered. A clock that is already known to be wrong
-  // causes at most one inquiry in this time.
+  // An inquiry ends after this time even if some nodes have not answered. A clock that is already known to be
+  // wrong causes at most one inquiry in this time.
   static constexpr Micros kInquiryTimeout{1000000};
 
   ClockWatch() = default;
-  // `quarantine` is how long a wrong clock is distrusted: until all leases that it may have affected are over.
+  // `quarantine` is how long a wrong clock is distrusted: until all leases that it may have affected are
+  // over.
   ClockWatch(int nodes, Micros quarantine);
 
   void add(Node node, const ClockSample& sample, Instant now);
@@ -119,7 +120,8 @@ class ClockWatch {
   std::optional<Instant> own_error_at_;
 };
 
-// For the model checker, in which nodes are interchangeable. So each node reports only how many others it disagrees with.
+// For the model checker, in which nodes are interchangeable. So each node reports only how many others it
+// disagrees with.
 template <class V>
 void ClockWatch::visit(V&& v) {
   if (inquiry_) v(inquiry_->since);

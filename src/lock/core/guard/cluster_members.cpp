@@ -13,8 +13,8 @@ bool knows_most_masters(const Roster& roster, const Roster& of) {
   return 2 * known > std::ssize(of.masters);
 }
 
-// One common ID is not enough: a server keeps its ID when it moves to another cluster after CLUSTER RESET. Either
-// direction is enough, since the cluster may have grown or shrunk between the two reports.
+// One common ID is not enough: a server keeps its ID when it moves to another cluster after CLUSTER RESET.
+// Either direction is enough, since the cluster may have grown or shrunk between the two reports.
 bool is_same_cluster(const Roster& one, const Roster& other) {
   return knows_most_masters(one, other) || knows_most_masters(other, one);
 }
@@ -121,7 +121,8 @@ bool ClusterMembers::counts(const Address& address) const {
   return !conflict_ && status(address) == Status::member;
 }
 
-// The address that other members report is preferred, and worth waiting for: a name in the URL may stand for all members.
+// The address that other members report is preferred, and worth waiting for: a name in the URL may stand for
+// all members.
 std::optional<ClusterMembers::Address> ClusterMembers::address_of(ServerId member) const {
   const auto is_it = [member](const Contact& contact) {
     return contact.status == Status::member && contact.roster.self == member;

@@ -1,5 +1,6 @@
-// Decides which servers are members of the client's Redis Cluster, and which addresses to ask. IP addresses are reused,
-// so only node IDs identify a cluster. The hosts in the URL are the *seeds*. Rule C5 in docs/internals/cluster.md.
+// Decides which servers are members of the client's Redis Cluster, and which addresses to ask. IP addresses
+// are reused, so only node IDs identify a cluster. The hosts in the URL are the *seeds*. Rule C5 in
+// docs/internals/cluster.md.
 #pragma once
 
 #include <cstddef>

@@ -1,7 +1,7 @@
-// Decides whether a node's vote counts. The client sends a *check* of the node after each group of requests for votes.
-// A *verification* follows each connect, and is repeated every second while the client is in use. If the verification
-// shows that the node may have forgotten votes, the client orders the node to settle. It is specified in
-// docs/internals/protocol.md: "Guard"; rule S7.
+// Decides whether a node's vote counts. The client sends a *check* of the node after each group of requests
+// for votes. A *verification* follows each connect, and is repeated every second while the client is in use.
+// If the verification shows that the node may have forgotten votes, the client orders the node to settle. It
+// is specified in docs/internals/protocol.md: "Guard"; rule S7.
 #include "lock/core/guard/guard.h"
 
 #include <algorithm>
@@ -48,8 +48,8 @@ void Guard::identify(Node node, ServerId server, Instant now) {
   find_duplicates(now);
 }
 
-// An alias inherits the vote only when the first address has been gone for max_ttl. So a short interruption does not
-// move the vote, which would suspend it for that long.
+// An alias inherits the vote only when the first address has been gone for max_ttl. So a short interruption
+// does not move the vote, which would suspend it for that long.
 void Guard::find_duplicates(Instant now) {
   duplicates_ = {};
   all().each([&](Node node) {
@@ -263,8 +263,9 @@ NodeVerdict Guard::judge_and_record(Node node, const Reading& reading, Instant n
   return verdict;
 }
 
-// The mark's counts need not fit: a node that has lost more keys gives no new vote before it has settled again. So
-// renewals continue on a master that keeps migrating keys. A node that settles for ever was replaced.
+// The mark's counts need not fit: a node that has lost more keys gives no new vote before it has settled
+// again. So renewals continue on a master that keeps migrating keys. A node that settles for ever was
+// replaced.
 bool Guard::only_settles(Node node, const Reading& reading, Instant now) const {
   const NodeState& state = at(node);
   const bool is_replaced = reading.settling_left > 10 * settle_time(setup_.settings.max_ttl, setup_.grace);
@@ -329,7 +330,8 @@ bool Guard::is_recent(std::optional<Instant> named, const Reading& reading) cons
 void Guard::on_wake(Instant now, bool in_use, GuardCommands& out) {
   const bool rested = std::exchange(rests_, !in_use && may_rest());
   if (rested && !rests_) end_rest(now);
-  // Nodes that are due soon go with the first, because only simultaneous samples show whether their clocks agree.
+  // Nodes that are due soon go with the first, because only simultaneous samples show whether their clocks
+  // agree.
   const auto due = [&](Instant by) {
     return where([&](const NodeState& p) { return p.up && !p.verifying && passed(p.verify_at, by); });
   };
@@ -358,8 +360,8 @@ void Guard::read_clocks(Instant now, GuardCommands& out) {
   });
 }
 
-// This client may be the only one that knows that a node must settle, or that a clock jumped. So the guard rests
-// only when every connected node is verified, and none may need an order to settle.
+// This client may be the only one that knows that a node must settle, or that a clock jumped. So the guard
+// rests only when every connected node is verified, and none may need an order to settle.
 bool Guard::may_rest() const {
   return !clocks_.has_doubts() && aliases_.empty() &&
          where([](const NodeState& p) {

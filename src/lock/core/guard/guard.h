@@ -1,19 +1,20 @@
-// Decides whether a node's vote counts (rule S7 in docs/internals/protocol.md). A node may have forgotten its earlier
-// votes because it was restarted, promoted or flushed, because it evicted keys, or because its clock was
-// changed. Such a node must *settle*: it must not vote until every lease that relied on a forgotten vote has
-// expired. The clients enforce this with a mark that they store on the node. The mark describes the node's
-// state when it was last ready to vote.
+// Decides whether a node's vote counts (rule S7 in docs/internals/protocol.md). A node may have forgotten its
+// earlier votes because it was restarted, promoted or flushed, because it evicted keys, or because its clock
+// was changed. Such a node must *settle*: it must not vote until every lease that relied on a forgotten vote
+// has expired. The clients enforce this with a mark that they store on the node. The mark describes the
+// node's state when it was last ready to vote.
 //
 // The client reads the state of a node in two ways:
 //   - A *check* is sent after each group of requests for votes, in the same write. The votes count only if
 //     the check allows it.
-//   - A *verification* follows each connect, and is repeated every second while the client is in use. It reads
-//     more than a check. If the last one is old, the next votes bring a whole verification instead of a check.
+//   - A *verification* follows each connect, and is repeated every second while the client is in use. It
+//     reads more than a check. If the last one is old, the next votes bring a whole verification instead of a
+//     check.
 // If a verification shows that the node must settle or needs a new mark, the client *repairs* the node: it
 // sends a request, called an *order*, that starts the settling or stores the mark.
 //
-// When a connection ends, the client forgets what it verified. It still knows how far the node's clock is from its
-// own, whether the node has to settle, and which server it was (succession.h).
+// When a connection ends, the client forgets what it verified. It still knows how far the node's clock is
+// from its own, whether the node has to settle, and which server it was (succession.h).
 #pragma once
 
 #include <algorithm>
@@ -73,10 +74,10 @@ class Guard {
   static constexpr Micros kVerifiedFor{2000000};
   // If the last verification was sent longer ago, the next check must be a whole verification.
   static constexpr Micros kVerifyAgain{1500000};
-  // While the client is not in use, the guard *rests*: it does not verify the nodes, and only reads their clocks at
-  // this interval. A jump of a clock goes unnoticed if it is less than a thousandth of the interval
-  // (clock_watch.h). So the interval is at most ten times max_ttl, which keeps such a jump within the 1 % that
-  // leases allow for drift.
+  // While the client is not in use, the guard *rests*: it does not verify the nodes, and only reads their
+  // clocks at this interval. A jump of a clock goes unnoticed if it is less than a thousandth of the interval
+  // (clock_watch.h). So the interval is at most ten times max_ttl, which keeps such a jump within the 1 %
+  // that leases allow for drift.
   static constexpr Micros rest_period(Millis max_ttl) {
     return std::clamp(Micros{max_ttl} * 10, kVerifyEvery, Micros{60000000});
   }
@@ -86,8 +87,8 @@ class Guard {
       : setup_(setup),
         clocks_(setup.on ? setup.settings.nodes : 0, max_key_lifetime(setup.settings.max_ttl)) {}
 
-  // Call this for each new connection. `server` identifies the server that it reached. The verification of the
-  // previous connection does not count any more.
+  // Call this for each new connection. `server` identifies the server that it reached. The verification of
+  // the previous connection does not count any more.
   void connected(Node node, ServerId server, Instant now);
   void disconnected(Node node, Instant now);
   // `listed` is true if the node is on the list of voting nodes (voters.h).
@@ -102,7 +103,8 @@ class Guard {
   NodeVerdict checked(Node node, const Reading& reading, Instant now, GuardCommands& out);
   // Returns the verdict that checked() would return, but learns nothing from the reading.
   [[nodiscard]] NodeVerdict judge(Node node, const Reading& reading, Instant now) const;
-  // Whether the node's latest reading shows that it may renew a holder's vote, although it gives no new ones (S12).
+  // Whether the node's latest reading shows that it may renew a holder's vote, although it gives no new ones
+  // (S12).
   [[nodiscard]] bool renews(Node node) const { return renewing_.has(node); }
   // The answer to the command read_clock. Only the times in `reading` are used.
   void clock_read(Node node, const Reading& reading, Instant now, GuardCommands& out);
@@ -110,8 +112,8 @@ class Guard {
   // rest_period()).
   void on_wake(Instant now, bool in_use, GuardCommands& out);
   [[nodiscard]] bool rests() const { return rests_; }
-  // Call this when the client is used again. It sends no verification, because one is sent with the next requests
-  // for votes.
+  // Call this when the client is used again. It sends no verification, because one is sent with the next
+  // requests for votes.
   void end_rest(Instant now);
   [[nodiscard]] std::optional<Instant> deadline(Instant now) const;
 
@@ -129,8 +131,8 @@ class Guard {
   //   - The client reached this server as another node before. The votes that the server gave as that node
   //     may still count. So its new votes count only after the old ones have expired.
   [[nodiscard]] std::optional<NodeVerdict> reject_duplicate_vote(Node node, Instant now) const;
-  // True if reject_duplicate_vote() may reject a vote. Otherwise the caller can skip that call, and need not read the
-  // clock for it.
+  // True if reject_duplicate_vote() may reject a vote. Otherwise the caller can skip that call, and need not
+  // read the clock for it.
   [[nodiscard]] bool may_have_duplicate_votes() const { return !aliases_.empty() || !former_.empty(); }
   // The lines that the node's INFO lacks. While any is missing, none of the node's votes counts.
   [[nodiscard]] InfoLines missing(Node node) const { return at(node).missing; }
@@ -213,8 +215,8 @@ class Guard {
 template <class V>
 void Guard::visit(V&& v) {
   v(duplicates_);
-  // For the state search (docs/internals/simulation.md). Leaves out former_, which matters only if two nodes are the
-  // same server, and what concerns the grace or evictions. The search has none of these.
+  // For the state search (docs/internals/simulation.md). Leaves out former_, which matters only if two nodes
+  // are the same server, and what concerns the grace or evictions. The search has none of these.
   clocks_.visit(v);
   all().each([&](Node node) {
     visit_node(v, node, [&] {

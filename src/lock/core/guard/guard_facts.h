@@ -26,8 +26,8 @@ namespace redlock::core {
 // Keys with this prefix are the library's own data, not locks.
 inline constexpr std::string_view kOwnKeys = "redlock:";
 
-// Identifies a server, or the history of its data. How it is made depends on the kind of node: for Redis it is
-// the first 128 bits of the run id or replication id, for a database a hash of what it says about itself.
+// Identifies a server, or the history of its data. How it is made depends on the kind of node: for Redis it
+// is the first 128 bits of the run id or replication id, for a database a hash of what it says about itself.
 struct ServerId {
   std::uint64_t high = 0;
   std::uint64_t low = 0;
@@ -97,8 +97,8 @@ inline std::string text_of(const DeploymentSettings& settings) {
          format_duration(settings.max_ttl) + ", deployment " + std::string(settings.deployment.view());
 }
 
-// The guard's mark: the state of the node when it was last ready to vote. If `server`, `history` or `lost` has
-// changed since, the node may have forgotten votes.
+// The guard's mark: the state of the node when it was last ready to vote. If `server`, `history` or `lost`
+// has changed since, the node may have forgotten votes.
 struct Mark {
   ServerId server;        // changes when the server loses its data in a restart
   ServerId history;       // changes when a replica is promoted, which may lack the latest data
@@ -146,8 +146,8 @@ enum class Eviction : std::uint8_t {
   counted   // by their count alone, on a service whose users cannot reset it
 };
 
-// The script that starts the settling of a watched node leaves a line in INFO errorstats, which CONFIG RESETSTAT
-// removes. Each lock space of a server settles by itself, so each has its own line.
+// The script that starts the settling of a watched node leaves a line in INFO errorstats, which CONFIG
+// RESETSTAT removes. Each lock space of a server settles by itself, so each has its own line.
 struct Receipt {
   std::uint32_t space = 0;   // the database number, or the slot
   std::int64_t evicted = 0;  // the script refuses unless the server still has this count
@@ -199,8 +199,9 @@ enum class Why : std::uint8_t {
   lost,
   // The node lost keys, although its mark may look right. So it must settle whatever the mark says.
   again,
-  // The node's remaining settling time is far too long, so the settling starts again with the normal time. Either
-  // its data were copied from a replaced node, which settles for ever (admin/rules/replacement.h), or its clock was set back.
+  // The node's remaining settling time is far too long, so the settling starts again with the normal time.
+  // Either its data were copied from a replaced node, which settles for ever (admin/rules/replacement.h), or
+  // its clock was set back.
   endless,
   // A client with other settings has marked the node, which still settles (marks.h).
   repair

@@ -71,8 +71,8 @@ bool Marks::may_mark_empty_nodes(Instant now) const {
   return confirming.count() >= quorum_of(ours_.nodes);
 }
 
-// While the node still settles, the client that marked it has had no vote there. Facts that are not known yet count as
-// favourable.
+// While the node still settles, the client that marked it has had no vote there. Facts that are not known yet
+// count as favourable.
 bool Marks::is_repairable(Node node, const Voters& voters) const {
   const Verification& stray = found(node);
   const DeploymentSettings& theirs = stray.reading.mark.settings;

@@ -1,9 +1,9 @@
 // Compares the marks of all nodes with this client's deployment settings. It is specified in
 // docs/internals/protocol.md, "Isolation"; rules I1, I3 and I4.
 //
-// A master that is marked with other settings is a *conflict*. It cannot simply lose its vote, because a client with
-// those settings may have a majority of its own there. So the client refuses all calls, unless it can repair the node
-// before that other client gets its first vote.
+// A master that is marked with other settings is a *conflict*. It cannot simply lose its vote, because a
+// client with those settings may have a majority of its own there. So the client refuses all calls, unless it
+// can repair the node before that other client gets its first vote.
 #pragma once
 
 #include <array>
@@ -17,11 +17,12 @@
 
 namespace redlock::core {
 
-// The deployment name of a mark that fits no client. `redlock init` uses it while it changes a node's settings.
+// The deployment name of a mark that fits no client. `redlock init` uses it while it changes a node's
+// settings.
 inline constexpr std::string_view kBeingReconfigured = "being-reconfigured";
 
-// Whether the node's mark is for our number of nodes and the node stores our list. Then every majority of the clients
-// with that mark overlaps every majority of ours.
+// Whether the node's mark is for our number of nodes and the node stores our list. Then every majority of the
+// clients with that mark overlaps every majority of ours.
 [[nodiscard]] bool shares_majorities(const Verification& found, const VoterList* ours);
 
 class Marks {
@@ -30,8 +31,8 @@ class Marks {
 
   explicit Marks(const DeploymentSettings& ours) : ours_(ours) {}
 
-  // `votes` is the guard's verdict on this node alone. Returns true if the node needs a verification, because it has
-  // a foreign mark that was not there before.
+  // `votes` is the guard's verdict on this node alone. Returns true if the node needs a verification, because
+  // it has a foreign mark that was not there before.
   bool checked(Node node, const Reading& reading, bool votes);
   void verified(Node node, const Verification& found, bool votes);
   void forget(Node node);

@@ -1,5 +1,5 @@
-// What the guard needs to know about a node that is a hash slot of a Redis Cluster, as plain values. It is specified in
-// docs/internals/cluster.md.
+// What the guard needs to know about a node that is a hash slot of a Redis Cluster, as plain values. It is
+// specified in docs/internals/cluster.md.
 #pragma once
 
 #include <cstdint>

@@ -20,7 +20,8 @@ void SlotWatch::heard(const SlotView& view, Instant now) {
     if (own.witness == own.owner) count_witnesses(own, now);
 }
 
-// A witness that knows other masters than the owner does may belong to another majority, so it does not count.
+// A witness that knows other masters than the owner does may belong to another majority, so it does not
+// count.
 void SlotWatch::count_witnesses(const SlotView& own, Instant now) {
   auto claim = std::ranges::find(claims_, own.owner, &Claim::member);
   if (claim == claims_.end()) claim = claims_.insert(claim, {own.owner, own.epoch});
@@ -65,8 +66,9 @@ void SlotWatch::complete(Verification& found) {
   complete(reading);
 }
 
-// The mark's count of lost keys also has the calls of MIGRATE, and the epoch in its upper bits. A check does not read
-// the calls, since INFO commandstats is long. Each call since the last verification has left a connection or a failure.
+// The mark's count of lost keys also has the calls of MIGRATE, and the epoch in its upper bits. A check does
+// not read the calls, since INFO commandstats is long. Each call since the last verification has left a
+// connection or a failure.
 void SlotWatch::complete(Reading& reading) const {
   const Migrations& seen = reading.migrations;
   const bool may_have_more = seen.connected || seen.failures != verified_.failures;

@@ -1,6 +1,6 @@
-// Follows one hash slot of a Redis Cluster, for one client: who owns it, and whether keys may have left it. The host
-// passes in what the masters say, and lets this class complete each reading of the node before the guard gets it.
-// It is specified in docs/internals/cluster.md.
+// Follows one hash slot of a Redis Cluster, for one client: who owns it, and whether keys may have left it.
+// The host passes in what the masters say, and lets this class complete each reading of the node before the
+// guard gets it. It is specified in docs/internals/cluster.md.
 #pragma once
 
 #include <cstdint>

@@ -40,12 +40,13 @@ bool Succession::needs_grace(const Reading& reading, const Limits& limits, Insta
            reading.settling_left > max_key_lifetime(limits.max_ttl);
   const bool is_handed_over =
       last_.member == reading.ownership->member || last_.member == reading.ownership->ceded_by;
-  // Any owner in between began to settle after `named`. Within max_ttl, it loses its majority before its first vote.
+  // Any owner in between began to settle after `named`. Within max_ttl, it loses its majority before its
+  // first vote.
   return !is_handed_over || elapsed(last_.named, now) > limits.max_ttl;
 }
 
-// Another owner in between would have been confirmed after `named`, and last been named before now. That is too short
-// for it to finish settling, or to renew a vote.
+// Another owner in between would have been confirmed after `named`, and last been named before now. That is
+// too short for it to finish settling, or to renew a vote.
 bool Succession::has_kept_slot(const Reading& reading, const Limits& limits, Instant now) const {
   if (!reading.ownership || !last_.voted) return false;
   const Mark& mark = reading.mark;

@@ -1,5 +1,6 @@
-// Tracks which server answers for one node, and decides whether another server may still grant locks in its place: a
-// former master after a failover, or a former owner of a cluster's slot. Rules S12, C6 and C7 depend on that.
+// Tracks which server answers for one node, and decides whether another server may still grant locks in its
+// place: a former master after a failover, or a former owner of a cluster's slot. Rules S12, C6 and C7 depend
+// on that.
 #pragma once
 
 #include <cstdint>
@@ -19,11 +20,12 @@ class Succession {
 
   // Call this for each reading whose votes count.
   void voted(const Reading& reading) { last_ = tenure_of(reading, true); }
-  // Call this for each reading of a server that only lacks settling. Returns whether no other server can vote as this
-  // node any more. `is_sole` says that the masters of its cluster, if it has one, leave no majority to a former owner.
+  // Call this for each reading of a server that only lacks settling. Returns whether no other server can vote
+  // as this node any more. `is_sole` says that the masters of its cluster, if it has one, leave no majority
+  // to a former owner.
   bool is_unrivalled(const Reading& reading, bool is_sole, const Limits& limits, Instant now);
-  // Whether the owner of a slot differs from its mark only by a new epoch, and cannot have lost the slot in between.
-  // The cluster must have confirmed it as the sole owner.
+  // Whether the owner of a slot differs from its mark only by a new epoch, and cannot have lost the slot in
+  // between. The cluster must have confirmed it as the sole owner.
   [[nodiscard]] bool has_kept_slot(const Reading& reading, const Limits& limits, Instant now) const;
 
   friend bool operator==(const Succession&, const Succession&) = default;

@@ -2,9 +2,10 @@
 //
 //   voters1 SERVER PLACE ID CHANGES ADDITIONS DEPLOYMENT NODE...
 //
-// SERVER and ID are hexadecimal digits, and PLACE counts from 1 (0: the server is none of the nodes). A NODE is its
-// names, with commas between them. If the node is leaving, it begins with "-" and ends with ">" and the name of its
-// successor. In a name, "%" and two digits stand for a character that would break this format.
+// SERVER and ID are hexadecimal digits, and PLACE counts from 1 (0: the server is none of the nodes). A NODE
+// is its names, with commas between them. If the node is leaving, it begins with "-" and ends with ">" and
+// the name of its successor. In a name, "%" and two digits stand for a character that would break this
+// format.
 #include "lock/core/guard/voter_list.h"
 
 #include <algorithm>

@@ -2,11 +2,12 @@
 // settings name another server, and does not count that server's votes. Otherwise two clients with different
 // lists might both find a majority, and get the same lock.
 //
-// Each copy also says which node of the list the server itself is. That statement is valid only until the server
-// restarts, since somebody may have restarted it from another node's data.
+// Each copy also says which node of the list the server itself is. That statement is valid only until the
+// server restarts, since somebody may have restarted it from another node's data.
 //
-// A list changes in two ways: `redlock replace` exchanges one node, or a client adds the name under which it knows
-// a node. No two nodes have the same name. docs/internals/protocol.md has the rules: "Which nodes vote".
+// A list changes in two ways: `redlock replace` exchanges one node, or a client adds the name under which it
+// knows a node. No two nodes have the same name. docs/internals/protocol.md has the rules: "Which nodes
+// vote".
 #pragma once
 
 #include <cstddef>
@@ -69,15 +70,15 @@ std::optional<VoterRecord> parse_voters(std::string_view text);
 // without a copy. Returns null if no node has one.
 const VoterList* newest_list(std::span<const VoterRecord* const> copies);
 
-// Returns how the list names a node that a client on `host` knows by this address. An address such as "localhost"
-// means another server on each host, so the host's name is put before it.
+// Returns how the list names a node that a client on `host` knows by this address. An address such as
+// "localhost" means another server on each host, so the host's name is put before it.
 std::string name_on_list(std::string_view address, std::string_view host);
 std::vector<std::string> names_on_list(std::span<const std::string> addresses, std::string_view host);
 
 // The names of all nodes, for error messages. In place of a leaving node, it has its successor.
 std::string names_of(const VoterList& list);
-// Removes the prefix "`host`/", which name_on_list() adds, from the names in `text`. A user on this host then sees
-// the addresses as they are in the settings.
+// Removes the prefix "`host`/", which name_on_list() adds, from the names in `text`. A user on this host then
+// sees the addresses as they are in the settings.
 std::string without_host(std::string text, std::string_view host);
 
 }  // namespace redlock::core

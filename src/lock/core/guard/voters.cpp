@@ -51,8 +51,8 @@ bool Voters::names(Node node) const {
   return found && !list_->nodes[*found].leaving;
 }
 
-// After all nodes have lost their data, a new client may store a new list before the holder restores the old one. That
-// is harmless if it has the same nodes.
+// After all nodes have lost their data, a new client may store a new list before the holder restores the old
+// one. That is harmless if it has the same nodes.
 bool Voters::allows_renewal(Node node) const {
   if (!list_) return true;
   const Copy& copy = at(node);
@@ -92,8 +92,8 @@ void Voters::find_list() {
   all().each([&](Node node) {
     if (!at(node).known) return;
     const auto here = place(node);
-    // If none of this client's names is on the list, it cannot look up a server that has no copy. It then counts
-    // that server's votes.
+    // If none of this client's names is on the list, it cannot look up a server that has no copy. It then
+    // counts that server's votes.
     if (!here && !at(node).record && has_other_names()) return;
     if (!here || list_->nodes[*here].leaving) unlisted_.add(node);
     Copy& copy = copies_[static_cast<std::size_t>(index(node))];
@@ -101,8 +101,8 @@ void Voters::find_list() {
   });
 }
 
-// Returns the position of this node in the list, or nothing if it is not on the list. A server without a current
-// copy never gets a position that another server's current copy claims.
+// Returns the position of this node in the list, or nothing if it is not on the list. A server without a
+// current copy never gets a position that another server's current copy claims.
 std::optional<std::size_t> Voters::place(Node node) const {
   if (is_current(at(node))) return at(node).record->place;
   const auto found = place_after_restart(node);
@@ -118,14 +118,14 @@ std::optional<std::size_t> Voters::place_after_restart(Node node) const {
   auto found = same_run ? place_of_record(copy) : std::nullopt;
   if (!found && copy.was) found = place_of(*copy.was);
   if (!found) found = place_by_name(node);
-  // A copy from before a restart may belong to another node, if the server was started with that node's data. So
-  // trust it only as a last resort: if none of this client's names is on the list.
+  // A copy from before a restart may belong to another node, if the server was started with that node's data.
+  // So trust it only as a last resort: if none of this client's names is on the list.
   if (!found && has_list(copy) && has_other_names()) found = place_of_record(copy);
   return found;
 }
 
-// The same name may lead to different servers on different hosts. So if two of this client's names belong to one
-// node of the list, only that node's first name counts.
+// The same name may lead to different servers on different hosts. So if two of this client's names belong to
+// one node of the list, only that node's first name counts.
 std::optional<std::size_t> Voters::place_by_name(Node node) const {
   const auto found = list_->find(name(node));
   if (!found) return std::nullopt;
@@ -159,9 +159,9 @@ std::optional<Voters::Write> Voters::write(Node node) const {
   if (!list_) return first_write(node);
   if (copy.record && !has_list(copy)) return std::nullopt;
   const auto here = place(node);
-  // Do not write to a server that was never on the list: it may belong to somebody else. Nor write to a server
-  // whose old copy names a node of the list that this client cannot confirm. A client that knows its name will do
-  // that.
+  // Do not write to a server that was never on the list: it may belong to somebody else. Nor write to a
+  // server whose old copy names a node of the list that this client cannot confirm. A client that knows its
+  // name will do that.
   if (!here && (!copy.record || place_of_record(copy))) return std::nullopt;
   if (!in_turn(node)) return std::nullopt;
   Write write{copy.text, format_voters({copy.server, here, setup_.deployment, with_our_names()})};
@@ -169,9 +169,9 @@ std::optional<Voters::Write> Voters::write(Node node) const {
   return write;
 }
 
-// Returns the list with this client's names for its nodes added. If none of these names is on the list yet, it adds
-// all or none. With only some of them on the list, the client could no longer identify the other nodes after a
-// restart, because place_after_restart() would stop trusting their old copies.
+// Returns the list with this client's names for its nodes added. If none of these names is on the list yet,
+// it adds all or none. With only some of them on the list, the client could no longer identify the other
+// nodes after a restart, because place_after_restart() would stop trusting their old copies.
 VoterList Voters::with_our_names() const {
   VoterList list = *list_;
   bool all_fit = true;
@@ -201,12 +201,13 @@ std::optional<Voters::Write> Voters::first_write(Node node) const {
   return Write{at(node).text, format_voters(record)};
 }
 
-// True if all nodes before this one have the list, or if most nodes have it. A new list also waits until all nodes
-// were read. See first_write().
+// True if all nodes before this one have the list, or if most nodes have it. A new list also waits until all
+// nodes were read. See first_write().
 bool Voters::in_turn(Node node) const {
   const NodeSet have = where([&](const Copy& copy) { return has_list(copy); });
   if (have.count() >= quorum_of(all().count())) return true;
-  // A node that was never reached may come first. That must not keep a holder from restoring an established list.
+  // A node that was never reached may come first. That must not keep a holder from restoring an established
+  // list.
   const bool is_new = !list_ || established_ != list_->id;
   const NodeSet before =
       where([&](const Copy& copy) { return copy.known ? copy.server < at(node).server : is_new; });

@@ -1,10 +1,10 @@
-// What one client knows about the list of the nodes that vote (voter_list.h). Decides which of the client's own
-// nodes are on the list, and keeps the copies on the nodes up to date. It reads a node's copy with each
+// What one client knows about the list of the nodes that vote (voter_list.h). Decides which of the client's
+// own nodes are on the list, and keeps the copies on the nodes up to date. It reads a node's copy with each
 // verification of the guard. So the list costs no request of its own.
 //
-// The copy on a node decides whether that node's votes count. The other nodes' copies are needed only if the server
-// has no valid copy, because it was restarted or is new. The client then looks the server up in the list, by the
-// node that it last found at this address or by the name in its settings.
+// The copy on a node decides whether that node's votes count. The other nodes' copies are needed only if the
+// server has no valid copy, because it was restarted or is new. The client then looks the server up in the
+// list, by the node that it last found at this address or by the name in its settings.
 #pragma once
 
 #include <array>
@@ -48,8 +48,8 @@ class Voters {
   // Forgets what was read at this address, because it has turned out to lead to another node's server.
   void forget(Node node);
 
-  // True until a majority of the nodes was read, and again when their copies have expired. Meanwhile a vote must
-  // wait: the client cannot know whether the node is on the list.
+  // True until a majority of the nodes was read, and again when their copies have expired. Meanwhile a vote
+  // must wait: the client cannot know whether the node is on the list.
   [[nodiscard]] bool undecided() const { return undecided_; }
   // The nodes whose copies have not expired.
   [[nodiscard]] NodeSet fresh() const {
@@ -61,8 +61,8 @@ class Voters {
   [[nodiscard]] const VoterList* list() const { return list_ ? &*list_ : nullptr; }
   // Whether the list has a voting node with the name that this client uses for `node`.
   [[nodiscard]] bool names(Node node) const;
-  // Whether the node may renew a vote while it settles (S12). It must not if it settles because the deployment got
-  // other nodes: the holder's majority could then include one that was left out.
+  // Whether the node may renew a vote while it settles (S12). It must not if it settles because the
+  // deployment got other nodes: the holder's majority could then include one that was left out.
   [[nodiscard]] bool allows_renewal(Node node) const;
   // The server whose copy was read last at this node's address.
   [[nodiscard]] ServerId server(Node node) const { return at(node).server; }

@@ -1,6 +1,6 @@
-// Computes how long the caller may rely on a lease that it has just detached, if `left` of its validity remains.
-// The client gives a lease up kSignalMargin before its end, and may be doing so at this moment. Others can then get
-// the lock, so the margin is subtracted.
+// Computes how long the caller may rely on a lease that it has just detached, if `left` of its validity
+// remains. The client gives a lease up kSignalMargin before its end, and may be doing so at this moment.
+// Others can then get the lock, so the margin is subtracted.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Extends a lease by one request to every node, a *round*. It is specified in docs/internals/protocol.md: "Hold",
-// extend; rules S2 and S3.
+// Extends a lease by one request to every node, a *round*. It is specified in docs/internals/protocol.md:
+// "Hold", extend; rules S2 and S3.
 #include "lock/core/lease/extend.h"
 
 namespace redlock::core {

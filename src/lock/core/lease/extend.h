@@ -1,7 +1,7 @@
 // Extends a lease by a *round*: one request to every node. It succeeds if a majority grants it before the
 // current lease ends. The new end is the later of the current end and the end of this round's votes. So an
-// extension never shortens a lease, and never revives an expired one (rule S3 in docs/internals/protocol.md). If too
-// few nodes answer, the lease is not lost: the holder may try again while the lease is valid.
+// extension never shortens a lease, and never revives an expired one (rule S3 in docs/internals/protocol.md).
+// If too few nodes answer, the lease is not lost: the holder may try again while the lease is valid.
 #pragma once
 
 #include <optional>
@@ -43,10 +43,10 @@ class Extend {
 
   [[nodiscard]] Outcome outcome() const { return outcome_; }
   [[nodiscard]] Instant deadline(Instant now) const;
-  // When the holder should stop waiting for this round and begin a new one, which asks the failed nodes again.
-  // Without this limit the round could be pending until the lease is over, because requests to a node that is being
-  // connected for the first time have no node timeout. None if no node has failed, since a new round would wait for
-  // the same nodes.
+  // When the holder should stop waiting for this round and begin a new one, which asks the failed nodes
+  // again. Without this limit the round could be pending until the lease is over, because requests to a node
+  // that is being connected for the first time have no node timeout. None if no node has failed, since a new
+  // round would wait for the same nodes.
   [[nodiscard]] std::optional<Instant> give_up_at() const;
   [[nodiscard]] Instant valid_until() const { return valid_until_; }  // only if extended
   [[nodiscard]] ErrorCode reason() const;                             // only if unknown or lost

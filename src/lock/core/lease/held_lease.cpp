@@ -1,4 +1,5 @@
-// Extends, ends and releases a lease. It is specified in docs/internals/protocol.md: "Hold"; rules S2, S3, S8, S12 and L4.
+// Extends, ends and releases a lease. It is specified in docs/internals/protocol.md: "Hold"; rules S2, S3,
+// S8, S12 and L4.
 #include "lock/core/lease/held_lease.h"
 
 #include <algorithm>

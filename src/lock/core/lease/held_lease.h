@@ -1,6 +1,6 @@
 // A lease from the moment it is granted until it ends. This state machine extends the lease in time. If the
-// lease is lost, it reports the loss before the validity ends (rule L4 in docs/internals/protocol.md). The *driver*,
-// lock/client/calls/sessions.h, sends the events and carries out the actions.
+// lease is lost, it reports the loss before the validity ends (rule L4 in docs/internals/protocol.md). The
+// *driver*, lock/client/calls/sessions.h, sends the events and carries out the actions.
 //
 //   state               | event                          | next state | function: what it does
 //   holding             | the watchdog's time has come   | renewing   | begin_extension: asks every node

@@ -1,5 +1,5 @@
-// Removes the keys of a token from every node that may have one. It is specified in docs/internals/protocol.md:
-// "Acquire", step 4; "Hold", release; rules S4, L2 and L3.
+// Removes the keys of a token from every node that may have one. It is specified in
+// docs/internals/protocol.md: "Acquire", step 4; "Hold", release; rules S4, L2 and L3.
 #include "lock/core/lease/release.h"
 
 #include <algorithm>

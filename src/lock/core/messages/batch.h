@@ -1,7 +1,8 @@
-// Decides which requests to a node are sent as one command. It is specified in docs/internals/protocol.md, "Release".
+// Decides which requests to a node are sent as one command. It is specified in docs/internals/protocol.md,
+// "Release".
 //
-// A batch consists of consecutive requests of one write, so nothing is delayed or reordered. The node executes it as if
-// the requests had arrived one by one, all with the fencing proposal of the first.
+// A batch consists of consecutive requests of one write, so nothing is delayed or reordered. The node
+// executes it as if the requests had arrived one by one, all with the fencing proposal of the first.
 #pragma once
 
 #include <cstddef>
@@ -14,8 +15,8 @@ namespace redlock::core {
 // Limits how long one script can block the node.
 inline constexpr std::size_t kMaxBatch = 64;
 
-// Returns the request if it releases an exclusive lease of this client, otherwise null. Such requests differ only in key,
-// token and proposal, and usually find nobody waiting.
+// Returns the request if it releases an exclusive lease of this client, otherwise null. Such requests differ
+// only in key, token and proposal, and usually find nobody waiting.
 inline const RemoveRequest* batchable(const Request& request) {
   const auto* release = std::get_if<RemoveRequest>(&request);
   const bool ends_own_lease =

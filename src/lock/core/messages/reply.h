@@ -50,7 +50,8 @@ struct Reply {
   bool after = false;        // the key was handed to a client that joined the queue before us
   std::uint64_t holder = 0;  // held: 52 bits of the other token, enough to tell holders apart
   Micros node_time{0};       // the node's wall clock
-  // Only if not counted: the node merely settles, so it may renew a vote that is still valid (vote/live_votes.h).
+  // Only if not counted: the node merely settles, so it may renew a vote that is still valid
+  // (vote/live_votes.h).
   bool renews = false;
 
   // True if no other reply to the same request can follow.

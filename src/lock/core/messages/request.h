@@ -1,5 +1,5 @@
-// The requests that the core sends to nodes, one structure for each kind. src/lock/redis turns them into commands
-// and scripts (redis/requests/). No other part of the library knows those commands.
+// The requests that the core sends to nodes, one structure for each kind. src/lock/redis turns them into
+// commands and scripts (redis/requests/). No other part of the library knows those commands.
 //
 // In this file, "we" means the client that sends the request, and "the key" is the key of the lock. A *round*
 // is one request to every node, with the answers. A *heartbeat* renews our entry in the wait queue.
@@ -34,8 +34,9 @@ enum class Waiter : std::uint64_t {};
 inline constexpr Waiter kNobody{0};
 
 // A Redis node stores the first 64 entries of a wait queue in one key, and the *later* entries in other keys
-// (lock/redis/scripts/parts/later_waiters.lua). Clients of older versions do not know those keys, and all bits of their
-// numbers are random. A client that knows them shows this by a number whose first 16 bits are 0.
+// (lock/redis/scripts/parts/later_waiters.lua). Clients of older versions do not know those keys, and all
+// bits of their numbers are random. A client that knows them shows this by a number whose first 16 bits are
+// 0.
 constexpr Waiter waiter_of(std::uint64_t random) {
   return Waiter{random >> 16U | 1U};
 }
@@ -159,9 +160,10 @@ struct LookRequest {
   friend constexpr bool operator==(const LookRequest&, const LookRequest&) = default;
 };
 
-// A request of the client's guest (lock/client/interface/guest.h), such as the agent. The client orders it with the other
-// requests for its token, but only the guest's own code understands the payload: on Redis, that is a
-// redis::GuestCodec. Whatever the payload points to must exist until the node has given its final reply.
+// A request of the client's guest (lock/client/interface/guest.h), such as the agent. The client orders it
+// with the other requests for its token, but only the guest's own code understands the payload: on Redis,
+// that is a redis::GuestCodec. Whatever the payload points to must exist until the node has given its final
+// reply.
 struct GuestRequest {
   Token token{};
   bool is_vote = false;

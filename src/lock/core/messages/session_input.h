@@ -1,6 +1,6 @@
 // The input of a session, which is one call for a lock and the lease that it wins (session.h). It consists of
-// the settings of the call, and of events. The *driver* of the session, lock/client/calls/sessions.h, sends the events
-// and carries out the actions that the session returns.
+// the settings of the call, and of events. The *driver* of the session, lock/client/calls/sessions.h, sends
+// the events and carries out the actions that the session returns.
 //
 // A *round* is one request to every node, with the answers. T0 is the time just before the first request is
 // sent.
@@ -21,8 +21,8 @@ struct SessionSetup {
   bool once = false;                    // a single try: do not wait if another client has the lock
   std::optional<Instant> give_up_at{};  // when the call stops waiting
   // With `outage_timeout`, the call waits for other holders without limit, but not for nodes that fail. When
-  // `give_up_at` passes, the session sets a new one, `outage_timeout` later. The call fails if nodes were missing
-  // or too slow at two such times in a row.
+  // `give_up_at` passes, the session sets a new one, `outage_timeout` later. The call fails if nodes were
+  // missing or too slow at two such times in a row.
   std::optional<Millis> outage_timeout{};
   std::optional<Millis> max_hold{};  // the longest duration of the lease, from T0 of the round that won it
   Millis min_hold{0};                // no other client gets the lock earlier than this after it was granted

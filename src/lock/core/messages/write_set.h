@@ -1,7 +1,7 @@
 // Records on which nodes a token may have left a key, so that exactly those nodes are cleaned (rule L3 in
-// docs/internals/protocol.md). A node is *touched* if it was sent a request that may set the key, and that did not
-// definitely fail. It is *broken* if a connection ended before the node answered such a request. If the
-// server only hangs, it may still execute the request later.
+// docs/internals/protocol.md). A node is *touched* if it was sent a request that may set the key, and that
+// did not definitely fail. It is *broken* if a connection ended before the node answered such a request. If
+// the server only hangs, it may still execute the request later.
 #pragma once
 
 #include <array>

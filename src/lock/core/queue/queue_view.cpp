@@ -1,5 +1,5 @@
-// What the nodes report about the wait queue of a lock, in their replies to our heartbeats. It is specified in
-// docs/internals/waiting.md, "When votes are split", and in docs/internals/protocol.md, rule L5.
+// What the nodes report about the wait queue of a lock, in their replies to our heartbeats. It is specified
+// in docs/internals/waiting.md, "When votes are split", and in docs/internals/protocol.md, rule L5.
 #include "lock/core/queue/queue_view.h"
 
 #include <algorithm>

@@ -26,8 +26,8 @@ class QueueView {
   // True if one owner holds the keys of at least `quorum` nodes. Only replies to `since` or a later heartbeat
   // count, and only keys that have not expired.
   [[nodiscard]] bool somebody_has(int quorum, NodeSet others, Round since, Instant now) const;
-  // Identifies the owner that has `quorum` keys if the nodes that do not answer or do not vote have its key, too.
-  // Returns 0 if there is none. While there is one, nobody else can get a majority.
+  // Identifies the owner that has `quorum` keys if the nodes that do not answer or do not vote have its key,
+  // too. Returns 0 if there is none. While there is one, nobody else can get a majority.
   [[nodiscard]] std::uint64_t possible_holder(int quorum, NodeSet others, Round since, Instant now) const;
   // The nodes among `others` that have answered this heartbeat.
   [[nodiscard]] NodeSet answered(NodeSet others, Round heartbeat) const;

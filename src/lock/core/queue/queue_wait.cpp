@@ -1,7 +1,7 @@
-// How a client waits for a lock in the queue on the nodes. Each second it sends a *heartbeat* to every node, a request
-// that renews its queue entry. T0 of a heartbeat is the time just before it is sent. Each vote belongs to one
-// heartbeat, and its validity counts from T0 of that heartbeat. The wait is specified in docs/internals/waiting.md, and
-// in docs/internals/protocol.md: rules S1, S2 and L5.
+// How a client waits for a lock in the queue on the nodes. Each second it sends a *heartbeat* to every node,
+// a request that renews its queue entry. T0 of a heartbeat is the time just before it is sent. Each vote
+// belongs to one heartbeat, and its validity counts from T0 of that heartbeat. The wait is specified in
+// docs/internals/waiting.md, and in docs/internals/protocol.md: rules S1, S2 and L5.
 #include "lock/core/queue/queue_wait.h"
 
 #include <algorithm>
@@ -16,8 +16,8 @@ constexpr Micros kMinProbe{20000};
 constexpr Micros kMaxProbe{250000};
 // How long a client keeps votes that do not win the lock. Then it gives the keys up, so that others can win.
 constexpr Micros kTooLong{2000000};
-// If a holder may need our nodes because others have failed, we keep their votes only for so many heartbeats. That is
-// 0.3 s on a fast network, and enough for a later waiter to give its votes back.
+// If a holder may need our nodes because others have failed, we keep their votes only for so many heartbeats.
+// That is 0.3 s on a fast network, and enough for a later waiter to give its votes back.
 constexpr int kMaxProbesAgainstHolder = 4;
 // All waiting clients know when the holder's key expires. To keep them from asking all at once, each asks
 // this much later than the client before it in the queue.
@@ -89,8 +89,8 @@ void QueueWait::plan(Instant now) {
   const Instant asked = heartbeats_.front().t0;
   const Instant least = asked + kMinBetween;
   const Micros probe_timeout = std::clamp(slowest_ * 4, kMinProbe, kMaxProbe);
-  // The latest heartbeat set the TTL of our entry, perhaps for a position nearer the front and so for a shorter
-  // pause. The next heartbeat must not come later than that TTL allows.
+  // The latest heartbeat set the TTL of our entry, perhaps for a position nearer the front and so for a
+  // shorter pause. The next heartbeat must not come later than that TTL allows.
   const Micros lasting = Micros{request_.stay - kEntryTtl} + kHeartbeatEvery;
   next_heartbeat_ = asked + (mostly_unsubscribed() ? kHeartbeatUnsubscribed : std::min(pace(), lasting));
   const auto no_later_than = [&](Instant at) { next_heartbeat_ = sooner(next_heartbeat_, at, now); };
@@ -314,7 +314,8 @@ void QueueWait::on_split_votes(Instant now) {
   const bool too_long = passed(*too_few_ + kTooLong, now);
   // Another client has the lock, so we are probably next: keep our votes for up to 2 s. For permits, the
   // nodes report only that all permits are taken. Each permit may still lack a holder with a majority, so the
-  // checks below decide. They also do if the majority includes nodes without a vote, since its owner may still wait.
+  // checks below decide. They also do if the majority includes nodes without a vote, since its owner may
+  // still wait.
   const NodeSet voting = others() - votes_.tally().unknown();
   if (view_.somebody_has(quorum(), voting, heartbeats_[1].round, now) && !has_permits(setup_.sharing)) {
     if (too_long) outcome_ = Outcome::withdraw;

@@ -68,12 +68,12 @@ class QueueWait {
   };
 
   // The TTL of a key that is handed over. So if a waiting client dies, it delays the others by at most this
-  // time. It is also the TTL of a queue entry whose next heartbeat is due in a second. With a longer pause between
-  // heartbeats, the entry lasts longer by the difference.
+  // time. It is also the TTL of a queue entry whose next heartbeat is due in a second. With a longer pause
+  // between heartbeats, the entry lasts longer by the difference.
   static constexpr Millis kEntryTtl{4000};
   static constexpr Micros kHeartbeatEvery{1000000};
-  // The longest time between heartbeats, for a client far back in the queue. Its entry then lasts for ten seconds.
-  // That is the limit, because a node deletes a queue that has had no heartbeat for so long.
+  // The longest time between heartbeats, for a client far back in the queue. Its entry then lasts for ten
+  // seconds. That is the limit, because a node deletes a queue that has had no heartbeat for so long.
   static constexpr Micros kHeartbeatSeldom{7000000};
   // The time between heartbeats while fewer than a majority of the nodes can send us hand-over messages. We
   // then find most keys that were handed to us only by asking.

@@ -1,6 +1,6 @@
 // Chooses the fencing token of a lock, which must be larger than that of every former holder (rule S5 in
-// docs/internals/protocol.md). Every node keeps a counter for the lock's name. When it grants the lock, it raises the
-// counter and returns the new value.
+// docs/internals/protocol.md). Every node keeps a counter for the lock's name. When it grants the lock, it
+// raises the counter and returns the new value.
 //
 // The client needs the votes of a quorum, which is q nodes. The fencing token is the q-th smallest value that
 // they returned. It is larger than all former tokens, because any two majorities have a node in common. The

@@ -1,5 +1,6 @@
-// Decides whether a lock is won. It is specified in docs/internals/protocol.md: "Acquire", steps 2 and 3; "Fencing
-// tokens"; rules S2, S5 and S6. For keys that were handed over, see docs/internals/waiting.md, "The hand-over", step 4.
+// Decides whether a lock is won. It is specified in docs/internals/protocol.md: "Acquire", steps 2 and 3;
+// "Fencing tokens"; rules S2, S5 and S6. For keys that were handed over, see docs/internals/waiting.md, "The
+// hand-over", step 4.
 #include "lock/core/vote/grant.h"
 
 #include <algorithm>

@@ -1,8 +1,9 @@
-// Remembers until when each node's latest vote for a lease is valid. It is specified in docs/internals/protocol.md,
-// rule S12.
+// Remembers until when each node's latest vote for a lease is valid. It is specified in
+// docs/internals/protocol.md, rule S12.
 //
-// A node never has valid votes for two conflicting clients. So while our vote lasts, a node that settles cannot have
-// forgotten anybody else's, and it may *renew* ours. That keeps leases alive even if all nodes restart empty.
+// A node never has valid votes for two conflicting clients. So while our vote lasts, a node that settles
+// cannot have forgotten anybody else's, and it may *renew* ours. That keeps leases alive even if all nodes
+// restart empty.
 #pragma once
 
 #include <optional>
@@ -25,8 +26,9 @@ class LiveVotes {
     nodes_.add(node);
   }
 
-  // Returns the reply to an extension, as a counted one if it renews a vote. `now` must be read after the reply has
-  // arrived: a vote that was valid when the request was sent may have expired, and gone to another client since.
+  // Returns the reply to an extension, as a counted one if it renews a vote. `now` must be read after the
+  // reply has arrived: a vote that was valid when the request was sent may have expired, and gone to another
+  // client since.
   [[nodiscard]] Reply with_renewal(Node node, Reply reply, Instant now) const {
     if (reply.renews && reply.kind == ReplyKind::granted && is_valid(node, now)) {
       reply.counted = true;

@@ -1,7 +1,7 @@
-// Counts the votes of one round, which is one request to every node (rule S6 in docs/internals/protocol.md). The quorum
-// q is a majority of the N configured nodes, whether they are connected or not. The round is decided as early
-// as possible: it is won with the q-th grant, and lost once N-q+1 nodes have refused or given no usable
-// reply.
+// Counts the votes of one round, which is one request to every node (rule S6 in docs/internals/protocol.md).
+// The quorum q is a majority of the N configured nodes, whether they are connected or not. The round is
+// decided as early as possible: it is won with the q-th grant, and lost once N-q+1 nodes have refused or
+// given no usable reply.
 #pragma once
 
 #include <cstdint>

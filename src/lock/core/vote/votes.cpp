@@ -82,8 +82,8 @@ ErrorCode Votes::reason() const {
   };
   // The client's configuration is wrong, so waiting does not help.
   if (count(Cause::mismatch) > 0) return ErrorCode::invalid;
-  // The configuration is also wrong if too many of its nodes are aliases, or are not on the list of voting nodes
-  // (guard/voter_list.h).
+  // The configuration is also wrong if too many of its nodes are aliases, or are not on the list of voting
+  // nodes (guard/voter_list.h).
   if (count(Cause::not_listed) + count(Cause::same_server) > tally_.nodes() - q) return ErrorCode::invalid;
   if (without(count(Cause::held))) return ErrorCode::contended;
   if (without(count(Cause::settling) + count(Cause::own_clock))) return ErrorCode::settling;

@@ -1,4 +1,5 @@
-// One mutex guards all caches, so that a fork finds them in a consistent state. No code of the user runs under it.
+// One mutex guards all caches, so that a fork finds them in a consistent state. No code of the user runs
+// under it.
 #include "lock/net/link/credentials_cache.h"
 
 #include <pthread.h>
@@ -129,8 +130,8 @@ void CredentialsCache::start(const CredentialsProvider& provider, core::Micros n
   ++threads_;
 }
 
-// A call that has timed out may still return credentials. They are used unless a later call was faster, so that a
-// provider that is always too slow does not keep the client out forever.
+// A call that has timed out may still return credentials. They are used unless a later call was faster, so
+// that a provider that is always too slow does not keep the client out forever.
 void CredentialsCache::run(const CredentialsProvider& provider, const CredentialsRequest& request,
                            std::uint64_t number) {
   auto result = call_provider(provider, request);
@@ -147,9 +148,9 @@ void CredentialsCache::run(const CredentialsProvider& provider, const Credential
   }
 }
 
-// The next call is due after a quarter to a third of the token's remaining validity. Tools keep a token in a cache of their own until
-// shortly before it expires, so the calls must become more frequent then. The share is random, so that the nodes do not all
-// check a login at the same moment.
+// The next call is due after a quarter to a third of the token's remaining validity. Tools keep a token in a
+// cache of their own until shortly before it expires, so the calls must become more frequent then. The share
+// is random, so that the nodes do not all check a login at the same moment.
 void CredentialsCache::store(Credentials credentials, const CredentialsOptions& options, core::Micros now) {
   const auto expires = credentials.expires;
   const auto wall = std::chrono::system_clock::now();

@@ -1,5 +1,6 @@
-// Calls a credentials provider (redlock/credentials.h) for one server, and keeps its latest result. All connections in
-// the process that use this provider for this server share one cache, so any thread may call these functions.
+// Calls a credentials provider (redlock/credentials.h) for one server, and keeps its latest result. All
+// connections in the process that use this provider for this server share one cache, so any thread may call
+// these functions.
 //
 // The cache has no timer. Its users call poll() when the bell rings, and at the time that poll() has named.
 #pragma once
@@ -40,8 +41,8 @@ class CredentialsCache : public std::enable_shared_from_this<CredentialsCache> {
 
   // Starts a call if one is due, and gives up one that has timed out.
   State poll(const CredentialsProvider& provider);
-  // Call these with the server's answer to a login. refused() returns whether another attempt is worthwhile now.
-  // `fresh` says that the caller has just waited for this login.
+  // Call these with the server's answer to a login. refused() returns whether another attempt is worthwhile
+  // now. `fresh` says that the caller has just waited for this login.
   void accepted(const Login& login);
   bool refused(const Login& login, bool fresh);
   [[nodiscard]] bool was_ever_accepted() const;

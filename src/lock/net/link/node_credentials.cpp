@@ -74,8 +74,8 @@ void NodeCredentials::poll() {
 
 // Credentials that seem to have expired are tried all the same, since this machine's clock may be wrong.
 //
-// A provider that has never worked is treated like a wrong password, which ends waiting calls. One that has worked before,
-// or is only slow, is treated like a node that is down: they go on waiting.
+// A provider that has never worked is treated like a wrong password, which ends waiting calls. One that has
+// worked before, or is only slow, is treated like a node that is down: they go on waiting.
 void NodeCredentials::finish(const CredentialsCache::State& state) {
   const Done done = std::exchange(done_, nullptr);
   if (state.usable || state.error.empty()) return done(std::nullopt);

@@ -1,5 +1,6 @@
-// The credentials of one connection, if a provider gives them (redlock/credentials.h). While this object exists, it keeps
-// them fresh, so that a new connection rarely waits for the provider. It lives on the loop's thread.
+// The credentials of one connection, if a provider gives them (redlock/credentials.h). While this object
+// exists, it keeps them fresh, so that a new connection rarely waits for the provider. It lives on the loop's
+// thread.
 #pragma once
 
 #include <uv.h>
@@ -32,13 +33,15 @@ class NodeCredentials {
   NodeCredentials(const NodeCredentials&) = delete;
   NodeCredentials& operator=(const NodeCredentials&) = delete;
 
-  // Call this before each attempt to connect to `server`. `done` is called once from the loop, but not after cancel().
+  // Call this before each attempt to connect to `server`. `done` is called once from the loop, but not after
+  // cancel().
   void get(const NodeUrl& server, Done done);
-  // Call this when the server refused `login` on a new connection. Returns true if other credentials may come: `done`
-  // is then called as after get(). So a password that was changed early fails no call. An attempt gets one such retry.
+  // Call this when the server refused `login` on a new connection. Returns true if other credentials may
+  // come: `done` is then called as after get(). So a password that was changed early fails no call. An
+  // attempt gets one such retry.
   [[nodiscard]] bool get_others(const Login& login, Done done);
-  // If true, a server that refuses the login counts as down, so that waiting calls go on: the provider has worked
-  // before, and may only lag behind a change of the password.
+  // If true, a server that refuses the login counts as down, so that waiting calls go on: the provider has
+  // worked before, and may only lag behind a change of the password.
   [[nodiscard]] bool may_lag() const { return cache_->was_ever_accepted(); }
   void cancel() { done_ = nullptr; }
 

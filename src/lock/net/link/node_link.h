@@ -1,6 +1,6 @@
-// A client's link to one node, on libuv. It takes typed requests in order, and reports the replies and the node's state
-// directly to the client: from the event loop, and never from inside a function that makes a request.
-// lock/client/interface/host.h specifies the order of these events.
+// A client's link to one node, on libuv. It takes typed requests in order, and reports the replies and the
+// node's state directly to the client: from the event loop, and never from inside a function that makes a
+// request. lock/client/interface/host.h specifies the order of these events.
 //
 // RedisNode implements it for Redis servers. Other kinds of nodes plug in as *components*.
 #pragma once
@@ -28,8 +28,8 @@ class NodeLink : public client::NodeInterface {
   void read_clock() override { verify(); }
   // Asks for hand-over messages to this client, now and after each new connection.
   virtual void subscribe(core::Waiter waiter) = 0;
-  // *Notices* are texts that each agent sends to all agents, itself included. They may be lost. Only Redis carries them.
-  // Call listen() once, and before announce().
+  // *Notices* are texts that each agent sends to all agents, itself included. They may be lost. Only Redis
+  // carries them. Call listen() once, and before announce().
   virtual void listen(const std::string& /*channel*/,
                       const std::function<void(std::string_view)>& /*heard*/) {}
   virtual void announce(std::string_view /*notice*/) {}
@@ -45,8 +45,8 @@ class NodeLink : public client::NodeInterface {
   // Lifetime (lifetime.h) is over.
   virtual void close() = 0;
 
-  // The host calls these functions at the end of each loop iteration, in this order. It leaves out check_timers()
-  // if libuv has not read the sockets in this iteration.
+  // The host calls these functions at the end of each loop iteration, in this order. It leaves out
+  // check_timers() if libuv has not read the sockets in this iteration.
   virtual void check_timers() = 0;
   virtual void deliver() = 0;
   virtual void flush() = 0;
@@ -57,12 +57,12 @@ class NodeLink : public client::NodeInterface {
   [[nodiscard]] client::Client& client() const { return *shared_.client; }
   // send() calls this first. If it returns true, the request must not be sent; the host answers it.
   [[nodiscard]] bool withholds(const client::RequestTag& tag, const core::Request& request);
-  // Call this when all requests on the previous connection have been answered. `server` identifies the running server.
-  // `found` is what the node reported for the guard, or null if the guard is off.
+  // Call this when all requests on the previous connection have been answered. `server` identifies the
+  // running server. `found` is what the node reported for the guard, or null if the guard is off.
   void report_up(core::ServerId server, const core::Verification* found);
   void report_down();
-  // Removes those of the requests stored for the first connection for which `remove` returns true. The link does not
-  // answer them. A link to a database has already started them when it is up.
+  // Removes those of the requests stored for the first connection for which `remove` returns true. The link
+  // does not answer them. A link to a database has already started them when it is up.
   virtual void withdraw(const RequestFilter& /*remove*/) {}
 
   HostContext& shared_;

@@ -29,8 +29,8 @@ class Reconnect {
   void handshake_unanswered() { unanswered_ = true; }
   void connected() { unanswered_ = false; }
 
-  // Returns the shorter wait that applies if a call needs the node: half a second at most. So after a network failure,
-  // clients with waiting calls reconnect first.
+  // Returns the shorter wait that applies if a call needs the node: half a second at most. So after a network
+  // failure, clients with waiting calls reconnect first.
   static core::Millis hurried(core::Millis wait) { return wait > kMaxWait / 4 ? wait / 4 : wait; }
 
   // Call this if an attempt failed, or if the server broke the protocol.

@@ -1,5 +1,5 @@
-// libuv calls prepare handles before it polls the sockets, and check handles after it. The poll normally waits until
-// data arrives. An active idle handle prevents that, so a requested call is not delayed.
+// libuv calls prepare handles before it polls the sockets, and check handles after it. The poll normally
+// waits until data arrives. An active idle handle prevents that, so a requested call is not delayed.
 #include "lock/net/loop/iteration_end.h"
 
 #include <utility>
@@ -40,7 +40,8 @@ void IterationEnd::run(bool after_poll) {
   requested_ = false;
   if (after_poll) requested_after_poll_ = false;
   end_(after_poll);
-  // A callback often asks for the next lock. Send that request now, without waiting for another loop iteration.
+  // A callback often asks for the next lock. Send that request now, without waiting for another loop
+  // iteration.
   if (after_poll && !closed_ && std::exchange(requested_, false)) end_(false);
   if (closed_ || requested_ || requested_after_poll_) return;
   kept_running_ = false;

@@ -1,6 +1,6 @@
-// Random bits for tokens and pauses, from the kernel's generator. Many bits are drawn at once, since each call
-// of the generator is slow. After a fork, the child discards the bits that its parent had drawn. Otherwise
-// two processes could use the same token, and both would own the lock.
+// Random bits for tokens and pauses, from the kernel's generator. Many bits are drawn at once, since each
+// call of the generator is slow. After a fork, the child discards the bits that its parent had drawn.
+// Otherwise two processes could use the same token, and both would own the lock.
 #pragma once
 
 #include <sys/types.h>

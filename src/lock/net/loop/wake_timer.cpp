@@ -1,5 +1,6 @@
-// With nearly every call, a busy client asks to be woken later than before. The timer then keeps its earlier time,
-// since starting it again would cost work. When it fires too early, it is started again for the remaining time.
+// With nearly every call, a busy client asks to be woken later than before. The timer then keeps its earlier
+// time, since starting it again would cost work. When it fires too early, it is started again for the
+// remaining time.
 #include "lock/net/loop/wake_timer.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
-// Asks the members of one Redis Cluster who owns which slot: every master, and the members that the URL names. Each is
-// a *witness*, with a connection of its own. All slots of a client that name the same members share one survey.
-// core::ClusterMembers decides whom to ask, and whose answers count.
+// Asks the members of one Redis Cluster who owns which slot: every master, and the members that the URL
+// names. Each is a *witness*, with a connection of its own. All slots of a client that name the same members
+// share one survey. core::ClusterMembers decides whom to ask, and whose answers count.
 #pragma once
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// All failures end in go_down(), so that one place gives requests their final answers and plans the next attempt.
+// All failures end in go_down(), so that one place gives requests their final answers and plans the next
+// attempt.
 #include "lock/net/redis/connection.h"
 
 #include <utility>

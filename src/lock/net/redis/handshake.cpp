@@ -1,5 +1,5 @@
-// AUTH and SELECT must succeed. The other commands may fail, since an ACL may forbid them, and managed servers may lack
-// them. The client then uses the connection all the same, and logs what the server lacks.
+// AUTH and SELECT must succeed. The other commands may fail, since an ACL may forbid them, and managed
+// servers may lack them. The client then uses the connection all the same, and logs what the server lacks.
 //
 // But the handshake ends with `refused` if a reply shows that locks cannot work on this server. Reasons are a
 // failed login, too many clients, a server without scripts, and a server of another kind than its URL says.

@@ -52,9 +52,9 @@ void Authenticator::on_accepted() {
   if (provider_) provider_->accepted(sent_);
 }
 
-// AUTH is an ordinary command in the pipeline, so replies keep their order, but the backlog limit does not apply to it.
-// A subscribed connection may send it, since the client subscribes only in RESP3. If the server refuses it, the
-// previous login stays valid.
+// AUTH is an ordinary command in the pipeline, so replies keep their order, but the backlog limit does not
+// apply to it. A subscribed connection may send it, since the client subscribes only in RESP3. If the server
+// refuses it, the previous login stays valid.
 void Authenticator::renew(Pipeline& pipeline, core::Micros timeout) {
   if (!provider_ || sent_ == provider_->latest()) return;
   sent_ = provider_->latest();

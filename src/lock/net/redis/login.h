@@ -1,4 +1,5 @@
-// Logs in to a Redis node. If its URL has no password, the credentials come from the provider or the password file.
+// Logs in to a Redis node. If its URL has no password, the credentials come from the provider or the password
+// file.
 #pragma once
 
 #include <functional>
@@ -28,7 +29,8 @@ class Authenticator {
   // Null unless a provider gives the credentials.
   [[nodiscard]] NodeCredentials* provider() const { return provider_.get(); }
   expected<std::string, Failure> begin(Handshake& handshake);
-  // After a refused handshake: returns true if other credentials may help, and calls `done` once they are known.
+  // After a refused handshake: returns true if other credentials may help, and calls `done` once they are
+  // known.
   [[nodiscard]] bool retry(const Handshake& handshake, NodeCredentials::Done done);
   [[nodiscard]] Failure failure_of(const Handshake& handshake) const;
   void on_accepted();

@@ -1,7 +1,8 @@
 // Finds the address of one node's master. Most URLs contain it. With redis+sentinel:// the client asks the
 // Sentinels, before each attempt to connect and every few seconds while connected. The connection is replaced
 // when the Sentinels name another master, or when its server reports that it is a replica. So after a
-// failover the client connects to the new master. For a slot of a cluster, its masters tell (cluster_survey.h).
+// failover the client connects to the new master. For a slot of a cluster, its masters tell
+// (cluster_survey.h).
 #pragma once
 
 #include <functional>
@@ -46,7 +47,8 @@ class MasterLocator {
   // The master's "host:port", as the Sentinels named it. Empty if the URL contains the address, or if no
   // Sentinel knew the master.
   [[nodiscard]] std::string named() const;
-  // Call this with the cluster id of the server that answered at address(). Returns false if that is not the slot's owner.
+  // Call this with the cluster id of the server that answered at address(). Returns false if that is not the
+  // slot's owner.
   [[nodiscard]] bool confirm_member(core::ServerId member);
   // For a slot: call this if it may have a new owner or epoch.
   void doubt_owner();

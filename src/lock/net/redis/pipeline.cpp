@@ -1,5 +1,5 @@
-// This code runs once for each request and each reply. So memory is allocated only when a buffer grows, and the caller
-// reads the clock once per batch.
+// This code runs once for each request and each reply. So memory is allocated only when a buffer grows, and
+// the caller reads the clock once per batch.
 #include "lock/net/redis/pipeline.h"
 
 #include <algorithm>
@@ -54,8 +54,9 @@ void Pipeline::push(const client::RequestTag& tag, const core::Request& request,
   encode(pending, key);
 }
 
-// The first request that uses a script on this connection sends its full text, and the server caches it. Later requests
-// send only the hash. If somebody has deleted the server's scripts, it replies NOSCRIPT, and send_again() repeats the request.
+// The first request that uses a script on this connection sends its full text, and the server caches it.
+// Later requests send only the hash. If somebody has deleted the server's scripts, it replies NOSCRIPT, and
+// send_again() repeats the request.
 void Pipeline::encode(Pending& pending, std::string_view key) {
   const redis::Script* script = redis::script_of(pending.request);
   pending.full_script = script != nullptr && !note_script(script);
@@ -182,8 +183,8 @@ bool Pipeline::note_script(const redis::Script* script) {
   return false;
 }
 
-// Sends the oldest request again, after all others, because the server did not know its script or refused its batch. Its
-// timeout does not change.
+// Sends the oldest request again, after all others, because the server did not know its script or refused its
+// batch. Its timeout does not change.
 //
 // An acquire consists of a SET and the script for the fencing counter. The server has executed the SET, so
 // only the script is sent again.

@@ -51,11 +51,12 @@ class Pipeline {
   // with this check.
   using OnCheck = std::function<void(const core::Reading&)>;
 
-  // Gets the result of a check that was a full verification, which also reads the server's identity and memory
-  // settings. Called right before OnCheck.
+  // Gets the result of a check that was a full verification, which also reads the server's identity and
+  // memory settings. Called right before OnCheck.
   using OnVerified = std::function<void(const core::Verification&)>;
 
-  // Without `on_check`, the pipeline sends no checks. Without `on_verified`, it never sends a full verification.
+  // Without `on_check`, the pipeline sends no checks. Without `on_verified`, it never sends a full
+  // verification.
   Pipeline(redis::Encoder& encoder, core::Micros min_timeout, OnReply on_reply, OnCheck on_check = {},
            OnVerified on_verified = {});
 
@@ -118,8 +119,8 @@ class Pipeline {
     check_commands_.clear();
   }
 
-  // Call this when a verification of the node is sent. Once that is longer ago than Guard::kVerifyAgain, the next check
-  // is a full verification.
+  // Call this when a verification of the node is sent. Once that is longer ago than Guard::kVerifyAgain, the
+  // next check is a full verification.
   void verified_at(core::Instant sent) { verified_at_ = sent; }
 
   [[nodiscard]] core::RttEstimator& rtt() { return rtt_; }

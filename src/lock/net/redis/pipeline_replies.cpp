@@ -90,7 +90,8 @@ void Pipeline::finish_batch(Micros now) {
   }
 }
 
-// Reads the replies to the oldest check. Unless that was a full verification, only `reading` is set in the result.
+// Reads the replies to the oldest check. Unless that was a full verification, only `reading` is set in the
+// result.
 std::optional<core::Verification> Pipeline::read_check() {
   if (pending_.front().replies == redis::kVerificationReplies)
     return redis::read_verification(check_values_.data());

@@ -1,5 +1,5 @@
-// Finds out whether a connection on which nothing arrives is dead. When client::Silence says so, the probe opens a
-// second connection, performs the handshake (handshake.h) and closes it again.
+// Finds out whether a connection on which nothing arrives is dead. When client::Silence says so, the probe
+// opens a second connection, performs the handshake (handshake.h) and closes it again.
 //
 // If the server answers the probe, the first connection is dead, and the client replaces it. If not, the
 // server itself hangs or has too many clients, and the client keeps the first connection.

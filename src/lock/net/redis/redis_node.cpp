@@ -12,8 +12,8 @@
 namespace redlock::net {
 namespace {
 
-// Warns, once per client, if its deployment also exists under another database number. The check shares a write with
-// the first requests of a connection, and no call waits for it.
+// Warns, once per client, if its deployment also exists under another database number. The check shares a
+// write with the first requests of a connection, and no call waits for it.
 void check_other_databases(HostContext& shared, Connection& connection, core::ServerId server) {
   if (!shared.log || shared.deployment.empty() || shared.warned_of_database) return;
   const NodeUrl& url = connection.url();

@@ -1,4 +1,5 @@
-// The client will request locks at the address that the Sentinel names. So a reply without a valid address is an error.
+// The client will request locks at the address that the Sentinel names. So a reply without a valid address is
+// an error.
 #include "lock/net/redis/sentinel_dialogue.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// The dialogue with one Sentinel: connect, log in if the node's URL has a password for Sentinels, and ask for the
-// master's address or its replicas.
+// The dialogue with one Sentinel: connect, log in if the node's URL has a password for Sentinels, and ask for
+// the master's address or its replicas.
 #pragma once
 
 #include <cstdint>
@@ -34,12 +34,13 @@ class SentinelDialogue {
   enum class Topic : std::uint8_t { master, replicas };
   using Ended = std::function<void(SentinelDialogue&)>;
 
-  // `url` is the node's, and must outlive this object. A Sentinel gets its own password only, never the master's.
-  // `moved` is that of Stream::Events.
+  // `url` is the node's, and must outlive this object. A Sentinel gets its own password only, never the
+  // master's. `moved` is that of Stream::Events.
   SentinelDialogue(StreamContext& context, const NodeUrl& url, NodeUrl::Endpoint sentinel, Topic topic,
                    std::function<void()> moved, Ended ended);
 
-  // Asks until `limit`. `ended` is called once, perhaps before begin() returns, unless the stream is closed before.
+  // Asks until `limit`. `ended` is called once, perhaps before begin() returns, unless the stream is closed
+  // before.
   void begin(core::Micros limit);
   // Open while the dialogue lasts. The owner must observe its deadline.
   [[nodiscard]] Stream& stream() { return stream_; }

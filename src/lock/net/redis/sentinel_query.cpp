@@ -1,5 +1,5 @@
-// Each query opens new connections to the Sentinels. Queries are rare, and a connection that stays open would have to
-// be monitored.
+// Each query opens new connections to the Sentinels. Queries are rare, and a connection that stays open would
+// have to be monitored.
 #include "lock/net/redis/sentinel_query.h"
 
 #include <algorithm>

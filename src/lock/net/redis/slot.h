@@ -1,4 +1,5 @@
-// One hash slot of a Redis Cluster as a node: what its connection and its link need beyond those of a plain server.
+// One hash slot of a Redis Cluster as a node: what its connection and its link need beyond those of a plain
+// server.
 #pragma once
 
 #include <cstdint>

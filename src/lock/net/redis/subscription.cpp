@@ -1,5 +1,5 @@
-// HELLO asks the server for RESP3, and SUBSCRIBE is sent only after the reply. A server without RESP3 would accept
-// SUBSCRIBE, and then refuse all other requests on this connection.
+// HELLO asks the server for RESP3, and SUBSCRIBE is sent only after the reply. A server without RESP3 would
+// accept SUBSCRIBE, and then refuse all other requests on this connection.
 #include "lock/net/redis/subscription.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// The subscription to a Redis node's hand-over messages. The node sends such a message when it gives a released
-// lock to a waiting client.
+// The subscription to a Redis node's hand-over messages. The node sends such a message when it gives a
+// released lock to a waiting client.
 //
 // When a caller first waits for a lock, the connection to each node subscribes to the client's channel.
 // Before that, it switches to RESP3, the protocol of Redis 6, which can carry replies and messages on one
@@ -56,8 +56,8 @@ class Subscription {
   // Call this when the node sent an unsolicited push message. Returns false if the message is invalid, or if
   // the node has sent too many. The connection must then end.
   bool on_push(const redis::Value& value);
-  // Call this at the end of each loop iteration. If the node has refused the subscription, this asks again after a
-  // while, since the user's permissions may have changed.
+  // Call this at the end of each loop iteration. If the node has refused the subscription, this asks again
+  // after a while, since the user's permissions may have changed.
   void end_iteration();
 
  private:

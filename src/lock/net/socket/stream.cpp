@@ -1,5 +1,5 @@
-// Any callback may close the stream. It can connect again only in a later event of the loop, so after a callback,
-// is_connected_ tells whether to go on.
+// Any callback may close the stream. It can connect again only in a later event of the loop, so after a
+// callback, is_connected_ tells whether to go on.
 #include "lock/net/socket/stream.h"
 
 #include <sys/un.h>
@@ -32,7 +32,8 @@ void empty(std::string& buffer) {
   }
 }
 
-// Returns the address of the URL's socket, or that of `host` if this is an IP address. Then no look-up is needed.
+// Returns the address of the URL's socket, or that of `host` if this is an IP address. Then no look-up is
+// needed.
 std::optional<sockaddr_storage> known_address(const NodeUrl& url, const std::string& host) {
   sockaddr_storage address{};
   if (url.transport == NodeUrl::Transport::unix_socket) {
@@ -167,8 +168,8 @@ void Stream::on_plain(std::string_view bytes) {
   events_.received();
 }
 
-// `wire` is a part of the read buffer. Tls::feed() copies these encrypted bytes first. So the decrypted bytes can
-// overwrite them.
+// `wire` is a part of the read buffer. Tls::feed() copies these encrypted bytes first. So the decrypted bytes
+// can overwrite them.
 void Stream::on_wire(std::string_view wire) {
   tls_->feed(wire);
   if (is_securing()) {

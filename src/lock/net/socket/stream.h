@@ -1,9 +1,9 @@
-// A connection to a Redis server or Sentinel, from its name to its replies. A Stream looks the name up without blocking
-// the loop, connects, performs the TLS handshake, sends bytes and decodes what arrives. It can be opened again after it
-// has closed.
+// A connection to a Redis server or Sentinel, from its name to its replies. A Stream looks the name up
+// without blocking the loop, connects, performs the TLS handshake, sends bytes and decodes what arrives. It
+// can be opened again after it has closed.
 //
-// A name's addresses are tried one after the other. Each gets an equal share of the time left, so that one that drops
-// packets does not use up the time of the others.
+// A name's addresses are tried one after the other. Each gets an equal share of the time left, so that one
+// that drops packets does not use up the time of the others.
 //
 // It uses uv_poll_t rather than uv_tcp_t and uv_pipe_t, since those write without MSG_NOSIGNAL. A server that
 // closes at the wrong moment would then end the whole process with SIGPIPE. A library cannot demand that the
@@ -64,7 +64,8 @@ class Stream {
     std::function<void()> moved;     // deadline() may have become earlier
     std::function<void()> opened;    // connected, and through the TLS handshake: write() may be called
     std::function<void()> received;  // call next() until it has no more replies
-    // The stream has closed itself, after delivering all that had arrived. May be called before open() returns.
+    // The stream has closed itself, after delivering all that had arrived. May be called before open()
+    // returns.
     std::function<void(const StreamError&)> failed;
     std::function<void()> drained{};  // busy() has become false; may be empty
   };
@@ -73,13 +74,14 @@ class Stream {
   Stream(const Stream&) = delete;
   Stream& operator=(const Stream&) = delete;
 
-  // Begins to connect. The server must accept the connection by `limit`, a time of transport_clock(). From then on,
-  // deadline() is `limit`, but at least `min_handshake` later.
+  // Begins to connect. The server must accept the connection by `limit`, a time of transport_clock(). From
+  // then on, deadline() is `limit`, but at least `min_handshake` later.
   void open(const NodeUrl& server, core::Micros limit, core::Micros min_handshake = {});
   void close();
   [[nodiscard]] bool is_open() const { return lookup_ || socket_; }
   [[nodiscard]] bool is_connected() const { return is_connected_; }
-  // Until its own handshake is over, the owner must call expire() at deadline(). That tries the next address, or fails.
+  // Until its own handshake is over, the owner must call expire() at deadline(). That tries the next address,
+  // or fails.
   [[nodiscard]] core::Micros deadline() const { return deadline_; }
   void expire(core::Micros now);
 
@@ -91,8 +93,8 @@ class Stream {
   // sent. Do not call write() while busy() is true.
   void write(std::string& out);
   [[nodiscard]] bool busy() const { return !rest_.empty(); }
-  // After a failed write, the unsent bytes are dropped, but the stream continues to read: the server may have sent a
-  // message before it closed the connection. To stop waiting for that, call stop_reading().
+  // After a failed write, the unsent bytes are dropped, but the stream continues to read: the server may have
+  // sent a message before it closed the connection. To stop waiting for that, call stop_reading().
   [[nodiscard]] bool has_write_failed() const { return write_error_ != 0; }
   void stop_reading() { on_ended(write_error_); }
   // Call this before close() so that the server does not execute old requests late.

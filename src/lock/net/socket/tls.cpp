@@ -1,5 +1,5 @@
-// OpenSSL keeps one error queue per thread, and the application may use OpenSSL as well. So the queue is emptied
-// before each call whose result matters: neither side must read the other's errors.
+// OpenSSL keeps one error queue per thread, and the application may use OpenSSL as well. So the queue is
+// emptied before each call whose result matters: neither side must read the other's errors.
 #include "lock/net/socket/tls.h"
 
 #include <arpa/inet.h>

@@ -1,5 +1,5 @@
-// A file counts as changed if its inode, size or time differ. This also detects a symbolic link that now points to
-// another file, which is how orchestrators replace files.
+// A file counts as changed if its inode, size or time differ. This also detects a symbolic link that now
+// points to another file, which is how orchestrators replace files.
 //
 // If the certificate is replaced before its key, an attempt to connect in between fails. The next attempt
 // reads both new files.
@@ -34,8 +34,8 @@ constexpr const char* kCaBundles[] = {
     "/etc/ssl/ca-bundle.pem",                             // SUSE
     "/etc/ssl/cert.pem"};
 
-// A statically linked OpenSSL knows only the paths of the distribution that built it. If those do not exist, and the
-// environment names no others, this falls back to the bundle of the running system.
+// A statically linked OpenSSL knows only the paths of the distribution that built it. If those do not exist,
+// and the environment names no others, this falls back to the bundle of the running system.
 bool load_system_cas(SSL_CTX* context) {
   const auto exists = [](const char* path) { return ::access(path, F_OK) == 0; };
   const bool configured = std::getenv(X509_get_default_cert_file_env()) != nullptr ||
@@ -46,8 +46,8 @@ bool load_system_cas(SSL_CTX* context) {
   return SSL_CTX_set_default_verify_paths(context) == 1;
 }
 
-// A copy of OpenSSL inside the application overrides ours. With another major version, which the top four bits hold,
-// objects would pass between two incompatible libraries.
+// A copy of OpenSSL inside the application overrides ours. With another major version, which the top four
+// bits hold, objects would pass between two incompatible libraries.
 bool has_compatible_openssl() {
   return OpenSSL_version_num() >> 28 == static_cast<unsigned long>(OPENSSL_VERSION_NUMBER) >> 28;
 }

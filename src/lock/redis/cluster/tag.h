@@ -1,5 +1,5 @@
-// The hash tag of a node. If the node is a slot of a Redis Cluster, each of its keys and channels begins with {tag}. Other
-// nodes have the empty tag. Every function that encodes a key takes the node's tag.
+// The hash tag of a node. If the node is a slot of a Redis Cluster, each of its keys and channels begins with
+// {tag}. Other nodes have the empty tag. Every function that encodes a key takes the node's tag.
 #pragma once
 
 #include <string>

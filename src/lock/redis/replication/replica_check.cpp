@@ -25,7 +25,8 @@ void ReplicaCheck::on_info(std::string_view server, std::string_view replication
   if (layout.replicas > 0 && scripts_ignore_replicas(info_field(server, "redis_version")))
     return warn(kOldScriptsProblem, kOldScriptsRemedy);
   if (split_brain(layout) != SplitBrain::unknown) return report(layout);
-  // CONFIG is the last resort: most users lack the permission, and each denial appears in the server's ACL log.
+  // CONFIG is the last resort: most users lack the permission, and each denial appears in the server's ACL
+  // log.
   std::string resp;
   append_command(resp, {"CONFIG", "GET", "min-replicas-to-write"});
   events_.ask(resp, 1, [this, layout](const std::vector<Value>* replies) mutable {

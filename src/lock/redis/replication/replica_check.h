@@ -1,5 +1,5 @@
-// Warns, once, if a node's replica settings allow split brain (replica_layout.h). No call waits for this check, and it
-// sends nothing to a node without replicas. It does no I/O itself.
+// Warns, once, if a node's replica settings allow split brain (replica_layout.h). No call waits for this
+// check, and it sends nothing to a node without replicas. It does no I/O itself.
 #pragma once
 
 #include <cstdint>

@@ -35,8 +35,8 @@ std::vector<ReplicationLink> replication_links(std::string_view replication) {
   }
 }
 
-// A replica that reconnects is listed twice until its old link times out. Several live links from one address are
-// different replicas behind a proxy.
+// A replica that reconnects is listed twice until its old link times out. Several live links from one address
+// are different replicas behind a proxy.
 std::vector<std::string> distinct_replicas(std::vector<ReplicationLink> links) {
   std::stable_partition(links.begin(), links.end(), [](const ReplicationLink& link) { return link.is_live; });
   std::vector<std::string> addresses;
@@ -59,7 +59,8 @@ ReplicaLayout read_replica_layout(std::string_view replication) {
   layout.replicas = links.empty()  // a managed service may hide the addresses
                         ? parse_number<std::uint16_t>(info_field(replication, "connected_slaves")).value_or(0)
                         : static_cast<int>(distinct_replicas(links).size());
-  // The server omits this field if min-replicas-to-write or min-replicas-max-lag is 0, which disables the minimum.
+  // The server omits this field if min-replicas-to-write or min-replicas-max-lag is 0, which disables the
+  // minimum.
   if (info_field(replication, "min_slaves_good_slaves").empty()) layout.min_replicas = 0;
   return layout;
 }

@@ -1,7 +1,7 @@
 // Decides whether a failover can leave a node with two masters that both accept writes (split brain).
 //
-// A master with min-replicas-to-write W needs a group of W + 1 servers. A master and its R replicas can split into two
-// such groups unless 2 (W + 1) > R + 1, that is, unless W is at least R / 2, rounded up.
+// A master with min-replicas-to-write W needs a group of W + 1 servers. A master and its R replicas can split
+// into two such groups unless 2 (W + 1) > R + 1, that is, unless W is at least R / 2, rounded up.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,8 @@ constexpr int required_replicas(int replicas) {
 }
 SplitBrain split_brain(const ReplicaLayout& layout);
 
-// `replication` is the reply to INFO replication, which shows whether a minimum is in effect, but not its value.
+// `replication` is the reply to INFO replication, which shows whether a minimum is in effect, but not its
+// value.
 ReplicaLayout read_replica_layout(std::string_view replication);
 // Returns "host:port" for each connected replica that this reply lists.
 std::vector<std::string> replica_addresses(std::string_view replication);

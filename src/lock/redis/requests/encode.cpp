@@ -1,4 +1,5 @@
-// Encodes each kind of request. interpret.cpp reads the replies. Each script's first lines describe its arguments.
+// Encodes each kind of request. interpret.cpp reads the replies. Each script's first lines describe its
+// arguments.
 #include <atomic>
 #include <variant>
 
@@ -27,8 +28,8 @@ void append(const core::CountRequest& request, const Target& to) {
                         Digits(request.max_ttl));
 }
 
-// SET NX PX takes a free lock. If the client wants a fencing token, count.lua follows. If it wants to know when another
-// holder's key expires, PTTL follows.
+// SET NX PX takes a free lock. If the client wants a fencing token, count.lua follows. If it wants to know
+// when another holder's key expires, PTTL follows.
 void append(const core::AcquireRequest& request, const Target& to) {
   append_arguments(to.out, std::string_view("SET"), to.key(), TokenDigits(request.token),
                    std::string_view("NX"), std::string_view("PX"), Digits(request.ttl));
@@ -149,8 +150,8 @@ core::CountRequest count_alone(const core::AcquireRequest& acquire) {
   return {acquire.token, acquire.proposal, acquire.max_ttl};
 }
 
-// A client usually sends the same request to every node. So its bytes are made once, and copied for the other nodes. Each
-// slot of a cluster needs other bytes.
+// A client usually sends the same request to every node. So its bytes are made once, and copied for the other
+// nodes. Each slot of a cluster needs other bytes.
 void Encoder::append(const core::Request& request, std::string_view key, bool full_script, std::string& out,
                      const Tag& tag) {
   const auto encode_into = [&](std::string& bytes) {

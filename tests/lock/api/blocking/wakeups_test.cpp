@@ -1,5 +1,5 @@
-// Threads sleep until their calls are answered. No wake-up is lost, whichever thread comes first, and threads that
-// share a seat each wait for their own answer.
+// Threads sleep until their calls are answered. No wake-up is lost, whichever thread comes first, and threads
+// that share a seat each wait for their own answer.
 #include "lock/api/blocking/wakeups.h"
 
 #include <gtest/gtest.h>
@@ -24,8 +24,8 @@ TEST(Wakeups, AnAnswerThatIsNotedBeforeTheWaitEndsIt) {
   wakeups.wait(question.answered);
 }
 
-// The asking threads see what was written before the answer was noted. They destroy their questions at once, as a
-// blocking call does, whose question is on the stack.
+// The asking threads see what was written before the answer was noted. They destroy their questions at once,
+// as a blocking call does, whose question is on the stack.
 TEST(Wakeups, ManyThreadsEachGetTheirOwnAnswer) {
   constexpr int kThreads = 40;  // more than a group has seats
   constexpr int kEach = 2000;

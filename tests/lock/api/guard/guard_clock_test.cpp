@@ -61,7 +61,8 @@ TEST_F(GuardClockTest, AWaiterCutsTheKeysOfAnAbandonedLock) {
   EXPECT_TRUE(next) << next.error().message();
 }
 
-// The nodes are like promoted replicas whose clocks are an hour behind. The other permit has a holder that lives.
+// The nodes are like promoted replicas whose clocks are an hour behind. The other permit has a holder that
+// lives.
 TEST_F(GuardClockTest, AWaiterCutsADeadPermitAlongsideALiveOne) {  // L5
   auto locks = manager(options());
   wait_until_ready(locks);
@@ -89,7 +90,8 @@ TEST_F(GuardClockTest, AllClocksSteppedAlikeEndOurLeases) {
   EXPECT_TRUE(again) << again.error().message();
 }
 
-// Both leases are lost at once, and their keys are removed. The first callback runs before the other holder is told.
+// Both leases are lost at once, and their keys are removed. The first callback runs before the other holder
+// is told.
 TEST_F(GuardClockTest, ALeaseThatIsJustBeingLostIsDetachedWithoutValidity) {  // S1
   auto locks = manager(options());
   wait_until_ready(locks);

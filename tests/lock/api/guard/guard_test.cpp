@@ -1,5 +1,6 @@
-// The guard on real servers (rules S1 and S7 of docs/internals/protocol.md). Whatever makes nodes forget a held lock,
-// nobody else gets it before the holder's validity ends. A node that forgets nothing keeps its vote.
+// The guard on real servers (rules S1 and S7 of docs/internals/protocol.md). Whatever makes nodes forget a
+// held lock, nobody else gets it before the holder's validity ends. A node that forgets nothing keeps its
+// vote.
 #include <algorithm>
 
 #include "redlock/admin.h"
@@ -182,7 +183,8 @@ TEST_F(GuardTest, OtherDeploymentSettingsAreRefusedAndNamed) {
   EXPECT_THAT(refused.error().message(), HasSubstr("max_ttl 5s, deployment shop"));
 }
 
-// Two addresses of one server must not count as two nodes, with or without the guard. Here the rest is no majority.
+// Two addresses of one server must not count as two nodes, with or without the guard. Here the rest is no
+// majority.
 TEST_F(GuardTest, TheSameServerTwiceIsRefused) {
   for (const bool guard : {true, false}) {
     auto twice = options(guard);

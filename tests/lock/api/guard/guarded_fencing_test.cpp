@@ -1,5 +1,5 @@
-// Fencing tokens with the guard, on real servers (rules S5 and S7 of docs/internals/protocol.md). The guard checks
-// every round of requests for a lease with a fencing token. Tokens still grow after nodes lost their
+// Fencing tokens with the guard, on real servers (rules S5 and S7 of docs/internals/protocol.md). The guard
+// checks every round of requests for a lease with a fencing token. Tokens still grow after nodes lost their
 // counters.
 #include <algorithm>
 #include <cstdint>

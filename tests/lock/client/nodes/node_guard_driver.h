@@ -1,4 +1,5 @@
-// A NodeGuard by itself, with three nodes whose reports a test can change, and a host that records what it is asked.
+// A NodeGuard by itself, with three nodes whose reports a test can change, and a host that records what it is
+// asked.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -1,6 +1,7 @@
-// One attempt to get a lock, which is one request to each node (docs/internals/protocol.md, "Acquire", steps 1 to 3).
-// The tests try every order of all answers of up to five nodes, and clocks that disagree. The quorum is q. T0
-// is the time before the first request. Tags such as `// S2` name rules of docs/internals/protocol.md.
+// One attempt to get a lock, which is one request to each node (docs/internals/protocol.md, "Acquire", steps
+// 1 to 3). The tests try every order of all answers of up to five nodes, and clocks that disagree. The quorum
+// is q. T0 is the time before the first request. Tags such as `// S2` name rules of
+// docs/internals/protocol.md.
 #include "lock/core/acquire/attempt.h"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
-// Which votes of an attempt count together: those for one share (rule S10 in docs/internals/protocol.md), and those that
-// have stored the fencing token (S5).
+// Which votes of an attempt count together: those for one share (rule S10 in docs/internals/protocol.md), and
+// those that have stored the fencing token (S5).
 #include "lock/core/acquire/attempt.h"
 #include "tests/lock/core/shorthand.h"
 

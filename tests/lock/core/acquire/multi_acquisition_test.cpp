@@ -1,6 +1,6 @@
-// One call for the locks of several names (docs/internals/protocol.md, "Several names at once"). The tests check when
-// it tries, waits, keeps a lock and gives one up, as in the table in multi_acquisition.h. Tags such as `//
-// L6` name rules of docs/internals/protocol.md.
+// One call for the locks of several names (docs/internals/protocol.md, "Several names at once"). The tests
+// check when it tries, waits, keeps a lock and gives one up, as in the table in multi_acquisition.h. Tags
+// such as `// L6` name rules of docs/internals/protocol.md.
 #include "lock/core/acquire/multi_acquisition.h"
 
 #include <gtest/gtest.h>

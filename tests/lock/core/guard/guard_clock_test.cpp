@@ -149,7 +149,8 @@ TEST(ClockWatch, TwoNodesMayDriftWhileTheClientIsTooBusyToReadAReply) {  // I2
 class GuardClockRate : public GuardTest {
  protected:
   void SetUp() override { all_ready(); }
-  // Takes a lock every 100 ms for 5 s. In each step, `drift` moves the clocks. Returns the nodes that always voted.
+  // Takes a lock every 100 ms for 5 s. In each step, `drift` moves the clocks. Returns the nodes that always
+  // voted.
   template <class Drift>
   NodeSet work(Drift&& drift) {
     NodeSet voted = NodeSet::first(5);

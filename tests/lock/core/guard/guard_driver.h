@@ -179,7 +179,8 @@ class GuardTest : public testing::Test {
     for (int i = 0; i < 5; ++i) ASSERT_EQ(check(i), kCounts) << i;
     ASSERT_TRUE(commands.empty());
   }
-  // Like all_ready(), but forgets what has happened so far. Each node is like `model`, and was verified just now.
+  // Like all_ready(), but forgets what has happened so far. Each node is like `model`, and was verified just
+  // now.
   void start_over(const FakeNode& model = {}) {
     guard = Guard(guard.setup());
     commands.clear();

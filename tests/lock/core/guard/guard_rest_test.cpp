@@ -1,5 +1,5 @@
-// A guard whose client is not in use. It reads the nodes' clocks now and then, and verifies no node. The client's next
-// votes bring a verification. Tags such as `// S7` name rules of docs/internals/protocol.md.
+// A guard whose client is not in use. It reads the nodes' clocks now and then, and verifies no node. The
+// client's next votes bring a verification. Tags such as `// S7` name rules of docs/internals/protocol.md.
 #include "tests/lock/core/guard/guard_driver.h"
 
 namespace redlock::core::test {

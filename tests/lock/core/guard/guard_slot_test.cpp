@@ -1,4 +1,5 @@
-// The guard of a node that is a slot of a cluster. Tags such as `// C3` name rules of docs/internals/cluster.md.
+// The guard of a node that is a slot of a cluster. Tags such as `// C3` name rules of
+// docs/internals/cluster.md.
 #include "tests/lock/core/guard/guard_driver.h"
 
 namespace redlock::core::test {

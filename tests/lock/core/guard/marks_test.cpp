@@ -1,5 +1,5 @@
-// What one node with a wrong mark means for the others (marks.h), and what the operator's commands must respect
-// (settings_change.h). Tags such as `// I4` name rules of docs/internals/protocol.md.
+// What one node with a wrong mark means for the others (marks.h), and what the operator's commands must
+// respect (settings_change.h). Tags such as `// I4` name rules of docs/internals/protocol.md.
 #include "lock/core/guard/marks.h"
 
 #include "admin/rules/settings_change.h"

@@ -1,5 +1,5 @@
-// How one node is exchanged for another while clients use their lists (rule S11 in docs/internals/protocol.md). At no time may more
-// servers vote than there are nodes.
+// How one node is exchanged for another while clients use their lists (rule S11 in
+// docs/internals/protocol.md). At no time may more servers vote than there are nodes.
 #include "tests/lock/core/guard/voters_driver.h"
 #include "tests/support/mentions.h"
 
@@ -90,7 +90,8 @@ TEST_F(ReplacementTest, AFurtherNameIsOfOneNodeOnly) {
   }
 }
 
-// A client whose names are all new trusts servers without a list. So it must add its names although one node has left.
+// A client whose names are all new trusts servers without a list. So it must add its names although one node
+// has left.
 TEST_F(ReplacementTest, AReplacedNodeThatWasEmptiedDoesNotVoteUnderAnotherName) {
   verify(right);
   for (const bool waited : {false, false, true, true}) step("e", "x", waited);

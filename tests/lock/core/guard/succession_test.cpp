@@ -1,4 +1,5 @@
-// When no other server can vote in a node's place (S12, C6), and when a slot's owner keeps voting under a new epoch (C7).
+// When no other server can vote in a node's place (S12, C6), and when a slot's owner keeps voting under a new
+// epoch (C7).
 #include "lock/core/guard/succession.h"
 
 #include "tests/lock/core/shorthand.h"

@@ -1,5 +1,5 @@
-// What a client concludes from single copies of the list of nodes, and exactly what it writes back (rules S11 and S12 in
-// docs/internals/protocol.md). voters_test.cpp has whole deployments.
+// What a client concludes from single copies of the list of nodes, and exactly what it writes back (rules S11
+// and S12 in docs/internals/protocol.md). voters_test.cpp has whole deployments.
 #include "lock/core/guard/voters.h"
 #include "tests/lock/core/shorthand.h"
 

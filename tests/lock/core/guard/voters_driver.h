@@ -38,7 +38,8 @@ class VotersTest : public testing::Test {
     start(name);
     servers[name].text.clear();
   }
-  // The client reads these of its nodes, or all, and writes until nothing is left to do. Returns the number of writes.
+  // The client reads these of its nodes, or all, and writes until nothing is left to do. Returns the number
+  // of writes.
   int verify(Client& client, const std::vector<std::string>& who = {}) {
     int writes = 0;
     for (bool again = true; again;) {

@@ -1,5 +1,5 @@
-// Which servers a client lets vote, and how a list of nodes spreads (rule S11 in docs/internals/protocol.md). Clients with other
-// lists and restarts must never let more servers vote than there are nodes.
+// Which servers a client lets vote, and how a list of nodes spreads (rule S11 in docs/internals/protocol.md).
+// Clients with other lists and restarts must never let more servers vote than there are nodes.
 #include "tests/lock/core/guard/voters_driver.h"
 
 namespace redlock::core {
@@ -157,7 +157,8 @@ TEST_F(VotersTest, AClientWithNewNamesLocksNobodyOut) {
   EXPECT_EQ(unlisted(other), "");
 }
 
-// While no name of a client is on the list, it trusts older copies. So it must not add only some of its names.
+// While no name of a client is on the list, it trusts older copies. So it must not add only some of its
+// names.
 TEST_F(VotersTest, AClientAddsAllItsNewNamesOrNone) {
   verify(right);
   const std::vector<std::string> nodes = {"a", "b", "c", "d", "e"};

@@ -1,6 +1,6 @@
-// One round of requests that extend a lease (docs/internals/protocol.md, "Hold"). The lease gets a new end only if a
-// majority grants it before the old end. A round never shortens a lease and never revives one. Tags such as
-// `// S3` name rules of docs/internals/protocol.md.
+// One round of requests that extend a lease (docs/internals/protocol.md, "Hold"). The lease gets a new end
+// only if a majority grants it before the old end. A round never shortens a lease and never revives one. Tags
+// such as `// S3` name rules of docs/internals/protocol.md.
 #include "lock/core/lease/extend.h"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
-// A lease by itself: which votes it remembers for renewal (rule S12 in docs/internals/protocol.md), and its exact
-// deadlines. tests/lock/core/session covers the way from a call to its lease.
+// A lease by itself: which votes it remembers for renewal (rule S12 in docs/internals/protocol.md), and its
+// exact deadlines. tests/lock/core/session covers the way from a call to its lease.
 #include "lock/core/lease/held_lease.h"
 
 #include "tests/lock/core/shorthand.h"

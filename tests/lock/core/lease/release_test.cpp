@@ -1,6 +1,6 @@
-// Releases, and the removal of keys after a failed attempt (docs/internals/protocol.md, "Acquire", step 4, and "Hold").
-// The caller gets a result after q answers, where q is the quorum. The removal goes on until no node can have
-// a key of the token. Tags such as `// L3` name rules of docs/internals/protocol.md.
+// Releases, and the removal of keys after a failed attempt (docs/internals/protocol.md, "Acquire", step 4,
+// and "Hold"). The caller gets a result after q answers, where q is the quorum. The removal goes on until no
+// node can have a key of the token. Tags such as `// L3` name rules of docs/internals/protocol.md.
 #include "lock/core/lease/release.h"
 
 #include <gtest/gtest.h>
@@ -192,7 +192,8 @@ TEST_F(ReleaseTest, AfterABrokenConnectionItRepeatsUntilTheKeyHasExpired) {
   }
 }
 
-// The process stops before it reads the answer. Meanwhile, the node executes the old request, and sets the key.
+// The process stops before it reads the answer. Meanwhile, the node executes the old request, and sets the
+// key.
 TEST_F(ReleaseTest, AnAnswerThatIsReadLateDoesNotEndTheRemoval) {
   begin(1, HandOver::not_queued, write_set_of(1, {test::disconnected()}));
   test::take(out);

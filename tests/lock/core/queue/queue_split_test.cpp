@@ -1,6 +1,6 @@
 // The nodes gave the keys of one lock to different waiting clients, so that nobody has a majority. The tests
-// check who keeps its keys and who gives them back (docs/internals/waiting.md, "When votes are split"). Tags such as
-// `// L5` name rules of docs/internals/protocol.md.
+// check who keeps its keys and who gives them back (docs/internals/waiting.md, "When votes are split"). Tags
+// such as `// L5` name rules of docs/internals/protocol.md.
 #include "lock/core/queue/queue_wait.h"
 
 #include <gtest/gtest.h>

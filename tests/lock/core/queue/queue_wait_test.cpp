@@ -1,6 +1,6 @@
-// One client's wait in the queue (docs/internals/waiting.md): which votes count, for how long, and when the next
-// heartbeat is due. A heartbeat is a request to all nodes that keeps the client in the queue. T0 is the time
-// before it was sent. Tags such as `// S2` name rules of docs/internals/protocol.md.
+// One client's wait in the queue (docs/internals/waiting.md): which votes count, for how long, and when the
+// next heartbeat is due. A heartbeat is a request to all nodes that keeps the client in the queue. T0 is the
+// time before it was sent. Tags such as `// S2` name rules of docs/internals/protocol.md.
 #include "lock/core/queue/queue_wait.h"
 
 #include <gtest/gtest.h>

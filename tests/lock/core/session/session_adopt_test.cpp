@@ -1,6 +1,6 @@
-// A client adopts a lease that another process detached (docs/internals/protocol.md, "Hold"). It sends one round of
-// requests, and needs the votes of a majority. T0 is the time before that round. Tags such as `// S2` name
-// rules of docs/internals/protocol.md.
+// A client adopts a lease that another process detached (docs/internals/protocol.md, "Hold"). It sends one
+// round of requests, and needs the votes of a majority. T0 is the time before that round. Tags such as `//
+// S2` name rules of docs/internals/protocol.md.
 #include <gtest/gtest.h>
 
 #include "tests/lock/core/session/session_driver.h"

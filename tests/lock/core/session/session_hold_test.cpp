@@ -1,5 +1,5 @@
-// A lease from its grant to its end (docs/internals/protocol.md, "Hold"): the watchdog, extensions by the caller, loss,
-// `max_hold` and release. Tags such as `// S2` name rules of docs/internals/protocol.md.
+// A lease from its grant to its end (docs/internals/protocol.md, "Hold"): the watchdog, extensions by the
+// caller, loss, `max_hold` and release. Tags such as `// S2` name rules of docs/internals/protocol.md.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,5 +1,6 @@
 // A core::Session in the wait queue: how it enters, wins, gives keys back and ends. A session is one call for
-// a lock, and each of its attempts has a new token. Tags such as `// L5` name rules of docs/internals/protocol.md.
+// a lock, and each of its attempts has a new token. Tags such as `// L5` name rules of
+// docs/internals/protocol.md.
 #include <gtest/gtest.h>
 
 #include "tests/lock/core/session/session_driver.h"
@@ -92,8 +93,8 @@ TEST(SessionQueue, ACallThatStartsInTheQueueBlamesTheNodesOnlyIfTheyFail) {
   EXPECT_EQ(driver.session.last_error(), ErrorCode::no_quorum);
 }
 
-// With `outage_timeout`, as in Mutex::lock(), a call waits for other holders without limit. But it fails soon if
-// the nodes fail.
+// With `outage_timeout`, as in Mutex::lock(), a call waits for other holders without limit. But it fails soon
+// if the nodes fail.
 TEST(SessionQueue, APatientCallKeepsItsPlaceWhileOthersHoldTheLock) {
   Session::Setup patient = setup();
   patient.outage_timeout = 2s;

@@ -1,5 +1,6 @@
-// One call for a lock, from its start to the lease (docs/internals/protocol.md, "Acquire", steps 4 and 5): attempts,
-// retries, the deadline and cancelling. Tags such as `// S2` name rules of docs/internals/protocol.md.
+// One call for a lock, from its start to the lease (docs/internals/protocol.md, "Acquire", steps 4 and 5):
+// attempts, retries, the deadline and cancelling. Tags such as `// S2` name rules of
+// docs/internals/protocol.md.
 #include "lock/core/session.h"
 
 #include <gtest/gtest.h>

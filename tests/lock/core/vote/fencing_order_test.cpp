@@ -120,7 +120,8 @@ TEST(FencingOrder, TokensGrowForAllQuorumsAndLostCounters) {
   EXPECT_GT(five.granted(), 0.9);
 }
 
-// The bounds that docs/concepts/fencing.md states. Without counters, only the settling time makes up for the step.
+// The bounds that docs/concepts/fencing.md states. Without counters, only the settling time makes up for the
+// step.
 TEST(FencingOrder, ToleranceForClocksSetBackDuringDataLoss) {
   constexpr Fencing kNow = 10000000;
   const auto grows = [](Fencing first_ahead, Fencing second_ahead, Fencing set_back) {

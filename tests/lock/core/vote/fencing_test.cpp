@@ -1,6 +1,7 @@
-// How an attempt to get a lock chooses its fencing token (docs/internals/protocol.md, "Fencing tokens"). Each node that
-// grants the lock returns the value of its counter. The token is the q-th smallest of these values, where q
-// is the quorum. If fewer than q nodes have stored at least the token, a second round raises their counters.
+// How an attempt to get a lock chooses its fencing token (docs/internals/protocol.md, "Fencing tokens"). Each
+// node that grants the lock returns the value of its counter. The token is the q-th smallest of these values,
+// where q is the quorum. If fewer than q nodes have stored at least the token, a second round raises their
+// counters.
 #include "lock/core/vote/fencing.h"
 
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // The quorum is a majority of the configured nodes. A round, which is one request to each node, is decided as
-// early as its votes allow. These are rules S6 and L1 of docs/internals/protocol.md, checked for every combination of
-// answers of up to seven nodes.
+// early as its votes allow. These are rules S6 and L1 of docs/internals/protocol.md, checked for every
+// combination of answers of up to seven nodes.
 #include "lock/core/vote/quorum.h"
 
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
-// Checks the permissions that docs/operate/acl.md recommends for clients (ACL rules). They must suffice: a client
-// with only these permissions uses all functions, and the servers log no denial. They must grant nothing
-// superfluous: the client uses each granted command.
+// Checks the permissions that docs/operate/acl.md recommends for clients (ACL rules). They must suffice: a
+// client with only these permissions uses all functions, and the servers log no denial. They must grant
+// nothing superfluous: the client uses each granted command.
 #include <gtest/gtest.h>
 #include <hiredis/hiredis.h>
 

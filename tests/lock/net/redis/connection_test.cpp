@@ -158,8 +158,8 @@ TEST(Connection, SelectsItsDatabase) {
   EXPECT_THAT(beyond.replies[0].text, HasSubstr("DB index"));
 }
 
-// A timer fires in the loop iteration that reads the end of the connection. So the next attempt begins at once, and
-// fails before that iteration ends.
+// A timer fires in the loop iteration that reads the end of the connection. So the next attempt begins at
+// once, and fails before that iteration ends.
 TEST(Connection, TellsThatItIsDownAlthoughTheNextAttemptFailedAlready) {
   RedisServer server(volatile_server());
   Transport transport(unix_url(server.directory() + "/socket"));

@@ -143,8 +143,8 @@ TEST(SilentConnection, IsKeptWhileTheServerHangs) {
 // received, and replies on the same connection. So the client must keep the connection.
 TEST(SilentConnectionTimed, IsKeptWhileTheServerPausesItsClients) {
   for (const char* mode : {"", "WRITE"}) {
-    // The client tests the server with a second connection. If the server answers there and then stalls, the client
-    // rightly replaces the first one.
+    // The client tests the server with a second connection. If the server answers there and then stalls, the
+    // client rightly replaces the first one.
     const auto kept = in_time(250ms, [&] {
       RedisServer server({.durable = false, .password = {}, .settings = {}});
       auto options = quick();

@@ -257,7 +257,8 @@ TEST_F(TlsTest, AServerWithTooManyClientsIsReportedAsSuch) {
   EXPECT_TRUE(mentions(text, {"maxclients"}));
   EXPECT_THAT(text, Not(HasSubstr("redis://")));
   // Some servers report that they have too many clients in clear text, before any handshake. The text may
-  // arrive in pieces. Then the server does not close: its kernel would drop the pieces that it has not sent yet.
+  // arrive in pieces. Then the server does not close: its kernel would drop the pieces that it has not sent
+  // yet.
   // Exact text: Redis's own error is passed on unchanged.
   for (const bool byte_by_byte : {false, true}) {
     FakeServer full({.greeting = {.bytes = "-ERR max number of clients reached\r\n",

@@ -1,5 +1,5 @@
-// The guard's scripts on a real server. repair.lua marks a node and makes it settle. trim.lua shortens the TTL
-// of a key that would live too long.
+// The guard's scripts on a real server. repair.lua marks a node and makes it settle. trim.lua shortens the
+// TTL of a key that would live too long.
 #include <gtest/gtest.h>
 
 #include "agent/storage/core/value.h"

@@ -1,4 +1,5 @@
-// Lets scripts/lua-conditions run these tests with its own copies of the scripts, so that the library needs no switch.
+// Lets scripts/lua-conditions run these tests with its own copies of the scripts, so that the library needs
+// no switch.
 #include <gtest/gtest.h>
 #include <openssl/sha.h>
 

@@ -8,7 +8,8 @@
 
 namespace redlock::redis::notation {
 
-// The server's clock when a transcript begins. It is at no whole second or millisecond, so that rounding shows.
+// The server's clock when a transcript begins. It is at no whole second or millisecond, so that rounding
+// shows.
 inline constexpr core::Micros kStart{1'800'000'000'250'600};
 
 // Splits a line at spaces outside of double quotes.

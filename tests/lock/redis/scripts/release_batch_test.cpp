@@ -1,4 +1,5 @@
-// Batched releases, from the pipeline to a real server and back. A batch must behave like its releases one by one.
+// Batched releases, from the pipeline to a real server and back. A batch must behave like its releases one by
+// one.
 #include "lock/redis/release_batch.h"
 
 #include <map>

@@ -1,4 +1,5 @@
-// What the scripts do on a real server that settles or may evict keys: receipts, hand-overs, and the settling time.
+// What the scripts do on a real server that settles or may evict keys: receipts, hand-overs, and the settling
+// time.
 #include <thread>
 
 #include "lock/redis/guard_wire.h"

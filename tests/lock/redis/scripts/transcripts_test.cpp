@@ -1,5 +1,6 @@
-// Replays transcripts/*.txt on a real server whose clock stands still. So every reply, stored byte and TTL is compared
-// exactly, also at the very millisecond in which something expires. transcripts/README.md describes the format.
+// Replays transcripts/*.txt on a real server whose clock stands still. So every reply, stored byte and TTL is
+// compared exactly, also at the very millisecond in which something expires. transcripts/README.md describes
+// the format.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// The scripts value_*.lua on a real server must do what src/databases/record does, which the simulator and the databases use.
+// The scripts value_*.lua on a real server must do what src/databases/record does, which the simulator and
+// the databases use.
 #include <array>
 #include <map>
 #include <random>

@@ -80,8 +80,9 @@ void check_availability(AgentHistory& history, std::vector<std::string>& violati
   }
 }
 
-// After the loss, earlier grants are sure only for as long as the guard covers them. A value that some node still has
-// may be back, as if its holder had taken the lock once more. Returns whether a grant was cut short.
+// After the loss, earlier grants are sure only for as long as the guard covers them. A value that some node
+// still has may be back, as if its holder had taken the lock once more. Returns whether a grant was cut
+// short.
 bool excuse_data_loss(const GroundTruth::DataLoss& loss, core::Millis max_ttl,
                       std::vector<verify::Command>& commands) {
   const core::Micros guarded = max_ttl * 99 / 100 - core::Millis{3};

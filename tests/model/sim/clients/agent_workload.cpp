@@ -269,8 +269,8 @@ void AgentWorkload::acquire(std::size_t who) {
   });
 }
 
-// An agent that is paused, or whose timers are late, reports a loss late. Its lease then counts only until its first
-// validity ends, and not at all if the agent's clocks may have stood still.
+// An agent that is paused, or whose timers are late, reports a loss late. Its lease then counts only until
+// its first validity ends, and not at all if the agent's clocks may have stood still.
 void AgentWorkload::end_lease(Token token) {
   const auto lease = leases_.extract(token);
   if (!lease) return;

@@ -1,5 +1,5 @@
-// What the clients of library_workload.h were told. No two may have one lock at a time (rule A1), and fencing tokens grow
-// from holder to holder (rule S5).
+// What the clients of library_workload.h were told. No two may have one lock at a time (rule A1), and fencing
+// tokens grow from holder to holder (rule S5).
 #pragma once
 
 #include <string>

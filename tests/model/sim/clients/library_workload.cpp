@@ -22,7 +22,8 @@ std::string ms(Millis time) {
   return std::to_string(time.count());
 }
 
-// As Symfony does, a sorted set has the lock's end by TIME as its score, and members whose end has come are removed.
+// As Symfony does, a sorted set has the lock's end by TIME as its score, and members whose end has come are
+// removed.
 void store_member(Transaction& keys, const std::string& name, const std::string& owner, Millis ttl,
                   bool is_hash) {
   const bool ends = ttl != keeper::kEndless;
@@ -230,8 +231,8 @@ void LibraryWorkload::count() {
   });
 }
 
-// As a writer does that waits until no reader is counted. Only data loss on a majority can remove the counter, and those
-// nodes then settle for longer than `ttl_`.
+// As a writer does that waits until no reader is counted. Only data loss on a majority can remove the
+// counter, and those nodes then settle for longer than `ttl_`.
 void LibraryWorkload::write_if_uncounted() {
   const auto script = [only_reads = dice_.coin(), ttl = ttl_](Transaction& keys) {
     return only_reads ? keys.execute({"GET", "c"})
@@ -261,8 +262,8 @@ void LibraryWorkload::acquire() {
     if (!lease || !*lease) return think();
     const client::Granted& granted = **lease;
     world_.trace(process_.truth(), process_.name(), "LEASE", owner_, wants_two, granted.fencing);
-    // A loss is reported shortly before the validity ends (rule L4). A frozen machine does not know how much time
-    // has passed.
+    // A loss is reported shortly before the validity ends (rule L4). A frozen machine does not know how much
+    // time has passed.
     const core::Instant sure = granted.valid_until - core::kSignalMargin;
     const Micros until = world_.swarm.freeze_every == 0us ? process_.clocks().when(sure) : 0us;
     const std::size_t first = enter("f", until);

@@ -1,6 +1,7 @@
-// A client of a simulated agent that does what lock libraries do beyond SET NX. It locks with two keys of which only one
-// may be taken. It enters a lock twice, and repeats a release that got an error, relying on a latch. It gets fencing
-// tokens from REDLOCK.FENCE and INCR, and leases with a permit or for two names. It signals a release through a list.
+// A client of a simulated agent that does what lock libraries do beyond SET NX. It locks with two keys of
+// which only one may be taken. It enters a lock twice, and repeats a release that got an error, relying on a
+// latch. It gets fencing tokens from REDLOCK.FENCE and INCR, and leases with a permit or for two names. It
+// signals a release through a list.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
 // The connections of a simulated process: connecting, sending in order, timeouts, and the end of a
-// connection. They follow the contract of client::Host (lock/client/interface/host.h), through which the client under test
-// sends its requests.
+// connection. They follow the contract of client::Host (lock/client/interface/host.h), through which the
+// client under test sends its requests.
 #include <algorithm>
 #include <utility>
 
@@ -284,8 +284,8 @@ void Process::connect(int node, Micros delay) {
   });
 }
 
-// A server that is switched off never comes back. So it gets few attempts, which would otherwise be most of the
-// events of a run.
+// A server that is switched off never comes back. So it gets few attempts, which would otherwise be most of
+// the events of a run.
 Micros Process::until_next_attempt(const Server& server) {
   return dice_.skewed(world_.swarm.reconnect_max) + Micros{server.is_off() ? 10000000 : 1000};
 }

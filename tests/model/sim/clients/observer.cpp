@@ -71,8 +71,8 @@ void Observer::sent(Process& process, int node, client::RequestTag tag, const co
   auto& lease = leases_[token];
   if (lease.process == 0) lease.process = process.id() + 1;
   // The minimum hold ends at `keep_end` if the node executes this request at once. If the node is late, the
-  // key may remain until `kept_late`, which is no fault. The first request has the time that was left when the holder
-  // released the lock. A process that stops in between sends it late.
+  // key may remain until `kept_late`, which is no fault. The first request has the time that was left when
+  // the holder released the lock. A process that stops in between sends it late.
   if (std::holds_alternative<core::KeepRequest>(request)) {
     const auto counted = lease.keep_end == Micros::max() ? lease.release_called.value_or(at) : at;
     lease.keep_end = std::min(lease.keep_end, counted + Micros{ttl});
@@ -101,8 +101,8 @@ void Observer::voted(int node, Token token, const client::RequestTag& tag, core:
   }
 }
 
-// A vote for one permit does not keep the node from giving another permit to somebody else. A vote for the whole
-// lock does, so it covers every share.
+// A vote for one permit does not keep the node from giving another permit to somebody else. A vote for the
+// whole lock does, so it covers every share.
 bool Observer::may_renew(int node, Token token, const client::RequestTag& tag, core::Share share,
                          Instant now) {
   const auto lease = leases_.find(token);
@@ -199,9 +199,9 @@ void Observer::release_called(Process& process, Token token) {
   leases_[token].release_called = process.truth();
 }
 
-// Nobody may get a released lock while a quorum of nodes keeps the same share of it for the minimum hold. So record this
-// time as if a client called "nobody" had the lock. The checkers then report any client that gets it. The
-// clocks of node and process may each be wrong by 1 %, so the record ends a little earlier.
+// Nobody may get a released lock while a quorum of nodes keeps the same share of it for the minimum hold. So
+// record this time as if a client called "nobody" had the lock. The checkers then report any client that gets
+// it. The clocks of node and process may each be wrong by 1 %, so the record ends a little earlier.
 void Observer::kept(const Process& process, int node, const Kept& what, Micros sent, core::Millis left) {
   const auto at = process.truth();
   auto& lease = leases_[what.token];

@@ -1,6 +1,6 @@
-// Records what happens in a simulated run, and passes it to the checkers of tests/support/verify. They check the
-// rules of docs/internals/protocol.md. The observer knows the simulation's own time, and converts the times on the
-// holders' clocks to it.
+// Records what happens in a simulated run, and passes it to the checkers of tests/support/verify. They check
+// the rules of docs/internals/protocol.md. The observer knows the simulation's own time, and converts the
+// times on the holders' clocks to it.
 //
 // A client in the wait queue sends a heartbeat every second, to renew its queue entries. If a lock has a
 // minimum hold, it stays taken for that time, even if the holder releases it earlier.
@@ -47,7 +47,8 @@ class Observer {
   // the node's vote for that heartbeat.
   void handed(int node, const core::HandOverMessage& hand_over, bool may_count);
 
-  // Whether a node that may have forgotten votes may still vote for `share` in this round (S12). `now` is the process's time.
+  // Whether a node that may have forgotten votes may still vote for `share` in this round (S12). `now` is the
+  // process's time.
   [[nodiscard]] bool may_renew(int node, Token token, const client::RequestTag& tag, core::Share share,
                                core::Instant now);
 
@@ -106,7 +107,8 @@ class Observer {
     // later, the copies run on. So the copies show when the lease truly ends.
     std::vector<ClockPair> clocks;
     std::map<core::Round, client::RequestTag> heartbeats;  // the heartbeats that were sent for its token
-    // By the process's raw clock: when the votes of each round end, and the latest one of each node for each share.
+    // By the process's raw clock: when the votes of each round end, and the latest one of each node for each
+    // share.
     std::map<verify::Promises::RoundId, core::Micros> round_ends;
     std::map<std::pair<int, core::Share>, core::Micros> vote_ends;
     std::set<verify::Promises::RoundId> extensions;  // by a holder

@@ -4,8 +4,8 @@
 // lose the processor between any two calls of the client, and die.
 //
 // After each group of requests for votes, the process sends a guard check. The check reads whether the node
-// may have forgotten votes. Every second while the client is in use, the process sends a verification: a check
-// that also reads the server's run id, and whether the server may evict keys.
+// may have forgotten votes. Every second while the client is in use, the process sends a verification: a
+// check that also reads the server's run id, and whether the server may evict keys.
 #pragma once
 
 #include <algorithm>

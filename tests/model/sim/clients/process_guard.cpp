@@ -111,7 +111,8 @@ void Process::on_vote(int node, const Outstanding& o, const Answer& found) {
   const bool vote = core::is_vote(o.request);
   const Token token = core::token_of(o.request);
   const auto* keep = std::get_if<core::KeepRequest>(&o.request);
-  // A server that is not on the list of nodes keeps nobody out. Nor does a slot's new owner, while the old one may vote.
+  // A server that is not on the list of nodes keeps nobody out. Nor does a slot's new owner, while the old
+  // one may vote.
   if (keep != nullptr && found.reply.kind == ReplyKind::granted && server(node).is_listed() &&
       (cluster_ == nullptr || server(node).may_vote()))
     observer_.kept(*this, links_[static_cast<std::size_t>(node)].voter, {token, found.share}, o.sent,
@@ -137,7 +138,8 @@ void Process::on_check(int node, const Outstanding& o, const Answer& found) {
   complete(node, reading, o.verifies);
   client_->on_check(core::node_at(node), reading);
   if (reading.mark.server.known()) link.server = reading.mark.server;
-  // S12 identifies a node by its address. A server that the client knows under no other address is its successor.
+  // S12 identifies a node by its address. A server that the client knows under no other address is its
+  // successor.
   const bool is_successor = links_[static_cast<std::size_t>(link.voter)].server != link.server;
   // A renewal needs the node list as it is after the vote, unless the process has never met a list.
   const bool knows_list = link.list_read_at == o.asked || !has_met_list_;
@@ -154,7 +156,8 @@ void Process::on_check(int node, const Outstanding& o, const Answer& found) {
   }
 }
 
-// A client ignores what it reads through an alias, and the simulator does not know which address it takes for one.
+// A client ignores what it reads through an alias, and the simulator does not know which address it takes for
+// one.
 bool Process::shows_our_list(const core::Verification& found) const {
   if (world_.swarm.trouble == Swarm::Trouble::alias || found.reading.failed != Cause::none) return false;
   const auto stored = core::parse_voters(found.voters.value_or(""));

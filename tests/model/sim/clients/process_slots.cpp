@@ -1,6 +1,6 @@
-// What a simulated process does if its nodes are slots of a cluster: it asks the masters who owns each slot, connects to
-// that server, and completes each reading for the guard. core::ClusterMembers and core::SlotWatch decide, as in a real
-// client.
+// What a simulated process does if its nodes are slots of a cluster: it asks the masters who owns each slot,
+// connects to that server, and completes each reading for the guard. core::ClusterMembers and core::SlotWatch
+// decide, as in a real client.
 #include <algorithm>
 #include <utility>
 

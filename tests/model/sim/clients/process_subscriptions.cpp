@@ -1,6 +1,6 @@
 // What a simulated process does for a client in a wait queue. It subscribes to the hand-over messages of
-// every server, subscribes again when a subscription ends, and delivers the messages. lock/client/interface/host.h describes
-// these functions.
+// every server, subscribes again when a subscription ends, and delivers the messages.
+// lock/client/interface/host.h describes these functions.
 #include <algorithm>
 #include <utility>
 

@@ -1,5 +1,5 @@
-// A simple caller that takes one lock again and again. Unlike a Workload, it may run in a process with settings of its own,
-// and it keeps its own record of what it got.
+// A simple caller that takes one lock again and again. Unlike a Workload, it may run in a process with
+// settings of its own, and it keeps its own record of what it got.
 #pragma once
 
 #include <string>

@@ -95,7 +95,8 @@ void Operator::mark_all(const std::vector<int>& nodes, const core::DeploymentSet
     });
 }
 
-// As in admin/locks/break_lock.cpp. Without a majority, keys that replaced those of the holder are left to expire.
+// As in admin/locks/break_lock.cpp. Without a majority, keys that replaced those of the holder are left to
+// expire.
 void Operator::break_lock(const std::vector<int>& nodes, const std::string& key) {
   const Token token{dice_.next(), dice_.next()};
   world_.very_late.insert(token);

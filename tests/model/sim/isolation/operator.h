@@ -1,6 +1,6 @@
-// The person who runs `redlock init --heal`, `init --reconfigure` and `break`; node_changes.h plays `replace`. The decisions
-// of `init` are the real ones, from admin/rules/settings_change.h. Time passes between the steps, and a command that meets a
-// node that is down stops halfway, as the real one does.
+// The person who runs `redlock init --heal`, `init --reconfigure` and `break`; node_changes.h plays
+// `replace`. The decisions of `init` are the real ones, from admin/rules/settings_change.h. Time passes
+// between the steps, and a command that meets a node that is down stops halfway, as the real one does.
 #pragma once
 
 #include <functional>
@@ -18,7 +18,8 @@ class Operator {
  public:
   Operator(World& world, std::vector<std::unique_ptr<Server>>& servers);
 
-  // Heals one of `nodes` that has a wrong mark, or reconfigures all if most have. Returns false if nothing is left to do.
+  // Heals one of `nodes` that has a wrong mark, or reconfigures all if most have. Returns false if nothing is
+  // left to do.
   bool restore(const std::vector<int>& nodes, const core::DeploymentSettings& settings);
   // Shuts down the servers that are left out only if the command demands it.
   void reconfigure(const std::vector<int>& nodes, const core::DeploymentSettings& settings);

@@ -131,7 +131,8 @@ void Troublemakers::start_with_wrong_clock() {
          [=, this, &process] { process.slew(dice_.between(-limit, limit), !by_ntp); });
 }
 
-// A health check that names node 0 alone. If it `votes_at_once`, somebody has run `redlock init` with its settings.
+// A health check that names node 0 alone. If it `votes_at_once`, somebody has run `redlock init` with its
+// settings.
 void Troublemakers::start_stray_client(bool votes_at_once) {
   const core::DeploymentSettings theirs{1, swarm_.max_ttl * dice_.between(1, 2), settings_.deployment};
   RedisModel& redis = servers_.front()->redis();
@@ -169,7 +170,8 @@ void Troublemakers::disturb_node() {
   }
 }
 
-// Keeps some of the nodes, may add the spare servers, and changes max_ttl. The ordinary processes keep the old settings.
+// Keeps some of the nodes, may add the spare servers, and changes max_ttl. The ordinary processes keep the
+// old settings.
 void Troublemakers::reconfigure() {
   nodes_.resize(1 + dice_.below(nodes_.size()));
   for (int spare = dice_.coin() ? swarm_.spares : 0; spare > 0; --spare)
@@ -195,11 +197,13 @@ bool Troublemakers::finish() {
   Server& bad = *servers_.front();
   if (swarm_.trouble == Trouble::node_clock) bad.slew_clock(0);
   if (swarm_.trouble == Trouble::foreign_replica) bad.crash(1ms, Server::Memory::none);
-  // Late requests of the dead processes arrive first. An alias stays: the clients must make progress in spite of it.
+  // Late requests of the dead processes arrive first. An alias stays: the clients must make progress in spite
+  // of it.
   world_.queue.run_until(world_.queue.now() + swarm_.late_max + swarm_.outage_max + 10ms);
   while (swarm_.replace_every == 0us && operator_.restore(nodes_, settings_))
     world_.queue.run_until(world_.queue.now() + 100ms);
-  // Clients refuse until they have read the new marks, for which they may have to replace a silent connection.
+  // Clients refuse until they have read the new marks, for which they may have to replace a silent
+  // connection.
   world_.queue.run_until(world_.queue.now() + (swarm_.background == Background::none ? 2s : 15s));
   return true;
 }

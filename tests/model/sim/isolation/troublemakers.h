@@ -1,9 +1,9 @@
 // Adds misconfigured clients, a bad node and an operator to a run, and checks rules I1 to I5 of
-// docs/internals/protocol.md. The ordinary processes are the correct clients, and the observer checks all other rules among
-// them. Node 0 is the one that goes bad.
+// docs/internals/protocol.md. The ordinary processes are the correct clients, and the observer checks all
+// other rules among them. Node 0 is the one that goes bad.
 //
-// In runs without other faults, a *canary* checks progress: a correct client that holds one lock all the time, and tries a
-// free one several times a second. It must not see a single error.
+// In runs without other faults, a *canary* checks progress: a correct client that holds one lock all the
+// time, and tries a free one several times a second. It must not see a single error.
 #pragma once
 
 #include <deque>
@@ -22,8 +22,8 @@ class Troublemakers {
   Troublemakers(World& world, Observer& observer, std::vector<std::unique_ptr<Server>>& servers);
 
   void plan();
-  // Call this when the faults have stopped. Removes the trouble, and lets the operator clean up. Returns false if the
-  // settings have changed, so that the ordinary processes can get no lock any more.
+  // Call this when the faults have stopped. Removes the trouble, and lets the operator clean up. Returns
+  // false if the settings have changed, so that the ordinary processes can get no lock any more.
   bool finish();
 
  private:

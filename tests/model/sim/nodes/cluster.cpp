@@ -145,8 +145,8 @@ Micros Cluster::until_calm(Micros time) const {
   return std::clamp(world_.swarm.faults_stop - world_.queue.now(), 0us, time);
 }
 
-// No master is asked, as with CLUSTER FAILOVER TAKEOVER. A former owner that has not heard of its successor gets the
-// slot back by a new epoch alone, as after a collision of epochs.
+// No master is asked, as with CLUSTER FAILOVER TAKEOVER. A former owner that has not heard of its successor
+// gets the slot back by a new epoch alone, as after a collision of epochs.
 void Cluster::fail_over(int slot) {
   const int old = state(slot).latest.server;
   Server& next = at(other(old));

@@ -1,8 +1,10 @@
-// Nodes that are hash slots of a Redis Cluster (docs/internals/cluster.md). Each slot has two servers, and belongs to
-// one of them at a time. The other masters are only witnesses. Each of them, and the former owner, hears of a change at
-// a time of its own, perhaps long after all locks have ended. Meanwhile some clients reach only those that have not.
+// Nodes that are hash slots of a Redis Cluster (docs/internals/cluster.md). Each slot has two servers, and
+// belongs to one of them at a time. The other masters are only witnesses. Each of them, and the former owner,
+// hears of a change at a time of its own, perhaps long after all locks have ended. Meanwhile some clients
+// reach only those that have not.
 //
-// In half of the runs one witness moves to a new address, and a member of a foreign cluster takes over the old one.
+// In half of the runs one witness moves to a new address, and a member of a foreign cluster takes over the
+// old one.
 #pragma once
 
 #include <array>

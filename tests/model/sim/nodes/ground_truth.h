@@ -1,5 +1,5 @@
-// Follows what the nodes really store, after every request and every loss of data. The checker decides its exemptions
-// from that, and never from what an agent reports.
+// Follows what the nodes really store, after every request and every loss of data. The checker decides its
+// exemptions from that, and never from what an agent reports.
 #pragma once
 
 #include <map>
@@ -16,8 +16,8 @@ namespace redlock::sim {
 
 class GroundTruth {
  public:
-  // A node has lost data, and left a long lock on fewer nodes than a majority. Or its older data have given an ended lock
-  // a majority again.
+  // A node has lost data, and left a long lock on fewer nodes than a majority. Or its older data have given
+  // an ended lock a majority again.
   struct DataLoss {
     std::string name;
     core::Micros at;

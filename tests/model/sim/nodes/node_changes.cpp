@@ -115,8 +115,8 @@ bool NodeChanges::keeps_long_locks(const core::NodeChange& change, const std::ve
   return is_safe;
 }
 
-// Rule A1, by the keys themselves: no long lock may need the old node for its majority. The clients' history would show
-// that only if another client happened to ask for the lock.
+// Rule A1, by the keys themselves: no long lock may need the old node for its majority. The clients' history
+// would show that only if another client happened to ask for the lock.
 void NodeChanges::check_long_locks() {
   const Micros now = world_.queue.now();
   std::map<std::pair<std::string, Token>, std::set<int>> holders;
@@ -169,7 +169,8 @@ void NodeChanges::finish(const std::function<void(Micros)>& run_until) {
 std::vector<int> NodeChanges::draw_list(bool old_version) {
   if (!world_.swarm.lists_vary() || world_.calm()) return nodes_;
   std::vector<int> list = dice_.coin() ? nodes_ : earlier_[dice_.below(earlier_.size())];
-  // A client with a wrong server must be able to learn the list when it starts (docs/concepts/safety.md, "Known limitations").
+  // A client with a wrong server must be able to learn the list when it starts (docs/concepts/safety.md,
+  // "Known limitations").
   const bool forgotten = std::any_of(nodes_.begin(), nodes_.end(), [&](int server) {
     return servers_[static_cast<std::size_t>(server)]->redis().data.voters.empty();
   });
@@ -181,8 +182,8 @@ std::vector<int> NodeChanges::draw_list(bool old_version) {
   return list;
 }
 
-// A process with new names for all nodes takes a wrong server for one of them if that has no list (docs/concepts/safety.md,
-// "Known limitations"). So the first node is never replaced, and keeps its name.
+// A process with new names for all nodes takes a wrong server for one of them if that has no list
+// (docs/concepts/safety.md, "Known limitations"). So the first node is never replaced, and keeps its name.
 std::vector<std::string> NodeChanges::draw_names(const std::vector<int>& list) {
   const bool others = world_.swarm.lists_vary() && !world_.calm() && list.front() == 0 && dice_.coin();
   std::vector<std::string> names;

@@ -1,6 +1,7 @@
-// Clients with different lists of nodes, and nodes that are replaced while locks are in use (rule S11). Plays the
-// person who runs `redlock replace`: takes the steps of admin/rules/replacement.h, and may stop after any of them. Also
-// gives each new process its list: the present nodes, those of an earlier time, or a list with a wrong server.
+// Clients with different lists of nodes, and nodes that are replaced while locks are in use (rule S11). Plays
+// the person who runs `redlock replace`: takes the steps of admin/rules/replacement.h, and may stop after any
+// of them. Also gives each new process its list: the present nodes, those of an earlier time, or a list with
+// a wrong server.
 #pragma once
 
 #include <functional>
@@ -22,10 +23,11 @@ class NodeChanges {
   NodeChanges(World& world, std::vector<std::unique_ptr<Server>>& servers);
 
   void plan();
-  // Returns the list of a new process. Clients of older versions do not notice a wrong list, so they get none.
+  // Returns the list of a new process. Clients of older versions do not notice a wrong list, so they get
+  // none.
   std::vector<int> draw_list(bool old_version);
-  // Returns the names of these servers in the settings of a new process. Some processes know some servers under a
-  // second name.
+  // Returns the names of these servers in the settings of a new process. Some processes know some servers
+  // under a second name.
   std::vector<std::string> draw_names(const std::vector<int>& list);
   // Completes a replacement that was interrupted. Call this when the injected faults have stopped.
   void finish(const std::function<void(core::Micros)>& run_until);

@@ -1,7 +1,7 @@
 // The model of one Redis master: its data and its clock. The data are the locks' keys, the wait queues, the
 // fencing counters and the guard's two keys. The guard's mark describes the server that was last ready to
-// vote. The guard's other key says until when the node settles. src/databases/record decides how requests change the
-// data of a lock, and server_faults.cpp when a node loses data.
+// vote. The guard's other key says until when the node settles. src/databases/record decides how requests
+// change the data of a lock, and server_faults.cpp when a node loses data.
 //
 // All times named `truth` are the simulation's own time, from which the node's clock may differ.
 #pragma once
@@ -33,7 +33,8 @@ class RedisModel {
   using Keys = std::map<std::string, Entry, std::less<>>;
   using Counter = record::Counter;
   using WaitQueue = record::WaitQueue;
-  // The agent's record for a token, and the lines of a long lock in the list of renewed locks and in the index.
+  // The agent's record for a token, and the lines of a long lock in the list of renewed locks and in the
+  // index.
   struct Value {
     core::ValueRecord record;
     core::Millis expires{0};
@@ -121,7 +122,8 @@ class RedisModel {
     if (data.voters == write.expected) data.voters = write.text;
     return data.voters;
   }
-  // Shortens a lease that outlives max_ttl. Holders' notes are not modelled, so the caller says whether there is one.
+  // Shortens a lease that outlives max_ttl. Holders' notes are not modelled, so the caller says whether there
+  // is one.
   void trim(core::Micros truth, std::string_view key, const core::DeploymentSettings& ours, bool has_note);
   [[nodiscard]] bool settling(core::Micros truth) const;
 

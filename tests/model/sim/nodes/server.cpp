@@ -308,7 +308,8 @@ void Server::begin_migration(bool fails) {
   forget("migrates keys");
 }
 
-// During a migration, a server redirects each command with a key that it lacks. One of the guard's is usually missing.
+// During a migration, a server redirects each command with a key that it lacks. One of the guard's is usually
+// missing.
 bool Server::redirects(const Flight& flight) const {
   return !has_slot_ ||
          (is_migrating_ && (flight.ask != Ask::request || !redis_.data.keys.contains(flight.key)));

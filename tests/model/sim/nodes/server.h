@@ -41,8 +41,8 @@ class Server {
 
   void stop(core::Micros how_long);
   void crash(core::Micros how_long, Memory memory);
-  // The server is replaced as a node. It settles for ever, which is all that clients of older versions know of that. So
-  // with such clients, no fault ends it.
+  // The server is replaced as a node. It settles for ever, which is all that clients of older versions know
+  // of that. So with such clients, no fault ends it.
   void retire();
   // The server never comes back.
   void switch_off();
@@ -72,7 +72,8 @@ class Server {
   // ---- as a member of a cluster; see cluster.h
   [[nodiscard]] bool has_slot() const { return has_slot_; }
   void lose_slot();
-  // A master that loses its slots by a failover becomes a replica. It must be promoted before it gets any again.
+  // A master that loses its slots by a failover becomes a replica. It must be promoted before it gets any
+  // again.
   void follow_successor();
   void import_from(const Server& source);
   // Takes the place of its master. If it `lags`, it lacks the keys of all locks.

@@ -29,8 +29,8 @@ void Server::take(RedisModel::Data data) {
   note_later_ends();
 }
 
-// If all nodes that a client reaches forget the list of nodes, it has only its own settings. To rule that out, only
-// one server ever loses its list.
+// If all nodes that a client reaches forget the list of nodes, it has only its own settings. To rule that
+// out, only one server ever loses its list.
 void Server::store(RedisModel::Data data) {
   std::string voters = std::move(redis_.data.voters);
   if (settles_for_ever_) data.settles_until = redis_.data.settles_until;

@@ -1,5 +1,5 @@
-// Draws the properties of a seed, from which a simulated run follows. The ranges are wide on purpose. Comments give the
-// reasons for their limits.
+// Draws the properties of a seed, from which a simulated run follows. The ranges are wide on purpose.
+// Comments give the reasons for their limits.
 #include "tests/model/sim/world/swarm.h"
 
 #include <sstream>
@@ -86,8 +86,8 @@ void draw_creep(Dice& dice, Swarm& s) {
   s.creep_ppm = dice.between(14000, 16000);
 }
 
-// The guard treats a node's clock as wrong if its rate differs from the others' by more than 0.1 %. So with the guard,
-// all clocks stay within that limit.
+// The guard treats a node's clock as wrong if its rate differs from the others' by more than 0.1 %. So with
+// the guard, all clocks stay within that limit.
 constexpr std::int64_t kMaxPpm = 450;
 
 void draw_guard(Dice& dice, Swarm& s) {
@@ -235,7 +235,8 @@ Swarm Swarm::draw(std::uint64_t seed) {
   return s;
 }
 
-// If most nodes forget the list at once, only the clients' own lists remain. So these runs have no such fault.
+// If most nodes forget the list at once, only the clients' own lists remain. So these runs have no such
+// fault.
 void Swarm::use_lists(std::uint64_t seed) {
   Dice dice(seed ^ 0x115750F9ULL);
   const int sizes[] = {3, 3, 3, 5, 4};  // two lists of two nodes have no majority in common

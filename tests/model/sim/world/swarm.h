@@ -117,7 +117,8 @@ struct Swarm {
     stray_lease,
     reconfiguration
   };
-  // Which other faults happen: `network` includes those of processes, and `all` adds nodes that restart or lose data.
+  // Which other faults happen: `network` includes those of processes, and `all` adds nodes that restart or
+  // lose data.
   enum class Background : std::uint8_t { none, network, all };
   Trouble trouble = Trouble::none;
   Background background = Background::all;

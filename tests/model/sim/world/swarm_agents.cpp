@@ -31,7 +31,8 @@ Swarm with_a_failing_minority(Dice& dice) {
   s.faults_stop = s.rolls ? s.roll_time() * s.nodes : 5s;
   const auto sometimes = [&] { return dice.coin() ? dice.between(Micros{100ms}, 1s) : 0us; };
   s.forget_every = s.rolls ? 50ms : sometimes();
-  // After a step of one clock, the guard asks all nodes. So a slow one would delay it, which A4 does not forbid.
+  // After a step of one clock, the guard asks all nodes. So a slow one would delay it, which A4 does not
+  // forbid.
   if (!s.rolls && dice.chance(200000)) {
     s.step_every = 1s;
   } else {
@@ -58,7 +59,8 @@ void Swarm::use_agents(std::uint64_t seed) {
   faults_stop -= std::exchange(idle_first, Micros{0});
   crowd = 0;
   if (!guard) max_ttl = ttl_high;
-  // Agents search for overdue locks fifteen times in each max_ttl, which would be most of the events of a run.
+  // Agents search for overdue locks fifteen times in each max_ttl, which would be most of the events of a
+  // run.
   max_ttl = std::max(max_ttl, 600ms);
   const std::uint32_t shares[] = {0, 100000, 500000};
   long_per_million = dice.pick(shares);

@@ -1,4 +1,5 @@
-// The properties of runs in which the nodes are slots of a cluster. They have random numbers of their own. See swarm.h.
+// The properties of runs in which the nodes are slots of a cluster. They have random numbers of their own.
+// See swarm.h.
 #include <algorithm>
 #include <utility>
 
@@ -19,7 +20,8 @@ void Swarm::use_cluster(std::uint64_t seed) {
   processes = static_cast<int>(dice.between(2, 3));
   guard = true;
   only_a_minority = rolls = false;
-  // No released version uses clusters. Clocks are not stepped, since clients have not read those of both servers.
+  // No released version uses clusters. Clocks are not stepped, since clients have not read those of both
+  // servers.
   old_per_million = 0;
   demote_every = step_every = idle_first = 0us;
   creep_ppm = 0;
@@ -33,7 +35,8 @@ void Swarm::use_cluster(std::uint64_t seed) {
   faults_stop = dice.between(Micros{3s}, 9s);
   move_every = dice.between(Micros{1s}, 3s);
   think_max = std::max(think_max, Micros{500ms});
-  // A different clock makes clients let the new owner settle, too. That would hide a fault in the other rules.
+  // A different clock makes clients let the new owner settle, too. That would hide a fault in the other
+  // rules.
   nodes_in_step = fenced_per_million > 0 || dice.chance(800000);
   for (auto* ppm : {&client_ppm_low, &client_ppm_high, &node_ppm_low, &node_ppm_high})
     *ppm = std::clamp<std::int64_t>(*ppm, -400, 400);

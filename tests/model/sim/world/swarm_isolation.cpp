@@ -1,4 +1,5 @@
-// The properties of runs with misconfigured clients, a bad node and an operator. See isolation/troublemakers.h.
+// The properties of runs with misconfigured clients, a bad node and an operator. See
+// isolation/troublemakers.h.
 #include <algorithm>
 
 #include "tests/model/sim/world/random.h"
@@ -33,14 +34,16 @@ void Swarm::use_isolation(std::uint64_t seed) {
   Dice dice(seed ^ 0x1501A7E0ULL);
   trouble = static_cast<Trouble>(dice.between(1, static_cast<int>(Trouble::reconfiguration)));
   background = static_cast<Background>(dice.below(3));
-  // Leases rely on the nodes' clocks, so a wrong one is survived only if clients are in touch and notice it in time.
+  // Leases rely on the nodes' clocks, so a wrong one is survived only if clients are in touch and notice it
+  // in time.
   if (trouble == Trouble::node_clock) background = Background::none;
   if (trouble == Trouble::node_clock) fenced_per_million = 0;
   const bool nodes_are_fine = trouble == Trouble::client_settings || trouble == Trouble::client_clock;
   if (!nodes_are_fine || background != Background::network) replace_every = 0us;
   if (background != Background::all) remove_node_faults(*this);
   if (background == Background::none) remove_network_and_process_faults(*this);
-  // Old clients can mark a node that forgets its new mark, and win with it and the nodes that were left running.
+  // Old clients can mark a node that forgets its new mark, and win with it and the nodes that were left
+  // running.
   if (trouble == Trouble::reconfiguration) forget_every = demote_every = evict_every = 0us;
   step_every = slew_every = freeze_every = idle_first = 0us;
   old_per_million = 0;

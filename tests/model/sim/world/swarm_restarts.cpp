@@ -1,5 +1,5 @@
-// The properties of runs in which holders keep their leases while nodes settle (rules S12, S13 and L7). They can be
-// combined with agents, lists, several names and clusters.
+// The properties of runs in which holders keep their leases while nodes settle (rules S12, S13 and L7). They
+// can be combined with agents, lists, several names and clusters.
 #include <algorithm>
 
 #include "tests/model/sim/world/random.h"
@@ -44,7 +44,8 @@ Swarm with_restarts_alone(Dice& dice, const Swarm& drawn) {
   return s;
 }
 
-// Callers that ask at the same moment get different permits on different nodes. Only some of these votes may be renewed.
+// Callers that ask at the same moment get different permits on different nodes. Only some of these votes may
+// be renewed.
 void contend_for_shares(Dice& dice, Swarm& s) {
   s.share_per_million = 900000;
   s.permits = dice.chance(250000) ? 0 : static_cast<int>(dice.between(2, 4));
@@ -53,8 +54,9 @@ void contend_for_shares(Dice& dice, Swarm& s) {
   s.think_max = 2ms;
 }
 
-// No lock is granted while most nodes settle, or while an abandoned long lock blocks its name. With few grants, too
-// many would fall under the exemption for data loss. So these runs are longer, and locks change hands more often.
+// No lock is granted while most nodes settle, or while an abandoned long lock blocks its name. With few
+// grants, too many would fall under the exemption for data loss. So these runs are longer, and locks change
+// hands more often.
 void make_room_for_long_locks(Swarm& s) {
   for (Micros* every : {&s.forget_every, &s.power_every, &s.evict_every, &s.demote_every, &s.step_every})
     *every *= 5;

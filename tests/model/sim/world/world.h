@@ -55,7 +55,8 @@ struct World {
   //   - A node got its data from an old snapshot or from another node.
   //   - A node's clock was stepped back, so its keys live longer.
   std::set<Token> very_late;
-  // Both may be empty. They are called when a node has executed a request for a key, and when it may have lost data.
+  // Both may be empty. They are called when a node has executed a request for a key, and when it may have
+  // lost data.
   std::function<void(int node, int process, const std::string& key)> on_request;
   std::function<void(int node)> on_data_loss;
 
