@@ -47,7 +47,8 @@ class LockOnly(unittest.TestCase):
             shutil.copy(SOURCE / file, place / "redlock" / file)
         (place / "CMakeLists.txt").write_text(PROJECT, encoding="utf-8")
         (place / "main.cpp").write_text(MAIN, encoding="utf-8")
-        for step in (["-S", place, "-B", place / "build", "-G", "Ninja"], ["--build", place / "build", "-j", "1"]):
+        build = str(place / "build")
+        for step in (["-S", str(place), "-B", build, "-G", "Ninja"], ["--build", build, "-j", "1"]):
             built = run("cmake", *step)
             self.assertEqual(built.returncode, 0, built.stdout)
 

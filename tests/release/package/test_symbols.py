@@ -11,8 +11,8 @@ from collections.abc import Iterator
 
 INNER = re.compile(r"\bredlock::(\w+::)*(core|client|record|redis|process|uv|sql|detail)::")
 # Not for users: the components for databases call them.
-FOR_COMPONENTS = ("redlock::sql::add_driver(", "redlock::process::look_up(", "redlock::process::make_bell(",
-                  "redlock::process::start_thread(")
+FOR_COMPONENTS = ("redlock::sql::add_driver(", "redlock::os::look_up(", "redlock::os::make_bell(",
+                  "redlock::os::start_thread(")
 # The libraries that a user must have installed. A new one would also have to be a dependency of the packages. The
 # loader is a part of the C library; thread-local variables need it.
 NEEDED = {"libssl", "libcrypto", "libuv", "libstdc++", "libgcc_s", "libc", "libm"}

@@ -32,7 +32,8 @@ struct ValueRequest {
     // Lists the long locks (value.h) whose renewal is overdue. The text of the reply has their keys in
     // hexadecimal digits, one per line.
     overdue,
-    index  // reads a page of the index of long locks (long_index.h); the request's key is the prefix of the locks
+    index  // reads a page of the index of long locks (long_index.h); the request's key is the prefix of the
+           // locks
   };
   // Whether the node adds the lock to its list of renewed locks, or removes it from that list. Unless this is
   // `none`, the node also updates its index: that has the lock after a write with a `rest`, and otherwise
