@@ -3,6 +3,7 @@
 // the bytes with those of hiredis.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cstddef>
@@ -59,29 +60,46 @@ inline std::string_view flag(bool set) {
 
 // ---- commands --------------------------------------------------------------------------------------------
 
-inline void append_header(std::string& out, char type, std::size_t count) {
-  std::array<char, 24> line{type};
-  char* end = line.data() + 1;
+inline constexpr std::size_t kMaxHeader = 24;
+
+// Returns the end of the header.
+inline char* write_header(char* at, char type, std::size_t count) {
+  *at++ = type;
   if (count < 100) {  // nearly always; to_chars takes several times as long
-    if (count >= 10) *end++ = static_cast<char>('0' + count / 10);
-    *end++ = static_cast<char>('0' + count % 10);
+    if (count >= 10) *at++ = static_cast<char>('0' + count / 10);
+    *at++ = static_cast<char>('0' + count % 10);
   } else {
-    end = std::to_chars(end, line.data() + line.size() - 2, count).ptr;
+    at = std::to_chars(at, at + kMaxHeader - 3, count).ptr;
   }
-  *end++ = '\r';
-  *end++ = '\n';
-  out.append(line.data(), static_cast<std::size_t>(end - line.data()));
+  return std::copy_n("\r\n", 2, at);
+}
+
+inline void append_header(std::string& out, char type, std::size_t count) {
+  std::array<char, kMaxHeader> line{};
+  out.append(line.data(), static_cast<std::size_t>(write_header(line.data(), type, count) - line.data()));
+}
+
+// Each append to a string is costly, so a short argument is put together on the stack first.
+inline void append_text(std::string& out, std::string_view text) {
+  constexpr std::size_t kShort = 64;
+  if (text.size() > kShort) {
+    append_header(out, '$', text.size());
+    (out += text) += "\r\n";
+    return;
+  }
+  std::array<char, kMaxHeader + kShort + 2> whole;
+  char* end = std::copy(text.begin(), text.end(), write_header(whole.data(), '$', text.size()));
+  end = std::copy_n("\r\n", 2, end);
+  out.append(whole.data(), static_cast<std::size_t>(end - whole.data()));
 }
 
 template <class Argument>
 void append_argument(std::string& out, const Argument& argument) {
-  const std::string_view text(argument);
-  append_header(out, '$', text.size());
-  out += text;
-  out += "\r\n";
+  append_text(out, std::string_view(argument));
 }
 
 inline void append_argument(std::string& out, const Key& key) {
+  if (key.tag.empty() && key.prefix.empty()) return append_text(out, key.name);
   append_header(out, '$', key.tag.prefix().size() + key.prefix.size() + key.name.size());
   if (!key.tag.empty()) out += key.tag.prefix();
   if (!key.prefix.empty()) out += key.prefix;

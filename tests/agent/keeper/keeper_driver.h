@@ -127,9 +127,9 @@ class KeeperDriver : public testing::Test {
     while (agent.host.sent.at(next).node != node) ++next;
     const client::test::Sent sent = agent.host.sent.at(next++);
     if (sent.key == kKey) ++requests_[&agent == &first ? 0 : 1];
-    const auto* const value = std::get_if<core::ValueRequest>(&sent.request);
-    auto result = value != nullptr ? nodes[index].execute_value(now(), *value, sent.key)
-                                   : record::ValueResult{nodes[index].execute(now(), sent.request, sent.key)};
+    const auto value = core::value_request(sent.request);
+    auto result = value ? nodes[index].execute_value(now(), *value, sent.key)
+                        : record::ValueResult{nodes[index].execute(now(), sent.request, sent.key)};
     if (settling.has(node)) {
       result.reply.counted = false;
       result.reply.cause = Cause::settling;

@@ -280,12 +280,12 @@ TEST_F(LentLoopTest, AThreadIsNotCancelledInsideACall) {
 }
 
 void* stack_suffices(void* result) {
-  *static_cast<bool*>(result) = detail::has_stack_for_loop();
+  *static_cast<bool*>(result) = os::has_stack_for_loop();
   return nullptr;
 }
 
 TEST(StackForLoop, IsMissingOnASmallThread) {
-  EXPECT_TRUE(detail::has_stack_for_loop());
+  EXPECT_TRUE(os::has_stack_for_loop());
   for (const std::size_t size : {std::size_t{128} << 10U, std::size_t{4} << 20U}) {
     pthread_attr_t attributes;
     pthread_attr_init(&attributes);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "lock/redis/codec.h"
+#include "lock/redis/resp.h"
 #include "lock/redis/scripts.h"
 
 namespace redlock::redis {
@@ -166,6 +167,14 @@ TEST(Encoder, KeysMayHoldAnyBytes) {
   std::string key;
   for (int byte = 0; byte < 256; ++byte) key += static_cast<char>(byte);
   EXPECT_EQ(encode(acquire(), key), resp({"SET", key, kTokenText, "NX", "PX", "10000"}));
+}
+
+TEST(Encoder, EncodesArgumentsOfEveryLength) {
+  for (std::string key; key.size() <= 1024; key += 'k') {
+    std::string out;
+    append_arguments(out, std::string_view("GET"), std::string_view(key));
+    ASSERT_EQ(out, resp({"GET", key})) << key.size();
+  }
 }
 
 TEST(Encoder, CountsTheExpectedReplies) {

@@ -38,7 +38,7 @@ std::mutex caches_mutex;
     [] { caches_mutex.lock(); }, [] { caches_mutex.unlock(); }, [] { caches_mutex.unlock(); });
 
 struct Caches {
-  pid_t process = process_id();
+  pid_t process = os::process_id();
   std::map<std::tuple<std::string, std::uint16_t, std::string>, std::shared_ptr<CredentialsCache>> by_server;
 };
 
@@ -72,10 +72,10 @@ std::shared_ptr<CredentialsCache> CredentialsCache::join(const CredentialsProvid
   const std::lock_guard lock(caches_mutex);
   std::shared_ptr<void>& results = CredentialsAccess::shared(provider).results;
   // A forked child has neither the threads nor the loops that its parent's caches refer to.
-  if (!results || static_cast<Caches*>(results.get())->process != process_id())
+  if (!results || static_cast<Caches*>(results.get())->process != os::process_id())
     results = std::make_shared<Caches>();
   auto& caches = static_cast<Caches*>(results.get())->by_server;
-  std::erase_if(caches, [now = transport_clock()](const auto& entry) {
+  std::erase_if(caches, [now = os::transport_clock()](const auto& entry) {
     return entry.second.use_count() == 1 && now > entry.second->due_ + kMaxReuse;
   });
   auto& cache = caches[{request.host, request.port, request.user}];
@@ -94,7 +94,7 @@ void CredentialsCache::leave(const std::shared_ptr<os::Bell>& bell) {
 
 CredentialsCache::State CredentialsCache::poll(const CredentialsProvider& provider) {
   std::unique_lock lock(caches_mutex);
-  const core::Micros now = transport_clock();
+  const core::Micros now = os::transport_clock();
   std::stop_source overdue(std::nostopstate);
   if (call_ && now >= call_->deadline) {
     overdue = call_->stop;
@@ -140,11 +140,11 @@ void CredentialsCache::run(const CredentialsProvider& provider, const Credential
   const bool awaited = call_ && call_->number == number;
   if (result && number > stored_) {
     stored_ = number;
-    store(std::move(*result), provider.options(), transport_clock());
+    store(std::move(*result), provider.options(), os::transport_clock());
     if (awaited) return end_call();
     for (const auto& bell : bells_) bell->ring();
   } else if (awaited) {
-    fail(std::move(result.error()), false, transport_clock());
+    fail(std::move(result.error()), false, os::transport_clock());
   }
 }
 
@@ -194,7 +194,7 @@ void CredentialsCache::accepted(const Login& login) {
 bool CredentialsCache::refused(const Login& login, bool fresh) {
   const std::lock_guard lock(caches_mutex);
   if (login != state_.login) return true;
-  const core::Micros now = transport_clock();
+  const core::Micros now = os::transport_clock();
   // Fresh credentials that have never worked are probably wrong, and not just old.
   const bool wrong = fresh && !ever_accepted_;
   if (!std::exchange(refused_, true)) {

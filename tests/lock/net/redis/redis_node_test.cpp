@@ -55,7 +55,6 @@ TEST(RedisNode, TheNextVotesBringWhatAFailedVerificationDidNot) {
   ASSERT_TRUE(run_until([&] { return server.count("MGET") > checks; }));
   EXPECT_TRUE(run_until([&] { return server.count("GET") > lists; })) << "the check is no whole verification";
   EXPECT_EQ(server.accepted(), 1) << "a new connection would bring one in any case";
-  end = [](bool) {};
   host.close();
   uv_run(&loop, UV_RUN_DEFAULT);
   EXPECT_EQ(uv_loop_close(&loop), 0) << "a handle is left";
