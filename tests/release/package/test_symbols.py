@@ -9,7 +9,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 
-INNER = re.compile(r"\bredlock::(\w+::)*(core|client|record|redis|process|uv|sql|detail)::")
+INNER = re.compile(r"\bredlock::(\w+::)*(core|client|record|redis|os|net|sql|detail)::")
 # Not for users: the components for databases call them.
 FOR_COMPONENTS = ("redlock::sql::add_driver(", "redlock::os::look_up(", "redlock::os::make_bell(",
                   "redlock::os::start_thread(")
@@ -65,7 +65,7 @@ def foreign(static):
     """Code of other libraries inside the static library. It would collide with a program's own copy."""
     for line in lines("nm", "-C", "--defined-only", "--extern-only", static):
         found = re.match(r"[0-9a-f]{16} ([TDBR]) (.*)", line)
-        if found and not subject(found[2]).startswith(("redlock::", "redlock_hiredis_")):
+        if found and not subject(found[2]).startswith(("redlock::", "redlock_hiredis_", "redlock_database_urls")):
             yield f"in the static library, and not ours: {found[2]}"
 
 
