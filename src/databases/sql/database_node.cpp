@@ -178,7 +178,18 @@ void DatabaseNode::add(Request request) {
   Queue& queue = requests_[added->key];
   queue.push_back(added);
   ++pending_;
-  if (queue.size() == 1 && link_.connection() != nullptr) start(added);
+  if (queue.size() > 1 || link_.connection() == nullptr) return;
+  if (!std::holds_alternative<core::RemoveRequest>(added->request)) return start(added);
+  // If the lease was lost, its holder is told at the end of this event. The lock must not be free before
+  // that.
+  removals_.push_back(added);
+  shared_.iteration_end->request();
+}
+
+void DatabaseNode::flush() {
+  for (const auto& waiting : std::exchange(removals_, {}))
+    if (const auto removal = waiting.lock(); removal && !removal->started && link_.connection() != nullptr)
+      start(removal);
 }
 
 // Begins a request. Further requests for the same lock wait for its answer, since a node must execute them in

@@ -58,7 +58,7 @@ class DatabaseNode final : public net::NodeLink {
 
   void check_timers() override;
   void deliver() override;
-  void flush() override {}
+  void flush() override;
 
  private:
   struct Request {
@@ -116,11 +116,12 @@ class DatabaseNode final : public net::NodeLink {
   std::unordered_map<std::uint64_t, Connection::Done> queries_;  // those that were sent
   std::optional<core::Micros> queries_end_;                      // when they time out
   std::uint64_t next_query_ = 0;
-  std::size_t pending_ = 0;                 // the number of requests, and of other statements
-  std::vector<std::function<void()>> due_;  // events for the end of the loop iteration
-  core::ServerId server_;                   // the identity that the database reported on connecting
-  core::Instant verified_at_{};             // when the last verification was sent
-  bool is_stalled_ = false;                 // a request has timed out since the last answer
+  std::size_t pending_ = 0;                       // the number of requests, and of other statements
+  std::vector<std::weak_ptr<Request>> removals_;  // they start at the end of the loop iteration
+  std::vector<std::function<void()>> due_;        // events for the end of the loop iteration
+  core::ServerId server_;                         // the identity that the database reported on connecting
+  core::Instant verified_at_{};                   // when the last verification was sent
+  bool is_stalled_ = false;                       // a request has timed out since the last answer
   core::Reply down_reply_;
   std::string down_text_;
   bool closed_ = false;

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
+#include <latch>
 #include <map>
 #include <memory>
 #include <optional>
@@ -272,6 +273,21 @@ CONTRACT(AMinimumHoldOutlastsTheRelease) {
   auto next = others.acquire(name(), {.wait = 60s});
   ASSERT_TRUE(next) << next.error().message();
   EXPECT_GE(Clock::now() - began, 2s);
+}
+
+TEST_P(Contract, ALostLockStaysTakenUntilItsHolderIsTold) {
+  auto locks = manager();
+  auto rival = manager();
+  auto held = locks.acquire(name(), {.max_hold = 2s});
+  ASSERT_TRUE(held) << held.error().message();
+  bool was_free = true;
+  std::latch told(1);
+  const std::stop_callback on_loss(held->lost(), [&] {
+    was_free = rival.acquire(name(), {.wait = 200ms}).has_value();
+    told.count_down();
+  });
+  told.wait();
+  EXPECT_FALSE(was_free);
 }
 
 CONTRACT(AMaximumHoldEndsTheLease) {
