@@ -179,17 +179,17 @@ void DatabaseNode::add(Request request) {
   queue.push_back(added);
   ++pending_;
   if (queue.size() > 1 || link_.connection() == nullptr) return;
-  if (!std::holds_alternative<core::RemoveRequest>(added->request)) return start(added);
-  // If the lease was lost, its holder is told at the end of this event. The lock must not be free before
-  // that.
-  removals_.push_back(added);
+  if (deferred_.empty() && !std::holds_alternative<core::RemoveRequest>(added->request)) return start(added);
+  // If a lease was lost, its holder is told at the end of this event, and the lock must not be free before
+  // that. Later requests wait as well, to keep their order.
+  deferred_.push_back(added);
   shared_.iteration_end->request();
 }
 
 void DatabaseNode::flush() {
-  for (const auto& waiting : std::exchange(removals_, {}))
-    if (const auto removal = waiting.lock(); removal && !removal->started && link_.connection() != nullptr)
-      start(removal);
+  for (const auto& waiting : std::exchange(deferred_, {}))
+    if (const auto request = waiting.lock(); request && !request->started && link_.connection() != nullptr)
+      start(request);
 }
 
 // Begins a request. Further requests for the same lock wait for its answer, since a node must execute them in

@@ -117,7 +117,7 @@ class DatabaseNode final : public net::NodeLink {
   std::optional<core::Micros> queries_end_;                      // when they time out
   std::uint64_t next_query_ = 0;
   std::size_t pending_ = 0;                       // the number of requests, and of other statements
-  std::vector<std::weak_ptr<Request>> removals_;  // they start at the end of the loop iteration
+  std::vector<std::weak_ptr<Request>> deferred_;  // they start at the end of the loop iteration
   std::vector<std::function<void()>> due_;        // events for the end of the loop iteration
   core::ServerId server_;                         // the identity that the database reported on connecting
   core::Instant verified_at_{};                   // when the last verification was sent
