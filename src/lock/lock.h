@@ -12,8 +12,10 @@
 //   os       every call that only Linux has
 //
 // The other products use the lock through the headers below, and plug into it in these places:
-//   net::Component   another kind of node, such as a database
-//   client::Guest    requests of its own on the client's connections, as the agent sends them
+//   net::Component          another kind of node, such as a database
+//   options::DatabaseUrls   the URLs of such nodes
+//   client::Guest           a product's own requests on the client's connections, such as the agent's
+//   redis::GuestCodec       the encoding of those requests
 #pragma once
 
 #include "lock/client/interface/guest.h"  // IWYU pragma: export

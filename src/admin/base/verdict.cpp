@@ -40,7 +40,7 @@ void refuse(NodeKey& key, Cause cause, const std::string& text) {
   key.text = text;
 }
 
-// For each owner: how long its key or share still lives on each node that has it, the longest TTL first.
+// For each owner: the remaining TTL of its key or share on each node that has it, the longest first.
 // Owners are told apart by token and by the number of their permit, which is 0 if they have none.
 using Votes = std::map<std::pair<std::string, int>, std::vector<milliseconds>>;
 

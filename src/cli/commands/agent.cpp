@@ -1,4 +1,4 @@
-// `redlock agent`: serves locks to clients of Redis until a signal stops it.
+// `redlock agent`: serves locks to Redis clients until a signal stops it.
 #include <fmt/format.h>
 
 #include "cli/agent/agent.h"

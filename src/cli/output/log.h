@@ -8,7 +8,7 @@
 namespace redlock::cli {
 
 // Sets ClientOptions::log, and ClientOptions::observer if the log is in JSON. `verbosity` is the number of
-// -v. Without -v only errors are logged, which say why no lock can be had.
+// -v. Without -v only errors are logged, which say why no lock can be acquired.
 void set_log(ClientOptions& client, int verbosity, bool json, const Output& output);
 
 }  // namespace redlock::cli

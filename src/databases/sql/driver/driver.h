@@ -59,8 +59,8 @@ struct Statement {
   std::string text;
 };
 
-// One connection to a database. It lives on the loop's thread, and calls back only from the loop, never from
-// inside a call.
+// One connection to a database. Only the loop's thread may use it. It calls back only from the loop, never
+// from inside a call.
 class Connection {
  public:
   struct Events {

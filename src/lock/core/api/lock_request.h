@@ -1,5 +1,5 @@
-// What a caller asks for. Every API turns its arguments into a LockRequest with make_request(), which is the
-// only place that checks them. Everything below relies on that.
+// What a caller asks for. Each C++ API turns its arguments into a LockRequest with make_request(), which is
+// the only place that checks them. Everything below relies on that.
 //
 // The functions are inline because redlock::testing needs them too, and the shared library exports nothing of
 // the core.

@@ -1,6 +1,6 @@
 // The credentials of one connection, if a provider gives them (redlock/credentials.h). While this object
-// exists, it keeps them fresh, so that a new connection rarely waits for the provider. It lives on the loop's
-// thread.
+// exists, it keeps them fresh, so that a new connection rarely waits for the provider. Only the loop's thread
+// may use it.
 #pragma once
 
 #include <uv.h>

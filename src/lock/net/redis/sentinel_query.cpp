@@ -1,4 +1,4 @@
-// Each query opens new connections to the Sentinels. Queries are rare, and a connection that stays open would
+// Each query opens new connections to the Sentinels. Queries are rare, and a persistent connection would
 // have to be monitored.
 #include "lock/net/redis/sentinel_query.h"
 
