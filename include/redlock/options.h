@@ -121,6 +121,11 @@ struct ClientOptions {
   // Use this instead of `password` if credentials expire: a function that returns user and password, for
   // nodes whose URL contains no password. See credentials.h.
   CredentialsProvider credentials{};
+
+  // By default, the callers of this client that are already waiting when it gets a lock pass it on among
+  // themselves for up to 20 ms, without asking the nodes. That makes a hot lock many times faster, but they
+  // overtake waiters in other processes. If true, every release goes through the wait queue on the nodes.
+  bool strict_order = false;
 };
 
 struct AcquireOptionsView;

@@ -9,6 +9,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <stop_token>
 #include <string>
 #include <utility>
@@ -18,6 +19,7 @@
 #include "lock/api/linked_list.h"
 #include "lock/client/interface/types.h"
 #include "lock/os/clocks.h"
+#include "lock/os/process.h"
 
 namespace redlock::detail {
 
@@ -56,6 +58,16 @@ class LeaseRecord : public ListItem<LeaseRecord> {
     const std::lock_guard lock(mutex_);
     return over_ ? std::chrono::milliseconds{0} : time_until(valid_until_);
   }
+  // The only way to give the holder its tokens: from now on, the lease does not pass to another caller.
+  [[nodiscard]] std::span<const Token> reveal_tokens() const {
+    revealed_.store(true, std::memory_order_relaxed);
+    return grant.tokens();
+  }
+  // A child after fork has a copy of the lease, and may read the token there.
+  [[nodiscard]] client::TokenIs token_is() const {
+    const bool revealed = revealed_.load(std::memory_order_relaxed) || forks_.happened();
+    return revealed ? client::TokenIs::revealed : client::TokenIs::secret;
+  }
   // Call this after the lease has ended. It runs the callbacks, which may call any function of the library.
   void tell_holder() {
     if (!given_up) lost.request_stop();
@@ -73,7 +85,9 @@ class LeaseRecord : public ListItem<LeaseRecord> {
   friend class HeldLeases;
 
   std::vector<NodeReport> nodes_;  // made from `grant` when the holder first asks
-  bool held_ = false;              // it is in the list of HeldLeases
+  mutable std::atomic<bool> revealed_ = false;
+  const os::ForkWatch forks_;
+  bool held_ = false;  // it is in the list of HeldLeases
   // Protects valid_until_ and over_. valid_until_ has the times of two clocks, too much for an atomic.
   mutable std::mutex mutex_;
   core::Instant valid_until_;

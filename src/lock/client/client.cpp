@@ -77,13 +77,13 @@ expected<void, Error> Client::extend(CallId lease, std::optional<core::Millis> t
   return sessions_.extend(lease, ttl, std::move(done));
 }
 
-void Client::release(CallId lease, ReleaseCallback done, bool at_once) {
+void Client::release(CallId lease, ReleaseCallback done, bool at_once, TokenIs token) {
   if (observed_) done = observed_->releasing(lease, std::move(done));
   if (MultiCalls::is_multi(lease)) return multi_.release(lease, std::move(done), at_once);
   const SessionSlot* held = sessions_.held(lease);
   const core::Millis min_hold = held == nullptr ? core::Millis{0} : held->session.setup().min_hold;
   if (min_hold > core::Millis{0}) stay_in_use(min_hold);
-  sessions_.release(lease, std::move(done), at_once);
+  sessions_.release(lease, std::move(done), at_once, token);
 }
 
 void Client::detach(CallId lease) {

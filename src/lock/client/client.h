@@ -47,8 +47,9 @@ class Client {
   void cancel(CallId call);
   expected<void, Error> extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done);
   // Ends the lease. `done` may be empty. Its result is already_gone if the lease was lost before. If min_hold
-  // is not over yet, the lock stays taken until it is. With `at_once`, the lock becomes free now.
-  void release(CallId lease, ReleaseCallback done, bool at_once = false);
+  // is not over yet, the lock stays taken until it is. With `at_once`, the lock becomes free now. If the
+  // token is secret, the lease may pass to the next caller instead (lock/core/lease/cohort.h).
+  void release(CallId lease, ReleaseCallback done, bool at_once = false, TokenIs token = TokenIs::revealed);
   // Forgets the lease but leaves its keys on the nodes, so that another process can adopt it. If the lease
   // has a watchdog, the keys are first extended to a full ttl. From this call on, no loss removes them.
   void detach(CallId lease);

@@ -39,6 +39,13 @@ class Session {
   void step(const Event& event, Instant now, Actions& out);
   // Makes this lease part of the common lease of several locks. That may change deadline().
   void join(const CommonLease& common, Instant now);
+  // Only while the lock is held; see HeldLease.
+  void form_cohort(const LocalWaiters& waiters, Instant now) {
+    std::get<HeldLease>(machine_).form_cohort(waiters, now);
+  }
+  [[nodiscard]] bool pass_on(const Successor& next, TokenIs token, bool at_once, Instant now) {
+    return std::get<HeldLease>(machine_).pass_on(next, token, at_once, now);
+  }
   // The latest time at which the driver must send a `wake` event. None while idle, and after the end.
   [[nodiscard]] std::optional<Instant> deadline(Instant now) const {
     return lease() ? lease()->deadline(now) : acquisition()->deadline(now);

@@ -110,6 +110,7 @@ expected<Configuration, Error> configure(const ClientOptions& options, bool admi
   made.client.guard.grace = options.guard.grace;
   made.client.max_waiters_per_name = options.max_waiters_per_name;
   made.client.waiting_line = options.waiting_line;
+  made.client.cohorts = !options.strict_order;
   made.client.max_pending_calls = options.max_pending_calls;
   made.client.log = made.host.log;
   made.client.log_level = options.log_level;

@@ -1,5 +1,6 @@
 #include "lock/os/process.h"
 
+#include <pthread.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -26,7 +27,27 @@ std::atomic<pid_t>* wiped_in_children() noexcept {
   return ::new (page) std::atomic<pid_t>(0);
 }
 
+std::atomic<unsigned> forks_begun{0};
+std::atomic<unsigned> forks_finished{0};
+
+// If the handlers cannot be installed, a fork seems to be in progress for ever. Only the forking thread
+// exists in a child, so no other fork is in progress there.
+bool count_forks() noexcept {
+  const auto in_child = [] { forks_finished = forks_begun.load(); };
+  if (pthread_atfork([] { ++forks_begun; }, [] { ++forks_finished; }, in_child) != 0) ++forks_begun;
+  return true;
+}
+
 }  // namespace
+
+ForkWatch::ForkWatch() noexcept {
+  [[maybe_unused]] static const bool counting = count_forks();
+  finished_ = forks_finished;
+}
+
+bool ForkWatch::happened() const noexcept {
+  return forks_begun != finished_;
+}
 
 pid_t process_id() noexcept {
   static std::atomic<pid_t>* const known = wiped_in_children();

@@ -14,4 +14,14 @@ pid_t process_id() noexcept;
 std::string program_name();
 std::string machine_name();
 
+// Tells whether a child may have got a copy of this process's memory since the object was created.
+class ForkWatch {
+ public:
+  ForkWatch() noexcept;
+  [[nodiscard]] bool happened() const noexcept;
+
+ private:
+  unsigned finished_;  // how many forks had finished
+};
+
 }  // namespace redlock::os

@@ -64,7 +64,7 @@ const std::string& AsyncLease::name() const {
 }
 
 Token AsyncLease::token() const {
-  return state_ ? state_->grant.token : Token{};
+  return state_ ? state_->reveal_tokens().front() : Token{};
 }
 
 std::optional<std::uint64_t> AsyncLease::fencing_token() const {

@@ -102,7 +102,7 @@ expected<void, Error> AsyncCore::release(AsyncLeaseState& lease, AsyncLease::Rel
   if (closing()) return client_closed();
   lease.given_up = true;
   leases_.remove(lease);
-  host_.client().release(lease.call, until_released(std::move(done)), lease.frees_at_once);
+  host_.client().release(lease.call, until_released(std::move(done)), lease.frees_at_once, lease.token_is());
   return {};
 }
 

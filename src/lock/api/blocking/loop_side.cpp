@@ -217,7 +217,7 @@ void LoopSide::release(Call* call, LeaseState& lease) {
       answer(*call);
     };
   }
-  client_.release(lease.call, std::move(done), lease.frees_at_once);
+  client_.release(lease.call, std::move(done), lease.frees_at_once, lease.token_is());
 }
 
 // The steps are listed in lock/net/uv_host.h.

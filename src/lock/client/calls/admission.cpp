@@ -181,7 +181,7 @@ std::optional<PartId> Admission::later_part_before(CallId waiting) {
   const auto head = queue_.head(name_of(*entry));
   if (!head || *head == waiting) return std::nullopt;
   const SessionSlot& before = find(*head)->value;
-  if (before.part.generation == 0 || before.order < entry->value.order) return std::nullopt;
+  if (!before.is_part() || before.order < entry->value.order) return std::nullopt;
   return before.part;
 }
 

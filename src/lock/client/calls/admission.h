@@ -47,6 +47,18 @@ class Admission {
 
   [[nodiscard]] bool is_closed() const { return closed_; }
   [[nodiscard]] std::optional<CallId> head(std::string_view name) const { return queue_.head(name); }
+  // How many calls wait in the local queue for the lock of `holder`, and the first of them.
+  [[nodiscard]] std::size_t waiting_behind(const Entry& holder) const {
+    return queue_.waiting(name_of(holder));
+  }
+  [[nodiscard]] Entry* next_behind(const Entry& holder) {
+    const auto next = queue_.first_waiting(name_of(holder));
+    return next ? find(*next) : nullptr;
+  }
+  // Call this when the lease at the head has passed to the first waiting call, and has its new id.
+  void replace_next(const Entry& holder) {
+    queue_.replace_next(name_of(holder), {holder.slot, holder.generation});
+  }
   // True if another call of this client waits for the lock of this lease, and began before the lease's own
   // call.
   [[nodiscard]] bool earlier_waits(CallId lease);

@@ -49,6 +49,18 @@ class LocalQueue {
     return it->second.waiting[it->second.served];
   }
 
+  [[nodiscard]] std::size_t waiting(std::string_view name) const {
+    const auto it = queues_.find(name);
+    return it == queues_.end() ? 0 : it->second.waiting.size() - it->second.served;
+  }
+
+  // Makes the first waiting call the head, under the id `lease`.
+  void replace_next(std::string_view name, CallId lease) {
+    Queue& queue = queues_.find(name)->second;
+    queue.next();
+    queue.head = lease;
+  }
+
   // Moves the call that entered last towards the front. It passes each call for which `came_later` returns
   // true, and stops behind the first call for which it returns false.
   template <class Fn>

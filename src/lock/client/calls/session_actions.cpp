@@ -58,19 +58,13 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
     case ActionKind::send:
       if (std::holds_alternative<core::ExtendRequest>(action.request)) slot.messages.clear();
       if (std::holds_alternative<core::AcquireRequest>(action.request)) notes_.on_attempt(slot, now);
-      send(context_, action, slot.key, {entry.slot, entry.generation, {}, Machine::session},
+      send(context_, action, slot.key, {entry.slot, slot.tag_generation, {}, Machine::session},
            context_.subscriptions.waiter());
       break;
     case ActionKind::granted:
       log_.granted();
-      slot.granted_at = now.boot;
-      if (slot.session.adopted()) notes_.on_extended(slot, now);
-      notes_.on_granted(slot, now);
-      answer(entry, Granted{{entry.slot, entry.generation},
-                            slot.session.token(),
-                            action.end,
-                            slot.session.fencing(),
-                            context_.reporter.reports(slot.session.votes(), slot.messages)});
+      if (context_.config.cohorts && pending_ > 1) form_cohort(entry, now);
+      grant(entry, now);
       if (slot.session.setup().sharing == core::Sharing::exclusive) break;
       admission_.leave(entry);
       if (slot.session.queued()) handed_shares_[slot.session.token()] = {entry.slot, entry.generation};
@@ -117,6 +111,18 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
   }
 }
 
+void Sessions::grant(Entry& entry, core::Instant now) {
+  SessionSlot& slot = entry.value;
+  slot.granted_at = now.boot;
+  if (slot.session.adopted()) notes_.on_extended(slot, now);
+  notes_.on_granted(slot, now);
+  answer(entry, Granted{{entry.slot, entry.generation},
+                        slot.session.token(),
+                        slot.session.valid_until(),
+                        slot.session.fencing(),
+                        context_.reporter.reports(slot.session.votes(), slot.messages)});
+}
+
 // Reports the watchdog's latest extension to the user's observer. With `extended`, reports its success.
 // Otherwise reports a failure if too few nodes answered, but only once for each extension.
 void Sessions::report_watchdog(SessionSlot& slot, core::Instant now, bool extended) {
@@ -145,7 +151,7 @@ void Sessions::remove_keys(Entry& entry, const core::Action& action) {
     notes_.store(entry.value, now, std::chrono::ceil<core::Millis>(core::remaining(action.end, now)));
   }
   const core::Session& session = entry.value.session;
-  const RequestTag acquired{entry.slot, entry.generation, session.first_round(), Machine::session};
+  const RequestTag acquired{entry.slot, entry.value.tag_generation, session.first_round(), Machine::session};
   // The nodes never hand the lock to the client `waiter`. Normally that is this client, because the next
   // caller in its local queue asks for the lock anyway. But an adopted lease, a share, or a lease after
   // hand_on() is not in the local queue. Another call of this client may then wait on the nodes. So `waiter`

@@ -11,17 +11,17 @@ void Sessions::on_timer(std::uint32_t slot) {
 }
 
 const std::string* Sessions::key_of(RequestTag tag) {
-  const Entry* entry = slots_.find(tag.slot, tag.generation);
+  const Entry* entry = find(tag);
   return entry ? &entry->value.key : nullptr;
 }
 
 bool Sessions::holds(RequestTag tag) {
-  const Entry* entry = slots_.find(tag.slot, tag.generation);
+  const Entry* entry = find(tag);
   return entry != nullptr && entry->value.session.phase() == Phase::held;
 }
 
 void Sessions::on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text) {
-  Entry* entry = slots_.find(tag.slot, tag.generation);
+  Entry* entry = find(tag);
   if (entry == nullptr || !entry->value.session.concerned_by(tag.round))
     releases_.on_reply_to_origin(node, tag, reply);
   if (entry == nullptr) return;

@@ -23,6 +23,9 @@ struct PartId {
 struct SessionSlot {
   core::Session session;
   std::string key;  // the prefix and the lock's name
+  // The generation in the tags of the session's requests. That of the slot grows whenever the lease passes to
+  // another caller, so that the former holder's id finds nothing.
+  std::uint32_t tag_generation = 0;
   AcquireCallback acquired;
   LeaseEvents events;
   ExtendCallback extended;
@@ -48,6 +51,8 @@ struct SessionSlot {
   core::Micros noted_at{0};        // when the holder note was last stored, on the same clock; 0: never
   core::NodeSet noted_on{};        // the nodes to which that note was sent
   core::Round failed_extension{};  // the last extension whose failure was reported; avoids a second report
+
+  [[nodiscard]] bool is_part() const { return part.generation != 0; }
 
   // Call this when a lease ends, before removing its keys. Returns false if the keys must stay, because the
   // holder has detached the lease. After it has returned true, a detach on another thread reports no validity

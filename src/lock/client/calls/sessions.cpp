@@ -46,6 +46,7 @@ Sessions::Entry& Sessions::add(const LockName& name, const AcquireOptions& optio
   SessionSlot& slot = entry.value;
   slot.session = core::Session(setup);
   slot.key.assign(context_.config.prefix).append(name.str());
+  slot.tag_generation = entry.generation;
   slot.acquired = std::move(done);
   slot.events = std::move(events);
   slot.give_up_at = setup.give_up_at;
@@ -105,12 +106,13 @@ expected<void, Error> Sessions::extend(CallId lease, std::optional<core::Millis>
   return {};
 }
 
-void Sessions::release(CallId lease, ReleaseCallback done, bool at_once) {
-  scheduler_.begin_later([this, lease, at_once, done = std::move(done)]() mutable {
+void Sessions::release(CallId lease, ReleaseCallback done, bool at_once, TokenIs token) {
+  scheduler_.begin_later([this, lease, at_once, token, done = std::move(done)]() mutable {
     Entry* entry = find(lease);
     if (entry && entry->value.session.phase() == Phase::held) {
       entry->value.released = std::move(done);
-      return step(*entry, {.kind = EventKind::release, .at_once = at_once});
+      if (!pass_on(*entry, token, at_once)) step(*entry, {.kind = EventKind::release, .at_once = at_once});
+      return;
     }
     if (done) scheduler_.call_back([done = std::move(done)] { done(Released::already_gone, {}); });
   });

@@ -1,6 +1,7 @@
 // Manages the calls for locks, and the leases that they win. Each call has a *session*, a state machine that
 // makes the decisions (lock/core/session.h). This class passes events to the sessions (session_events.cpp),
 // and carries out their actions (session_actions.cpp). Admission (admission.h) decides when a session starts.
+// A session outlives its first caller if the lease passes to others (session_cohorts.cpp).
 #pragma once
 
 #include <cstddef>
@@ -35,7 +36,7 @@ class Sessions final : private Admission::Owner {
   expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events);
   void cancel(CallId call);
   expected<void, Error> extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done);
-  void release(CallId lease, ReleaseCallback done, bool at_once);
+  void release(CallId lease, ReleaseCallback done, bool at_once, TokenIs token = TokenIs::revealed);
   void close();
   void set_token_prefix(CallId call, std::uint32_t prefix) {
     if (Entry* entry = find(call)) entry->value.token_prefix = prefix;
@@ -113,6 +114,10 @@ class Sessions final : private Admission::Owner {
   using Phase = core::Session::Phase;
 
   [[nodiscard]] Entry* find(CallId call) { return slots_.find(call.slot, call.generation); }
+  [[nodiscard]] Entry* find(RequestTag tag) {
+    Entry* entry = slots_.find(tag.slot);
+    return entry != nullptr && entry->value.tag_generation == tag.generation ? entry : nullptr;
+  }
   [[nodiscard]] core::Session::Setup setup_for(const AcquireOptions& options) const;
   Entry& add(const LockName& name, const AcquireOptions& options, const core::Session::Setup& setup,
              AcquireCallback done, LeaseEvents events);
@@ -124,11 +129,16 @@ class Sessions final : private Admission::Owner {
   // the time of that step.
   void run(Entry& entry, core::Instant now);
   void run(Entry& entry, const core::Action& action, core::Instant now);
+  void grant(Entry& entry, core::Instant now);
   void remove_keys(Entry& entry, const core::Action& action);
   void answer(Entry& entry, expected<Granted, Error> result);
   void answer_extension(SessionSlot& slot, expected<core::Instant, Error> result);
   void report_watchdog(SessionSlot& slot, core::Instant now, bool extended);
   void drop(Entry& entry);
+
+  void form_cohort(Entry& entry, core::Instant now);
+  // Returns true if the lease now belongs to the next caller, and its former holder has been answered.
+  [[nodiscard]] bool pass_on(Entry& entry, TokenIs token, bool at_once);
 
   Context& context_;
   Scheduler& scheduler_ = context_.scheduler;

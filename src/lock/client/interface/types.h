@@ -15,6 +15,7 @@
 #include "lock/core/api/lock_request.h"
 #include "lock/core/base/time.h"
 #include "lock/core/guard/guard.h"
+#include "lock/core/lease/cohort.h"
 #include "lock/core/messages/request.h"
 #include "redlock/error.h"
 #include "redlock/lease.h"
@@ -25,8 +26,8 @@
 
 namespace redlock::client {
 
-// Identifies a call of acquire or adopt, and later the lease that it won. The id becomes invalid when the
-// call fails, or when the lease is released, lost or detached.
+// Identifies a call of acquire or adopt, or a lease (Granted::call). The id of a lease is that of its call,
+// unless another caller passed the lease on. It becomes invalid when the lease is released, lost or detached.
 struct CallId {
   std::uint32_t slot = 0;
   std::uint32_t generation = 0;
@@ -54,6 +55,8 @@ inline std::optional<std::uint64_t> from_fencing(core::Fencing value) {
 inline core::Fencing to_fencing(std::optional<std::uint64_t> value) {
   return static_cast<core::Fencing>(value.value_or(core::kNoFencing));
 }
+
+using core::TokenIs;
 
 using AcquireCallback = std::function<void(expected<Granted, Error>)>;
 // Called after an extension. Gets the new end of the lease's validity, or an error.
@@ -83,6 +86,7 @@ struct ClientConfig {
   core::Guard::Setup guard;   // without `nodes` and `max_ttl`, which the client fills in
   bool waiting_line = false;  // use the nodes' wait queues; the host then sets `waiter` to a random value
   core::Waiter waiter = core::kNobody;  // this client's constant id in wait queues; kNobody: do not use them
+  bool cohorts = true;                  // a released lease may pass to a caller of this client
   std::size_t max_waiters_per_name = 10000;
   std::size_t max_pending_calls = 100000;
   std::function<void(LogLevel, std::string_view)> log;  // may be empty

@@ -35,6 +35,10 @@ class Slots {
     return entry;
   }
 
+  // Returns the object that currently uses the slot, whatever its generation.
+  [[nodiscard]] Entry* find(std::uint32_t slot) {
+    return slot < entries_.size() && entries_[slot]->used ? entries_[slot].get() : nullptr;
+  }
   [[nodiscard]] Entry* find(std::uint32_t slot, std::uint32_t generation) {
     if (slot >= entries_.size()) return nullptr;
     Entry& entry = *entries_[slot];

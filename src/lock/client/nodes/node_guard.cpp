@@ -224,6 +224,7 @@ core::Reply NodeGuard::check_hand_over(core::Node node, const core::HandOverMess
                                        const core::Reading* reading, std::optional<core::Instant> t0) {
   core::Reply vote{ReplyKind::granted};
   vote.fencing = message.fencing;
+  vote.skipped = message.skipped;
   vote.share = message.share;
   core::NodeVerdict verdict = reject_duplicate_vote(node).value_or(kCounts);
   if (config_.guard.on) {

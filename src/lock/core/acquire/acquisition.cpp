@@ -176,7 +176,7 @@ void Acquisition::after_adoption(Instant now, Actions& out) {
 // Called when a majority has voted for the lock. Returns false if the lease would be too short for the
 // caller.
 bool Acquisition::win(Instant valid_until, Instant extend_at, Instant t0, Instant now, Actions& out) {
-  term_.valid_until = valid_until;
+  term_.valid_until = term_.granted_until = valid_until;
   term_.extend_at = extend_at;
   if (setup_.max_hold) term_.max_until = t0 + Micros{*setup_.max_hold};
   term_.limit();

@@ -52,6 +52,7 @@ void Acquisition::after_attempt(Instant now, Actions& out) {
       break;
   }
   claim_.fencing = running<Attempt>().fencing();
+  claim_.fencing_range = running<Attempt>().fencing_range();
   claim_.share = running<Attempt>().share();
   const Instant t0 = running<Attempt>().t0();
   if (!win(running<Attempt>().valid_until(), t0 + Micros{setup_.ttl} / 3, t0, now, out))

@@ -65,6 +65,7 @@ void Acquisition::after_queue(Instant now, Actions& out) {
 // extended to a full ttl.
 void Acquisition::after_hand_over(Instant now, Actions& out) {
   claim_.fencing = claim_.wait->fencing();
+  claim_.fencing_range = claim_.wait->fencing_range();
   claim_.share = claim_.wait->share();
   const Instant valid_until = term_.valid_until = claim_.wait->valid_until();
   const Micros left = remaining(valid_until, now);

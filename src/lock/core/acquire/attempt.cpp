@@ -47,7 +47,7 @@ void Attempt::record_vote(Node node, Reply reply, Instant now) {
     reply.cause = Cause::no_fencing;
   }
   const bool grant = reply.kind == ReplyKind::granted && reply.counted;
-  if (grant && fenced()) counters_.counted(node, reply.fencing);
+  if (grant && fenced()) counters_.counted(node, reply.fencing, reply.skipped);
   votes_.record(node, reply, grant, now);
   // The second round may be running already. A node that did not set our key in the first round refuses the
   // second one, too. So record that refusal now, without waiting for another reply.

@@ -47,6 +47,11 @@ class Attempt {
   [[nodiscard]] Instant valid_until() const { return valid_until_; }  // only if won
   [[nodiscard]] Fencing fencing() const { return fencing_; }  // only if won, and a fencing token was proposed
   [[nodiscard]] Share share() const { return share_; }        // only if won
+  // Only if won. Without a proposed fencing token, the range is empty.
+  [[nodiscard]] FencingRange fencing_range() const {
+    return fenced() ? FencingRange{counters_.first_unused(quorum_of(setup_.nodes)), fencing_}
+                    : FencingRange{};
+  }
   // Why the attempt is lost. While it is pending: why it would be lost if the caller gave up now.
   [[nodiscard]] ErrorCode reason() const;
   // The votes of the first round, which asked for the lock.

@@ -1,9 +1,11 @@
 // Extends, ends and releases a lease. It is specified in docs/internals/protocol.md: "Hold"; rules S2, S3,
-// S8, S12 and L4.
+// S8, S12, S14 and L4.
 #include "lock/core/lease/held_lease.h"
 
 #include <algorithm>
 #include <utility>
+
+#include "lock/core/vote/grant.h"
 
 namespace redlock::core {
 namespace {
@@ -73,6 +75,38 @@ void HeldLease::join(const CommonLease& common, Instant now) {
   term_.limit();
 }
 
+void HeldLease::form_cohort(const LocalWaiters& waiters, Instant now) {
+  if (setup_.sharing != Sharing::exclusive || claim_.adopted) return;
+  cohort_ = Cohort(waiters, claim_.fencing_range, now);
+  claim_.fencing = cohort_.take_fencing_token(setup_);
+}
+
+bool HeldLease::pass_on(const Successor& next, TokenIs token, bool at_once, Instant now) {
+  if (token == TokenIs::revealed || state_ == State::ended) return false;
+  if (!cohort_.admits(next, setup_, now) || !is_fresh_for(next.setup, now)) return false;
+  if (must_keep(now) && !at_once) return false;
+  LeaseTerm term = term_;
+  term.valid_until = term.granted_until;
+  term.max_until = next.setup.max_hold ? std::optional(now + Micros{*next.setup.max_hold}) : std::nullopt;
+  term.limit();
+  if (!lasts_long_enough(term.valid_until, next.setup.min_validity, now)) return false;
+  term_ = term;
+  const bool queue = setup_.queue;  // false if the nodes have refused the queue's commands
+  setup_ = next.setup;
+  setup_.queue = queue;
+  claim_.fencing = cohort_.take_fencing_token(setup_);
+  keep_until_ = now + Micros{setup_.min_hold};
+  return true;
+}
+
+// Whether the grant is recent enough for the next caller. With a watchdog, the first extension must still lie
+// ahead, so that it has time for retries. Without one, the caller counts on nearly its whole ttl, so the
+// lease may have lost only as much again as the drift allowance.
+bool HeldLease::is_fresh_for(const SessionSetup& next, Instant now) const {
+  if (next.watchdog) return !passed(term_.extend_at, now);
+  return remaining(term_.granted_until, now) >= Micros{next.ttl} - 2 * drift(next.ttl);
+}
+
 // When the votes of a round expire. None if the round asked for no votes, or is too old to be known.
 std::optional<Instant> HeldLease::end_of_votes(Round round) const {
   if (round < claim_.first) return std::nullopt;
@@ -122,6 +156,7 @@ void HeldLease::on_extend(Millis ttl, Instant now, Actions& out) {
 
 void HeldLease::begin_extension(Millis ttl, State state, Instant now, Actions& out) {
   state_ = state;
+  cohort_ = {};  // the keys may get a TTL that the next caller did not ask for
   claim_.last = next(claim_.last);
   extension_ = Extend(setup_.nodes, claim_.token, ttl, term_.valid_until, claim_.last, now, out,
                       {claim_.share, claim_.fencing, setup_.max_ttl});
@@ -164,7 +199,11 @@ void HeldLease::lose(Actions& out) {
 void HeldLease::release(Instant now, Actions& out) {
   end(out);
   claim_.clean(HandOver::ours_or_free, setup_.ttl, out);
-  if (setup_.min_hold > Millis{0} && !passed(keep_until_, now)) out.back().end = keep_until_;
+  if (must_keep(now)) out.back().end = keep_until_;
+}
+
+bool HeldLease::must_keep(Instant now) const {
+  return setup_.min_hold > Millis{0} && !passed(keep_until_, now);
 }
 
 // Ends the lease, and with it any extension in progress. The keys are removed next, so no extension may

@@ -13,11 +13,14 @@
 //   any                 | invalidate (session_input.h)   | ended      | lose
 //   any                 | release                        | ended      | release: has the keys removed, or
 //                       |                                |            | kept until min_hold is over
+//
+// Instead of releasing the lease, the driver may pass it on to another caller (cohort.h).
 #pragma once
 
 #include <cstdint>
 #include <optional>
 
+#include "lock/core/lease/cohort.h"
 #include "lock/core/lease/extend.h"
 #include "lock/core/messages/action.h"
 #include "lock/core/messages/session_input.h"
@@ -32,6 +35,7 @@ struct LeaseTerm {
   Instant valid_until;
   Instant extend_at;                 // when the watchdog extends the lease
   std::optional<Instant> max_until;  // the end that max_hold sets, if any; no extension goes beyond it
+  Instant granted_until{};           // when the votes of the grant expire, whatever max_hold is
 
   // Shortens the lease if it would end after max_until.
   void limit() {
@@ -51,6 +55,11 @@ class HeldLease {
 
   void step(const Event& event, Instant now, Actions& out);
   void join(const CommonLease& common, Instant now);
+  // Call this at the grant, before the holder learns its fencing token: that may become smaller.
+  void form_cohort(const LocalWaiters& waiters, Instant now);
+  // Call this instead of sending `release`. Returns true if this is now the lease of `next`, which may change
+  // deadline(). Otherwise nothing has changed. With `at_once`, min_hold is ignored.
+  [[nodiscard]] bool pass_on(const Successor& next, TokenIs token, bool at_once, Instant now);
   // The latest time at which the driver must send a `wake` event. None once the lease has ended.
   [[nodiscard]] std::optional<Instant> deadline(Instant now) const;
 
@@ -77,6 +86,7 @@ class HeldLease {
     if (setup_.min_hold > Millis{0}) v(keep_until_);
     if (setup_.watchdog) v(term_.extend_at);
     if (setup_.watchdog) live_votes_.visit(v);
+    cohort_.visit(v);
     if (waiting_extension_) v(*waiting_extension_);
     if (extension_.round() > claim_.first) extension_.visit(v);
   }
@@ -93,6 +103,8 @@ class HeldLease {
   void lose(Actions& out);
   void release(Instant now, Actions& out);
   void end(Actions& out);
+  [[nodiscard]] bool must_keep(Instant now) const;
+  [[nodiscard]] bool is_fresh_for(const SessionSetup& next, Instant now) const;
   [[nodiscard]] bool is_over(Instant now) const;
   [[nodiscard]] bool is_extending() const { return state_ == State::renewing || state_ == State::extending; }
   [[nodiscard]] bool watches() const;
@@ -107,6 +119,7 @@ class HeldLease {
   // The ttl of the caller's extension, while it waits until the watchdog's extension has finished.
   std::optional<Millis> waiting_extension_;
   Instant keep_until_;  // the end of min_hold, if that is set
+  Cohort cohort_;
 };
 
 }  // namespace redlock::core

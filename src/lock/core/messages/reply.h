@@ -41,6 +41,9 @@ struct Reply {
   bool counted = true;
   Fencing fencing = kNoFencing;  // the value of the fencing counter, if granted and asked for
   Share share = Share::whole;    // granted: the share of the lock that the node has given to the token
+  // So many values directly below `fencing` are larger than the counter was before this grant. May be too
+  // low.
+  std::uint16_t skipped = 0;
   // ---- only in replies to an EnterRequest that did not get the lock; the first two also for a LookRequest
   // The time in our queue entry, which is when we joined the queue. In the reply to a LookRequest: the time
   // in the first entry, if there is one.

@@ -213,6 +213,7 @@ struct HandOverMessage {
   Round heartbeat{};  // the latest heartbeat that the node had received; the vote counts as a reply to it
   Fencing fencing = kNoFencing;
   Share share = Share::whole;  // the share of the lock that the client was given
+  std::uint16_t skipped = 0;   // see Reply::skipped
   friend constexpr bool operator==(const HandOverMessage&, const HandOverMessage&) = default;
 };
 

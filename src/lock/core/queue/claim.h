@@ -16,6 +16,7 @@ namespace redlock::core {
 struct Claim {
   Token token;
   Fencing fencing = kNoFencing;
+  FencingRange fencing_range;   // the fencing tokens that the grant permits
   Share share = Share::whole;   // the share of the lock that the client has won
   Round first{};                // the first round under this token
   Round last{};                 // the latest round that was sent

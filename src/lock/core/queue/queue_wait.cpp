@@ -217,7 +217,7 @@ void QueueWait::record_vote(Node node, Round heartbeat, Reply reply, Instant now
   ends_.set(node, vote_end(*t0, setup_.key_ttl));
   vote_answers(node) = heartbeat;
   view_.forget_earlier_waiter(node);
-  if (setup_.fenced) counters_.counted(node, reply.fencing);
+  if (setup_.fenced) counters_.counted(node, reply.fencing, reply.skipped);
   votes_.record(node, Reply{ReplyKind::granted}, true, now);
 }
 

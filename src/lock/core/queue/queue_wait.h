@@ -110,6 +110,10 @@ class QueueWait {
   [[nodiscard]] Fencing fencing() const { return fencing_; }          // only if won, with a fencing token
   [[nodiscard]] Share share() const { return share_; }                // only if won
   [[nodiscard]] LiveVotes live_votes() const { return {counted().nodes, ends_}; }  // only if won
+  // Only if won. Without a fencing token, the range is empty.
+  [[nodiscard]] FencingRange fencing_range() const {
+    return setup_.fenced ? FencingRange{counters_.first_unused(quorum()), fencing_} : FencingRange{};
+  }
   [[nodiscard]] Millis key_ttl() const { return setup_.key_ttl; }
 
   // True if another client has a majority, according to the replies to the last two heartbeats.

@@ -9,6 +9,10 @@
 //
 // With exactly q answers, the token is the largest value. With more answers, a node whose clock is far ahead
 // does not raise the token.
+//
+// A counter follows the clock, so a grant usually skips many values. Nodes report how many. The q-th smallest
+// of the first skipped values is also larger than all former tokens, for the same reason. So a grant permits
+// a range of tokens, which the callers of a cohort share (lock/core/lease/cohort.h).
 #pragma once
 
 #include <algorithm>
@@ -33,13 +37,28 @@ constexpr Fencing proposal(Micros wall) {
   return std::clamp(Fencing{wall.count()}, Fencing{1}, kMaxFencing);
 }
 
+// At most so many skipped values are used. A node that has lost its counter derives the next value from its
+// clock, and cannot know that the values below are unused. It has settled for 2 ms longer than rule S5 needs,
+// of which the rounding of expiry times takes one.
+inline constexpr std::uint16_t kMaxSkipped = 999;
+
+// The fencing tokens from `first` to `last`, both included.
+struct FencingRange {
+  Fencing first = 1;
+  Fencing last = kNoFencing;
+
+  [[nodiscard]] constexpr bool empty() const { return first > last; }
+  friend constexpr bool operator==(const FencingRange&, const FencingRange&) = default;
+};
+
 class Counters {
  public:
-  // Records that the node granted the lock, and that its counter now has this value.
-  constexpr void counted(Node node, Fencing value) {
+  // Records that the node granted the lock, and that its counter now has this value. See Reply::skipped.
+  constexpr void counted(Node node, Fencing value, std::uint16_t skipped = 0) {
     REDLOCK_ASSERT(usable(value));
     counted_.add(node);
     values_[at(node)] = value;
+    skipped_[at(node)] = std::min(skipped, kMaxSkipped);
     stored_[at(node)] = std::max(stored_[at(node)], value);
   }
   // Records that the node has our key, and that its counter has at least this value.
@@ -50,16 +69,17 @@ class Counters {
   constexpr void forget(Node node) {
     counted_.remove(node);
     values_[at(node)] = stored_[at(node)] = kNoFencing;
+    skipped_[at(node)] = 0;
   }
 
   // The lock's fencing token: the q-th smallest counter value. Further grants can only lower it.
   [[nodiscard]] constexpr Fencing token(int q) const {
-    REDLOCK_ASSERT(q >= 1 && counted_.count() >= q);
-    std::array<Fencing, kMaxNodes> sorted{};
-    std::size_t n = 0;
-    counted_.each([&](Node node) { sorted[n++] = values_[at(node)]; });
-    std::sort(sorted.begin(), sorted.begin() + static_cast<std::ptrdiff_t>(n));
-    return sorted[static_cast<std::size_t>(q - 1)];
+    return kth_smallest(q, [this](Node node) { return values_[at(node)]; });
+  }
+  // The smallest token that is certainly larger than all former ones. It is at most token().
+  [[nodiscard]] constexpr Fencing first_unused(int q) const {
+    return kth_smallest(
+        q, [this](Node node) { return std::max(values_[at(node)] - skipped_[at(node)], Fencing{1}); });
   }
   // The nodes that are known to have stored a value of at least `token`.
   [[nodiscard]] constexpr NodeSet reached(Fencing token) const {
@@ -77,6 +97,7 @@ class Counters {
       visit_node(v, node, [&] {
         v(values_[at(node)]);
         v(stored_[at(node)]);
+        v(skipped_[at(node)]);
       });
     });
   }
@@ -85,8 +106,18 @@ class Counters {
 
  private:
   static constexpr std::size_t at(Node node) { return static_cast<std::size_t>(index(node)); }
+  template <class Fn>
+  [[nodiscard]] constexpr Fencing kth_smallest(int k, Fn&& value_of) const {
+    REDLOCK_ASSERT(k >= 1 && counted_.count() >= k);
+    std::array<Fencing, kMaxNodes> sorted{};
+    std::size_t n = 0;
+    counted_.each([&](Node node) { sorted[n++] = value_of(node); });
+    std::sort(sorted.begin(), sorted.begin() + static_cast<std::ptrdiff_t>(n));
+    return sorted[static_cast<std::size_t>(k - 1)];
+  }
 
   NodeSet counted_;
+  std::array<std::uint16_t, kMaxNodes> skipped_{};
   std::array<Fencing, kMaxNodes> values_{};
   std::array<Fencing, kMaxNodes> stored_{};
 };
