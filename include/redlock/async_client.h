@@ -70,7 +70,7 @@ class REDLOCK_API AsyncLease {
 
   // On an empty lease, the getters below return empty values or 0.
   [[nodiscard]] const std::string& name() const;
-  [[nodiscard]] Token token() const;
+  [[nodiscard]] Token token() const;                                 // see Lease::token()
   [[nodiscard]] std::optional<std::uint64_t> fencing_token() const;  // see Lease::fencing_token()
   [[nodiscard]] std::chrono::milliseconds valid_for() const;         // 0 once the lease is over or lost
   [[nodiscard]] const std::vector<NodeReport>& nodes() const;
@@ -121,7 +121,10 @@ class REDLOCK_API AsyncMultiLease {
 
   // The functions below return the same as those of MultiLease (multi_lease.h).
   [[nodiscard]] const std::vector<std::string>& names() const { return names_; }
-  [[nodiscard]] const std::vector<Token>& tokens() const { return tokens_; }
+  [[nodiscard]] const std::vector<Token>& tokens() const {
+    static_cast<void>(lease_.token());  // tells the client that the tokens are no longer secret
+    return tokens_;
+  }
   [[nodiscard]] std::optional<std::uint64_t> fencing_token() const { return lease_.fencing_token(); }
   [[nodiscard]] std::chrono::milliseconds valid_for() const { return lease_.valid_for(); }
   [[nodiscard]] std::stop_token lost() const { return lease_.lost(); }

@@ -41,8 +41,11 @@ class REDLOCK_API MultiLease {
 
   // The names in the order of the call, each of them once.
   [[nodiscard]] const std::vector<std::string>& names() const { return names_; }
-  // The token of each lock, in the order of names().
-  [[nodiscard]] const std::vector<Token>& tokens() const { return tokens_; }
+  // The token of each lock, in the order of names(). See Lease::token().
+  [[nodiscard]] const std::vector<Token>& tokens() const {
+    static_cast<void>(lease_.token());  // tells the client that the tokens are no longer secret
+    return tokens_;
+  }
   // One fencing token for all locks. It is larger than that of every earlier holder of any of them.
   [[nodiscard]] std::optional<std::uint64_t> fencing_token() const { return lease_.fencing_token(); }
   // Time until the first of the locks ends; 0 once one of them is over or lost.

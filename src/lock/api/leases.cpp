@@ -59,7 +59,7 @@ std::vector<std::string> names_of(const core::LockRequest& request) {
 }
 
 std::vector<Token> tokens_of(const LeaseRecord& lease) {
-  const auto tokens = lease.reveal_tokens();
+  const auto tokens = lease.grant.tokens();
   return {tokens.begin(), tokens.end()};
 }
 

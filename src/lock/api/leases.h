@@ -9,7 +9,6 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <span>
 #include <stop_token>
 #include <string>
 #include <utility>
@@ -58,10 +57,10 @@ class LeaseRecord : public ListItem<LeaseRecord> {
     const std::lock_guard lock(mutex_);
     return over_ ? std::chrono::milliseconds{0} : time_until(valid_until_);
   }
-  // The only way to give the holder its tokens: from now on, the lease does not pass to another caller.
-  [[nodiscard]] std::span<const Token> reveal_tokens() const {
+  // Call this before the holder gets any token. From now on, the lease does not pass to another caller.
+  [[nodiscard]] Token reveal_token() const {
     revealed_.store(true, std::memory_order_relaxed);
-    return grant.tokens();
+    return grant.token;
   }
   // A child after fork has a copy of the lease, and may read the token there.
   [[nodiscard]] client::TokenIs token_is() const {

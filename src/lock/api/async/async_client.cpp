@@ -64,7 +64,7 @@ const std::string& AsyncLease::name() const {
 }
 
 Token AsyncLease::token() const {
-  return state_ ? state_->reveal_tokens().front() : Token{};
+  return state_ ? state_->reveal_token() : Token{};
 }
 
 std::optional<std::uint64_t> AsyncLease::fencing_token() const {

@@ -54,7 +54,7 @@ const std::string& Lease::name() const {
 }
 
 Token Lease::token() const {
-  return state_ ? state_->reveal_tokens().front() : Token{};
+  return state_ ? state_->reveal_token() : Token{};
 }
 
 std::optional<std::uint64_t> Lease::fencing_token() const {
