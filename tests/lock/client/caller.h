@@ -34,6 +34,7 @@ struct Caller {
                                           ++answers;
                                           if (result) {
                                             lease = *result;
+                                            call = lease->call;
                                           } else {
                                             error = result.error();
                                           }
@@ -51,13 +52,16 @@ struct Caller {
       refused = started.error();
     }
   }
-  void release() {
+  void release(TokenIs token = TokenIs::revealed) {
     in_call = true;
-    host.client->release(call, [this](Released result, const std::vector<NodeReport>&) {
-      EXPECT_FALSE(in_call);
-      ++releases;
-      released = result;
-    });
+    host.client->release(
+        call,
+        [this](Released result, const std::vector<NodeReport>&) {
+          EXPECT_FALSE(in_call);
+          ++releases;
+          released = result;
+        },
+        false, token);
     in_call = false;
   }
   void extend(std::optional<core::Millis> ttl = std::nullopt) {

@@ -67,6 +67,7 @@ struct Bounds {
   std::uint8_t echoes = 0;              // hand-over messages that arrive twice
   std::uint8_t deaths = 0;              // how many clients die while they wait for the lock or hold it
   std::uint8_t cancels = 0;             // clients that stop waiting
+  std::uint8_t passes = 0;              // how often A or B offers its lease to another of its own callers
   bool apart = false;                   // other steps may happen between a vote and the check that follows it
   // The bounds from here on can break the nodes' scripts on purpose. Their default values are correct.
   // `settle_ticks` is how long a node settles.

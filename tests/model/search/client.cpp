@@ -59,6 +59,19 @@ void Model::clean_reduced(State& state, int client) const {
   }
 }
 
+// The next caller has the same options as the holder. A former holder that knows the token then releases the
+// lock with it, and the nodes may execute that at any later time.
+void Model::offer_lease(State& state, int client, core::TokenIs token) const {
+  auto& caller = state.callers[at(client)];
+  const core::Session::Setup next = caller.session.setup();
+  const core::RemoveRequest by_token{caller.session.token(), core::HandOver::ours};
+  if (!caller.session.pass_on({next, 1}, token, false, now(state)))
+    step_session(state, client, {.kind = EventKind::release});
+  if (token == core::TokenIs::revealed)
+    send(state, client, core::send_action(core::NodeSet::first(bounds_.nodes), {}, by_token, kTtl),
+         cleaner(caller.cleans.size() - 1));
+}
+
 void Model::wake(State& state, int client) const {
   step_session(state, client, {.kind = EventKind::wake});
   auto& caller = state.callers[at(client)];
@@ -83,6 +96,9 @@ void Model::run(State& state, int client, const core::Actions& actions) const {
     switch (action.kind) {
       case core::ActionKind::send:
         send(state, client, action, {Machine::session, caller.calls, 0});
+        break;
+      case core::ActionKind::granted:
+        if (bounds_.passes > 0) caller.session.form_cohort({bounds_.passes, 1}, now(state));
         break;
       case core::ActionKind::want_attempt: {
         core::Event attempt;

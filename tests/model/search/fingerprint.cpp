@@ -258,8 +258,9 @@ void mix(Hasher& h, const Node& node) {
 std::uint64_t Model::fingerprint(State& state) const {
   Hasher h(now(state), bounds_.nodes);
   const auto& at = state.at;
-  for (const auto spent : {at.tick, at.breaks, at.timeouts, at.losses, at.outages, at.alarms, at.jumps,
-                           at.verifications, at.lost_subscriptions, at.echoes, at.deaths, at.cancels})
+  for (const auto spent :
+       {at.tick, at.breaks, at.timeouts, at.losses, at.outages, at.alarms, at.jumps, at.verifications,
+        at.lost_subscriptions, at.echoes, at.deaths, at.cancels, at.passes})
     h(spent);
   for (std::size_t c = 0; c < kMaxClients; ++c) {
     if (!takes_part(static_cast<int>(c))) continue;

@@ -103,6 +103,8 @@ void Model::client_steps(const State& state, int c, std::vector<Step>& out) cons
   if ((waits || phase == Phase::held) && !reduced(c) && state.at.deaths < bounds_.deaths)
     out.push_back(step(StepKind::die, c, 0));
   if (phase == Phase::held && !reduced(c) && !bounds_.keep) out.push_back(step(StepKind::release, c, 0));
+  if (phase == Phase::held && !reduced(c) && state.at.passes < bounds_.passes)
+    for (const int revealed : {0, 1}) out.push_back(step(StepKind::pass, c, 0, revealed));
   bool wakes = due(caller.session.deadline(now(state)), now(state));
   for (std::size_t i = 0; i < caller.cleans.size(); ++i)
     wakes = wakes || (caller.cleans[i] && due(caller.cleaning[i].deadline(now(state)), now(state)));
@@ -204,6 +206,9 @@ void Model::client_step(State& state, const Step& step) const {
       return wake(state, c);
     case StepKind::release:
       return step_session(state, c, {.kind = EventKind::release});
+    case StepKind::pass:
+      ++state.at.passes;
+      return offer_lease(state, c, step.extra == 0 ? core::TokenIs::secret : core::TokenIs::revealed);
     case StepKind::disconnect:
       ++state.at.breaks;
       return disconnect(state, c, n);

@@ -55,6 +55,7 @@ class Model {
   void begin_call(State& state, int client) const;
   void begin_reduced(State& state, int client, unsigned reached) const;
   void clean_reduced(State& state, int client) const;
+  void offer_lease(State& state, int client, core::TokenIs token) const;
   void wake(State& state, int client) const;
   void step_session(State& state, int client, const core::Event& event) const;
   void run(State& state, int client, const core::Actions& actions) const;

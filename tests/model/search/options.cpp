@@ -28,6 +28,7 @@ constexpr Number kNumbers[] = {
     {"--echoes", &Bounds::echoes, 9, "hand-over messages that arrive twice"},
     {"--deaths", &Bounds::deaths, 2, "clients that die while they wait or hold"},
     {"--cancels", &Bounds::cancels, 9, "clients that stop waiting"},
+    {"--passes", &Bounds::passes, 9, "releases while another caller of the same client waits"},
     {"--ticks", &Bounds::ticks, 30, "length of a run in ticks of 2 ms; a key lives for 5"},
     {"--breaks", &Bounds::breaks, 9, "connections that break"},
     {"--timeouts", &Bounds::timeouts, 9, "votes that time out"},

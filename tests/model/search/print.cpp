@@ -83,6 +83,8 @@ std::string text_of(const Step& step, int jump_ticks) {
       return who + "'s timer fires";
     case StepKind::release:
       return who + " releases";
+    case StepKind::pass:
+      return who + (step.extra == 0 ? " offers its lease" : " offers, then uses its token");
     case StepKind::expire:
       return node + "'s fast clock ends the key";
     case StepKind::disconnect:

@@ -22,6 +22,13 @@ std::vector<Space> without_queue() {
       {"late-extension", false, "--watchdogs 1 --timeouts 2 --ticks 3", 1482685, 24},
       // A releases the lock and takes it a second time.
       {"again", false, "--calls 2,1 --ticks 3", 731017, 26},
+      // A lease passes to another caller of the same client, or is released again with its token.
+      {"cohort", true, "--prompt --passes 2 --ticks 4", 45679, 17},
+      // The same with a watchdog, while a node loses its data.
+      {"cohort-loss", false,
+       "--guard --prompt --passes 1 --watchdogs 1 --ticks 4 --losses 1 --loss-kinds resync "
+       "--repaired-at-once",
+       1583749, 26},
       // One node loses its data.
       {"loss", false, "--guard --prompt --ticks 6 --losses 1", 864063, 21},
       // All nodes lose their data at once.
@@ -82,6 +89,8 @@ std::vector<Space> with_queue_or_readers() {
        "--line --held --guard --prompt --watchdogs 1 --ticks 4 --losses 1 --loss-kinds resync "
        "--repaired-at-once",
        2414395, 34},
+      // A lease that came from the queue passes to another caller of the same client.
+      {"line-cohort", false, "--line --prompt --nodes 2 --ticks 3 --passes 1", 114584, 27},
       // Two readers and a writer.
       {"readers", false, "--calls 1,1,1 --readers 3 --ticks 3", 2113159, 20},
       // Two readers wait in the queue. A writer also tries to take the lock, but does not enter the queue.

@@ -127,6 +127,7 @@ struct Situation {
   std::uint8_t echoes = 0;
   std::uint8_t deaths = 0;
   std::uint8_t cancels = 0;
+  std::uint8_t passes = 0;
   std::array<Node, kMaxNodes> nodes;
 };
 
@@ -143,6 +144,7 @@ enum class StepKind : std::uint8_t {
   hear,
   wake,
   release,
+  pass,  // a release while another caller of the client waits; `extra` is 1 if the holder knows the token
   expire,
   disconnect,
   hand_over,  // the client notices that the server has restarted, and connects again

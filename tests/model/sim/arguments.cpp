@@ -17,7 +17,7 @@ constexpr std::string_view kUsage =
                [--expect KIND | --expect-two-holders | --expect-fault]
                                                        fails unless a seed has such a fault
        always: [--unguarded] [--turns] [--several | --ring] [--lists] [--agents | --libraries]
-               [--cluster | --isolation] [--restarts] [--settle-percent N] [--apart-percent N]
+               [--cluster | --isolation] [--restarts] [--cohorts] [--settle-percent N] [--apart-percent N]
        to shorten a history: [--without A,B,...] [--only crash.0,cut.3,... | none] [--nodes N]
                [--processes N] [--actors N] [--names N] [--calls N] [--until MS]
 )";
@@ -54,6 +54,7 @@ constexpr Mode kModes[] = {
     {"--lists", &Arguments::lists},         {"--isolation", &Arguments::isolation},
     {"--cluster", &Arguments::cluster},     {"--restarts", &Arguments::restarts},
     {"--agents", &Arguments::agents},       {"--libraries", &Arguments::libraries},
+    {"--cohorts", &Arguments::cohorts},
 };
 
 void add_system_options(test::CommandLine& line, Arguments& args) {
@@ -96,6 +97,7 @@ Swarm Arguments::drawn(std::uint64_t seed) const {
   if (isolation) swarm.use_isolation(seed);
   if (cluster) swarm.use_cluster(seed);
   if (restarts) swarm.use_restarts(seed);
+  if (cohorts) swarm.use_cohorts(seed);
   if (unguarded) swarm.guard = false;
   swarm.check_turns = turns;
   // An older client does not hand the lock to later waiters. With a short queue, that would happen all the

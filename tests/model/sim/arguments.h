@@ -32,6 +32,7 @@ struct Arguments {
   bool several = false;  // some callers take several locks at once
   bool ring = false;     // ten callers in a ring: each takes two neighbouring locks
   bool restarts = false;
+  bool cohorts = false;    // many callers of a process want the same lock
   bool cluster = false;    // the nodes are slots of a cluster
   bool lists = false;      // clients with different lists of nodes, and nodes that are replaced
   bool isolation = false;  // misconfigured clients, a bad node and an operator

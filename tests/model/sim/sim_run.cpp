@@ -72,6 +72,8 @@ class Sweep {
       const auto outcome = redlock::sim::run(seed, args_.swarm(seed), false);
       calls_ += outcome.calls;
       grants_ += outcome.grants;
+      passes_ += outcome.passes;
+      fenced_passes_ += outcome.fenced_passes;
       exemptions_.add(outcome.exemptions);
       max_overtaken_ = std::max(max_overtaken_, outcome.max_overtaken);
       if (is_wanted(args_, outcome)) found(seed, outcome);
@@ -120,6 +122,9 @@ class Sweep {
                 faults.c_str(), number(calls_), number(grants_), took.count(),
                 static_cast<double>(calls_) / busy);
     say(exemptions_.report());
+    if (args_.cohorts)
+      std::printf("%llu leases were passed on, %llu with a fencing token\n", number(passes_),
+                  number(fenced_passes_));
     if (args_.ring) std::printf("nobody was overtaken more than %zu times\n", max_overtaken_);
   }
 
@@ -129,6 +134,8 @@ class Sweep {
   std::uint64_t done_ = 0;
   std::uint64_t calls_ = 0;
   std::uint64_t grants_ = 0;
+  std::uint64_t passes_ = 0;
+  std::uint64_t fenced_passes_ = 0;
   std::uint64_t found_ = 0;
   Exemptions exemptions_;
   std::size_t max_overtaken_ = 0;

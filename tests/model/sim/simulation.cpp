@@ -229,6 +229,8 @@ class Simulation {
     out.trace_hash = world_.trace.hash();
     out.calls = observer_.calls().count() + agent_history_.entries.size();
     out.grants = observer_.grants();
+    out.passes = observer_.cohorts().passes();
+    out.fenced_passes = observer_.cohorts().fenced_passes();
     out.events = world_.queue.done();
     out.max_overtaken = observer_.crossings().max_overtaken();
     out.exemptions = agent_history_.exemptions;

@@ -52,6 +52,23 @@ TEST(Simulation, CallsForSeveralLocksBreakNoRule) {  // S9
   }
 }
 
+TEST(Simulation, CohortsBreakNoRule) {  // S14, L8
+  const auto count = from_environment("REDLOCK_SIM_SEEDS", 5000) * 3 / 10;
+  std::uint64_t passes = 0;
+  std::uint64_t fenced_passes = 0;
+  for (std::uint64_t seed = 1; seed <= count; ++seed) {
+    Swarm swarm = Swarm::draw(seed);
+    swarm.use_cohorts(seed);
+    const auto outcome = run(seed, swarm, false);
+    ASSERT_TRUE(outcome.violations.empty()) << "sim_run --cohorts --seed " << seed << '\n'
+                                            << outcome.violations.front();
+    passes += outcome.passes;
+    fenced_passes += outcome.fenced_passes;
+  }
+  EXPECT_GT(passes, count * 5);
+  EXPECT_GT(fenced_passes, count);
+}
+
 // Each of ten callers wants two neighbouring locks out of five, while nodes are killed.
 TEST(Simulation, InARingEveryCallerIsServedAndOvertakenByFewOthers) {  // L6
   std::size_t most = 0;

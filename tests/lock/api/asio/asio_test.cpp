@@ -72,6 +72,18 @@ TEST_F(AsioTest, AThousandCoroutinesOfTwoManagersCountExactly) {
   for (const int counter : counters) EXPECT_EQ(counter, kCoroutines / 5);
 }
 
+TEST_F(AsioTest, CoroutinesThatWaitTogetherNeedFewerGrantsFromTheNodesThanLeases) {
+  servers()[0].command({"CONFIG", "RESETSTAT"});
+  const std::stop_source never;
+  int counter = 0;
+  for (int i = 0; i < 50; ++i) spawn(increment(locks(), "a", counter, never));
+  run_on_four_threads();
+  EXPECT_EQ(counter, 50);
+  const std::string calls = servers()[0].command({"INFO", "commandstats"});
+  const std::string field = "cmdstat_set:calls=";
+  EXPECT_LT(std::stoi(calls.substr(calls.find(field) + field.size())), 50);
+}
+
 asio::awaitable<void> acquire_within(AsioLocks locks, std::string name, std::chrono::milliseconds time,
                                      std::atomic<int>& timeouts) {
   const auto first = co_await (locks.async_acquire(name, {}, use_awaitable) || pause_for(time));

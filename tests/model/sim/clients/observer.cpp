@@ -154,6 +154,8 @@ void Observer::granted(Process& process, const std::string& name, const client::
     lease.claimed_until = Micros{0};
     lease.abandoned = false;
   }
+  // A lease that another caller has passed on also gets a record of its own.
+  if (std::exchange(lease.release_called, std::nullopt)) lease.claimed_until = Micros{0};
   const auto source = promises_.granted(process.name(), id(grant.token), report(process, grant.valid_until),
                                         Micros{min_validity});
   learn_end(process, lease, grant.valid_until, source);

@@ -17,6 +17,7 @@
 
 #include "lock/client/client.h"
 #include "lock/client/interface/host.h"
+#include "tests/model/sim/clients/cohort_checker.h"
 #include "tests/model/sim/world/clock.h"
 #include "tests/model/sim/world/world.h"
 #include "tests/support/verify/calls.h"
@@ -79,6 +80,7 @@ class Observer {
   verify::Progress& progress() { return progress_; }
   verify::Turns& turns() { return turns_; }
   verify::Crossings& crossings() { return crossings_; }
+  CohortChecker& cohorts() { return cohorts_; }
   void violation(std::string text);
 
   // ---- at the end of a run
@@ -132,6 +134,7 @@ class Observer {
   verify::Progress progress_;
   verify::Turns turns_;
   verify::Crossings crossings_;
+  CohortChecker cohorts_{[this](std::string text) { violation(std::move(text)); }};
   std::map<Token, Lease> leases_;
   std::vector<std::string> violations_;
   bool two_holders_ = false;

@@ -13,7 +13,8 @@ Workload::Workload(World& world, Observer& observer, Process& process)
       observer_(observer),
       process_(process),
       dice_(world.dice_for(World::Luck::callers, static_cast<std::uint64_t>(process.id()))),
-      sharing_(world.dice_for(World::Luck::sharing, static_cast<std::uint64_t>(process.id()))) {
+      sharing_(world.dice_for(World::Luck::sharing, static_cast<std::uint64_t>(process.id()))),
+      cohorts_(world.dice_for(World::Luck::cohorts, static_cast<std::uint64_t>(process.id()))) {
   actors_.resize(static_cast<std::size_t>(world.swarm.actors));
 }
 
@@ -48,13 +49,17 @@ void Workload::answered(verify::Calls::Id id) {
 void Workload::think(std::size_t who) {
   ++actors_[who].turn;
   if (winding_down_) return;
-  later(dice_.skewed(world_.swarm.think_max), who, &Workload::acquire);
+  Micros pause = dice_.skewed(world_.swarm.think_max);
+  if (world_.swarm.has_bursts() && cohorts_.coin())
+    pause += world_.swarm.burst_every - process_.truth() % world_.swarm.burst_every;
+  later(pause, who, &Workload::acquire);
 }
 
 AcquireOptions Workload::draw_options() {
   const auto& s = world_.swarm;
   AcquireOptions options;
   options.ttl = Millis{dice_.between(s.ttl_low.count(), s.ttl_high.count())};
+  if (s.has_bursts() && cohorts_.chance(900000)) options.ttl = s.usual_ttl;
   if (dice_.chance(s.try_per_million)) {
     options.wait = Millis{0};
   } else if (dice_.chance(700000)) {
@@ -68,7 +73,15 @@ AcquireOptions Workload::draw_options() {
   options.watchdog = dice_.chance(s.watchdog_per_million);
   options.want_time_left = dice_.coin();
   options.fencing = s.fenced_per_million > 0 && dice_.chance(s.fenced_per_million);
+  if (s.has_bursts()) draw_for_cohort(options);
   return options;
+}
+
+// Draws limits that are short enough to matter within a cohort.
+void Workload::draw_for_cohort(AcquireOptions& options) {
+  if (cohorts_.chance(50000)) options.value = cohorts_.coin() ? "a" : "b";
+  if (options.min_hold > Millis{0} && cohorts_.coin()) options.min_hold = Millis{cohorts_.between(1, 10)};
+  if (options.wait > Millis{0} && cohorts_.chance(100000)) options.min_validity = options.ttl * 9 / 10;
 }
 
 core::Sharing Workload::draw_sharing() {
@@ -83,7 +96,25 @@ void Workload::acquire(std::size_t who) {
   const auto name = any_name();
   call(who, name, draw_options(), false, std::nullopt, draw_sharing());
   if (dice_.chance(world_.swarm.cancel_per_million))
-    later(dice_.skewed(Micros{1000000}), who, &Workload::cancel);
+    later(dice_.skewed(Micros{world_.swarm.has_bursts() ? 30000 : 1000000}), who, &Workload::cancel);
+}
+
+client::LeaseEvents Workload::events_for(std::size_t who) {
+  const std::uint64_t call = actors_[who].asked.number;
+  client::LeaseEvents events;
+  events.extended = [this, who, call](core::Instant end) {
+    observer_.cohorts().told(call, "extension");
+    observer_.extended(process_, actors_[who].token, end);
+  };
+  events.lost = [this, who, call](const Error&) {
+    if (in_call_) observer_.violation("L2: lost was called from inside a call");
+    observer_.cohorts().told(call, "loss");
+    observer_.lost(process_, actors_[who].token);
+    actors_[who].holds = false;
+    if (actors_[who].sections > 0) return next_section(who);
+    think(who);
+  };
+  return events;
 }
 
 void Workload::call(std::size_t who, const std::string& name, const AcquireOptions& options, bool probe,
@@ -98,21 +129,13 @@ void Workload::call(std::size_t who, const std::string& name, const AcquireOptio
   world_.trace(process_.truth(), process_.name(), adopted ? "ADOPTS" : "ACQUIRES", name, "ttl",
                options.ttl.count(), "wait", options.wait ? options.wait->count() : -1, "watchdog",
                options.watchdog);
-  client::LeaseEvents events;
-  events.extended = [this, who](core::Instant end) { observer_.extended(process_, actors_[who].token, end); };
-  events.lost = [this, who](const Error&) {
-    if (in_call_) observer_.violation("L2: lost was called from inside a call");
-    observer_.lost(process_, actors_[who].token);
-    actors_[who].holds = false;
-    if (actors_[who].sections > 0) return next_section(who);
-    think(who);
-  };
-  auto done = [this, who, id, options, probe, sharing](expected<client::Granted, Error> result) {
+  actor.asked = {observer_.cohorts().began(), options, sharing};
+  auto done = [this, who, id, probe, adopted](expected<client::Granted, Error> result) {
     answered(id);
     if (actors_[who].cancel) answered(*std::exchange(actors_[who].cancel, {}));
     if (result) {
       if (probe) observer_.progress().succeeded(process_.name(), actors_[who].name);
-      on_granted(who, *result, options, sharing);
+      on_granted(who, *result, adopted.has_value());
       return;
     }
     world_.trace(process_.truth(), process_.name(), "FAILED", actors_[who].name,
@@ -128,7 +151,7 @@ void Workload::call(std::size_t who, const std::string& name, const AcquireOptio
   } else {
     request.sharing = sharing;
   }
-  auto call = client.acquire(request, std::move(done), std::move(events));
+  auto call = client.acquire(request, std::move(done), events_for(who));
   in_call_ = false;
   if (call) {
     actor.call = *call;
@@ -138,13 +161,17 @@ void Workload::call(std::size_t who, const std::string& name, const AcquireOptio
   think(who);
 }
 
-void Workload::on_granted(std::size_t who, const client::Granted& grant, const AcquireOptions& options,
-                          core::Sharing sharing) {
+void Workload::on_granted(std::size_t who, const client::Granted& grant, bool is_adopted) {
   auto& actor = actors_[who];
+  actor.call = grant.call;
   actor.token = grant.token;
   actor.fencing = grant.fencing;
   actor.holds = true;
-  observer_.granted(process_, actor.name, grant, options.min_validity, sharing);
+  observer_.granted(process_, actor.name, grant, actor.asked.options.min_validity, actor.asked.sharing);
+  const ClockPair& clocks = process_.clocks();
+  if (!is_adopted)
+    observer_.cohorts().granted(actor.asked, grant,
+                                {clocks.read(world_.queue.now()), clocks.read(process_.truth())});
   plan_hold(who);
 }
 
@@ -169,7 +196,8 @@ void Workload::plan_hold(std::size_t who) {
     if (dice_.coin()) return later(dice_.skewed(Micros{actor.ttl}), who, &Workload::adopt);
     return think(who);
   }
-  if (dice_.chance(200000)) later(dice_.skewed(Micros{actor.ttl}), who, &Workload::extend);
+  if (dice_.chance(200000))
+    later(dice_.skewed(s.has_bursts() ? s.hold_max * 4 : Micros{actor.ttl}), who, &Workload::extend);
   if (dice_.chance(s.expire_per_million))
     return;  // do not release: the lease ends when it expires, or with the run
   later(dice_.skewed(s.hold_max), who, &Workload::release);
@@ -197,6 +225,7 @@ void Workload::extend(std::size_t who) {
       });
   in_call_ = false;
   if (!result) answered(id);
+  observer_.cohorts().extends(actor.token);
 }
 
 void Workload::release(std::size_t who) {
@@ -205,14 +234,37 @@ void Workload::release(std::size_t who) {
   actor.holds = false;
   observer_.release_called(process_, actor.token);
   const auto id = begin("release " + actor.name, std::max(Micros{actor.ttl} / 4, Micros{50000}));
+  const auto secrecy = cohorts_.chance(100000) ? client::TokenIs::revealed : client::TokenIs::secret;
+  observer_.cohorts().releases(actor.token, secrecy, winding_down_, process_.clocks().read(process_.truth()));
+  if (world_.swarm.has_bursts() && !winding_down_) misuse_later(actor, secrecy);
   in_call_ = true;
   // After the last injected fault, the locks must soon become free. So the release then ignores minimum
   // holds, which would keep a released lock taken for a while.
   process_.client().release(
-      actor.call, [this, id](Released, const std::vector<NodeReport>&) { answered(id); }, winding_down_);
+      actor.call, [this, id](Released, const std::vector<NodeReport>&) { answered(id); }, winding_down_,
+      secrecy);
   in_call_ = false;
   if (actor.sections > 0) return next_section(who);
   think(who);
+}
+
+// A former holder uses what it still knows. That must not affect the next holder (rule S14). A release by
+// token would end the caller's own minimum hold, though.
+void Workload::misuse_later(const Actor& former, client::TokenIs secrecy) {
+  const bool has_token = secrecy == client::TokenIs::revealed && former.asked.options.min_hold == Millis{0};
+  if (!has_token && !cohorts_.chance(200000)) return;
+  const auto misuse = [this, has_token, how = cohorts_.below(3), lease = former.call, token = former.token,
+                       name = former.name] {
+    if (winding_down_) return;
+    auto& client = process_.client();
+    if (has_token) return client.release_by_token(*LockName::make(name), token, nullptr);
+    if (how == 0) return client.release(lease, nullptr);
+    if (how == 1) return client.detach(lease);
+    static_cast<void>(client.extend(lease, std::nullopt, [this](const expected<core::Instant, Error>& end) {
+      if (end) observer_.violation("S14: a former holder has extended the lock");
+    }));
+  };
+  process_.post(process_.truth() + Micros{1} + cohorts_.skewed(world_.swarm.hold_max), misuse);
 }
 
 void Workload::next_section(std::size_t who) {

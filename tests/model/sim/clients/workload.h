@@ -44,6 +44,7 @@ class Workload {
     bool holds = false;
     int sections = 0;  // how often it still has to take the lock for which queue() waits
     int calls = 0;
+    CohortChecker::Call asked;
     // Grows with each call. Actions that were planned for the previous call then see another number, and do
     // nothing.
     std::uint64_t turn = 0;
@@ -52,18 +53,20 @@ class Workload {
 
   void think(std::size_t who);
   void acquire(std::size_t who);
-  void on_granted(std::size_t who, const client::Granted& grant, const AcquireOptions& options,
-                  core::Sharing sharing);
+  void on_granted(std::size_t who, const client::Granted& grant, bool is_adopted);
   void plan_hold(std::size_t who);
   void enter_queue(std::size_t who);
   void next_section(std::size_t who);
   void extend(std::size_t who);
   void adopt(std::size_t who);
   void release(std::size_t who);
+  void misuse_later(const Actor& former, client::TokenIs secrecy);
   void cancel(std::size_t who);
+  [[nodiscard]] client::LeaseEvents events_for(std::size_t who);
   void call(std::size_t who, const std::string& name, const AcquireOptions& options, bool probe,
             std::optional<Token> adopted = std::nullopt, core::Sharing sharing = core::Sharing::exclusive);
   [[nodiscard]] AcquireOptions draw_options();
+  void draw_for_cohort(AcquireOptions& options);
   [[nodiscard]] core::Sharing draw_sharing();
   [[nodiscard]] core::Micros due(core::Micros bound) const;
   verify::Calls::Id begin(const std::string& what, std::optional<core::Micros> bound);
@@ -76,6 +79,7 @@ class Workload {
   Process& process_;
   Dice dice_;
   Dice sharing_;  // random numbers for shared locks only, so that they do not change the other choices
+  Dice cohorts_;  // the same for leases that pass from caller to caller
   std::vector<Actor> actors_;
   bool winding_down_ = false;
   bool wound_down_ = false;  // the process has learned that the run is about to end

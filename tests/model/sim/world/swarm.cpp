@@ -310,6 +310,7 @@ std::string Swarm::describe() const {
   if (masters > 0)
     out << " masters=" << masters << " named_for_ms=" << named_for.count()
         << " move_us=" << move_every.count();
+  if (has_bursts()) out << " burst_us=" << us(burst_every) << " usual_ttl_ms=" << usual_ttl.count();
   if (several > 0) out << " several=" << several << " ring_sections=" << ring_sections;
   return out.str();
 }

@@ -139,6 +139,12 @@ struct Swarm {
   bool is_volatile = false;   // the nodes have a `volatile-*` policy, and their statistics are reset at times
   void use_restarts(std::uint64_t seed);
 
+  // ---- many callers of a process that want the same lock: see cohort_checker.h
+  core::Micros burst_every{0};  // half of the calls begin together, at multiples of this time
+  core::Millis usual_ttl{0};    // of most calls
+  void use_cohorts(std::uint64_t seed);
+  [[nodiscard]] bool has_bursts() const { return burst_every > core::Micros{0}; }
+
   // ---- calls for several locks at once: see multi_workload.h
   int several = 0;        // callers per process that take several locks
   int ring_sections = 0;  // in a ring, how often each caller takes its two locks
