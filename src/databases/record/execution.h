@@ -53,7 +53,7 @@ class Execution {
   };
   // Returns the counter, and keeps it for another day.
   core::Fencing& counter();
-  core::Fencing count(Proposal proposal, core::Fencing step = 1);
+  core::Reply count(Proposal proposal, core::Fencing step = 1);
   core::Fencing raise(Proposal wanted);
 
   // ---- queue.cpp

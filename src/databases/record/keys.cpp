@@ -58,17 +58,13 @@ core::Reply Execution::answer(const core::AcquireRequest& request) {
     return {ReplyKind::held, Cause::held, request.want_time_left ? key->expires - now_ : core::kNoTimeLeft};
   }
   record_.key = Entry{request.token, now_ + request.ttl};
-  core::Reply reply{ReplyKind::granted};
-  if (fenced) reply.fencing = count(proposal);
-  return reply;
+  return fenced ? count(proposal) : core::Reply{ReplyKind::granted};
 }
 
 core::Reply Execution::answer(const core::CountRequest& request) {
-  core::Reply reply{ReplyKind::granted};
   const Entry* key = find_key();
-  if (key != nullptr && key->owner == request.token)
-    reply.fencing = count({request.proposal, request.max_ttl});
-  return reply;
+  if (key == nullptr || key->owner != request.token) return {ReplyKind::granted};
+  return count({request.proposal, request.max_ttl});
 }
 
 core::Reply Execution::answer(const core::ExtendRequest& request) {
@@ -105,15 +101,22 @@ core::Fencing& Execution::counter() {
   return counter.value;
 }
 
-// Raises the fencing counter by at least `step`, and returns the new value. Returns kNoFencing if that would
-// exceed kMaxFencing, since clients do not accept such a value.
-core::Fencing Execution::count(Proposal proposal, core::Fencing step) {
+// Raises the fencing counter by at least `step`, and returns a grant with the new value. A step above 1 is
+// taken only if the result would be an acceptable proposal. The grant has no value if that would exceed
+// kMaxFencing, since clients do not accept it.
+core::Reply Execution::count(Proposal proposal, core::Fencing step) {
   const core::Fencing time = clock_.count();
   const core::Fencing slack = core::Micros{proposal.max_ttl}.count() / 4;
   core::Fencing& value = counter();
+  if (step > 1 && value + step > time + slack) step = 1;
   const core::Fencing next = std::max(value + step, std::clamp(proposal.value, time - slack, time + slack));
-  if (next > core::kMaxFencing) return core::kNoFencing;
-  return value = next;
+  core::Reply granted{ReplyKind::granted};
+  if (next > core::kMaxFencing) return granted;
+  if (scripts_.skips)
+    granted.skipped =
+        static_cast<std::uint16_t>(std::clamp<core::Fencing>(next - value - 1, 0, core::kMaxSkipped));
+  granted.fencing = value = next;
+  return granted;
 }
 
 core::Fencing Execution::raise(Proposal wanted) {

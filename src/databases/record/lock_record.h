@@ -113,6 +113,9 @@ struct Scripts {
   // show whether it has the guard.
   enum class Barred : std::uint8_t { nobody, guarded, guarded_and_polling };
   Barred barred = Barred::nobody;
+  // false: like the scripts of versions without cohorts, which report no skipped values of the fencing
+  // counter, and skip none on purpose
+  bool skips = true;
 };
 
 // Executes the request at the time `now` of the node's clock. Returns the node's reply.

@@ -18,6 +18,8 @@ namespace {
 constexpr Millis kQueueTtl = std::chrono::seconds(10);
 // If a client is still not subscribed this long after it joined the queue, its process has probably ended.
 constexpr core::Micros kTimeToSubscribe = std::chrono::seconds(2);
+// The giver's clock may lag the fencing counter. The waiter's cohort then still gets so many tokens.
+constexpr core::Fencing kCohortStep = 64;
 
 }  // namespace
 
@@ -120,8 +122,10 @@ core::Reply Execution::renew(const core::EnterRequest& request, Entry& key) {
       queue->last = Successor{request.token, request.arrival, request.waiter};
     drop_if_empty();
   }
-  if (request.proposal != core::kNoFencing)
-    granted.fencing = count({request.proposal, request.max_ttl}, handed ? 0 : 1);
+  if (request.proposal == core::kNoFencing) return granted;
+  const core::Reply counted = count({request.proposal, request.max_ttl}, handed ? 0 : 1);
+  granted.fencing = counted.fencing;
+  if (granted.share == Share::whole) granted.skipped = counted.skipped;
   return granted;
 }
 
@@ -282,11 +286,14 @@ std::optional<core::Reply> Execution::hand_to(const Giver& giver, Waiter waiter,
     holders.push_back({queued.token, now_ + ttl, share});
     store(std::move(holders));
   }
+  const bool takes_range = scripts_.skips && share == Share::whole && core::reads_skipped(waiter);
   core::Reply granted{ReplyKind::granted};
+  if (queued.fenced) granted = count(giver.proposal, takes_range ? kCohortStep : 1);
   granted.share = share;
-  if (queued.fenced) granted.fencing = count(giver.proposal);
+  if (!takes_range) granted.skipped = 0;
   const bool learns_anyway = queued.polls || (giver.enters && waiter == giver.waiter);
-  const core::HandOverMessage message{queued.token, queued.heartbeat, granted.fencing, share};
+  const core::HandOverMessage message{queued.token, queued.heartbeat, granted.fencing, share,
+                                      granted.skipped};
   if (learns_anyway || (publish_ && publish_(waiter, message, queued.with_check))) return granted;
   store(before);
   return std::nullopt;

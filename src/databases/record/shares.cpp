@@ -87,7 +87,8 @@ core::Reply Execution::answer(const core::JoinRequest& request) {
   store(std::move(holders));
   core::Reply reply{ReplyKind::granted};
   reply.share = *share;
-  if (request.proposal != core::kNoFencing) reply.fencing = count({request.proposal, request.max_ttl});
+  if (request.proposal != core::kNoFencing)
+    reply.fencing = count({request.proposal, request.max_ttl}).fencing;
   return reply;
 }
 

@@ -7,14 +7,16 @@
 #include "lock/redis/codec.h"
 #include "lock/redis/guard_wire.h"
 #include "lock/redis/info.h"
+#include "lock/redis/requests/reading.h"
 #include "lock/redis/scripts.h"
 
 namespace redlock::redis {
 namespace {
 
-// The number of fields in a message, without and with a share. Scripts of older versions send no share.
+// The number of fields in a message. Scripts of older versions send only the shorter forms.
 constexpr std::size_t kFields = 5;
 constexpr std::size_t kFieldsWithShare = 6;
+constexpr std::size_t kFieldsWithSkipped = 7;
 
 // The number of a heartbeat also says what the client wants. The ranges of these numbers are:
 //   - from 0: the whole lock;
@@ -78,7 +80,7 @@ std::optional<HeardHandOver> read_hand_over(std::string_view message) {
   const auto values = decode(message);
   if (values.empty() || values[0].type != Value::Type::array) return std::nullopt;
   const auto& fields = values[0].items;
-  if (fields.size() != kFields && fields.size() != kFieldsWithShare) return std::nullopt;
+  if (fields.size() < kFields || fields.size() > kFieldsWithSkipped) return std::nullopt;
   if (fields[0].text != kWireVersion) return std::nullopt;
   for (const Value& field : fields)
     if (field.type != Value::Type::bulk) return std::nullopt;
@@ -95,6 +97,11 @@ std::optional<HeardHandOver> read_hand_over(std::string_view message) {
     const auto share = parse_number<std::uint16_t>(fields[5].text);
     if (!share || *share == 0) return std::nullopt;
     heard.hand_over.share = core::Share{*share};
+  }
+  if (fields.size() == kFieldsWithSkipped) {
+    const auto skipped = parse_number<std::uint16_t>(fields[6].text);
+    if (fields[5].text != "0" || !skipped || !may_have_skipped(*fencing, *skipped)) return std::nullopt;
+    heard.hand_over.skipped = *skipped;
   }
   if (values.size() == 1) return heard;
   const auto sections = values.size() == 1 + kCheckReplies ? Sections::apart : Sections::joined;

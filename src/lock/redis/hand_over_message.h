@@ -4,8 +4,9 @@
 // The message is an array in RESP, so that keys may contain any bytes, and the decoder for replies can read
 // it. The array has the version, token, heartbeat, fencing counter and key. The heartbeat is the number of
 // the request by which the client last renewed its queue entry. If the client wants only a share of the lock,
-// the share comes next. If the client asked for the guard's check, the node's replies to that check follow
-// the array (guard_wire.h).
+// the share comes next. If the counter has skipped values and the client can read that (reads_skipped()), the
+// share 0 and their number come next. If the client asked for the guard's check, the node's replies to that
+// check follow the array (guard_wire.h).
 #pragma once
 
 #include <cstddef>

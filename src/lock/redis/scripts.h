@@ -5,8 +5,8 @@
 // rules:
 //   - There is no `#!lua` header. With one, Redis refuses a script when its memory is full, even a release.
 //   - There is one write, and it comes last. So an error reply means that nothing was done.
-//   - Replies are integers. They are cheap, and cannot be mistaken for another command's reply. Only `enter`,
-//     `look`, `voters` and those for shares of a lock return more.
+//   - Replies are integers. They are cheap, and cannot be mistaken for another command's reply. Only `count`,
+//     `enter`, `look`, `voters` and those for shares of a lock return more.
 //   - If a key has the wrong type, GET fails before anything is written.
 //
 // Some scripts write more than once:

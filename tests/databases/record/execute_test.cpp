@@ -150,6 +150,24 @@ TEST_F(Execute, ACounterAtItsEndGivesNoFencingToken) {
   EXPECT_EQ(lock_.record.counter.value, core::kMaxFencing);
 }
 
+TEST_F(Execute, OnlyCurrentScriptsSkipCounterValuesForACohort) {
+  const core::Fencing start = lock_.now.count();
+  for (const bool skips : {true, false}) {
+    LockDriver lock;
+    lock.scripts.skips = skips;
+    const Reply first = lock.does(
+        core::AcquireRequest{.token = token_of(1), .ttl = 100ms, .proposal = start, .max_ttl = kMaxTtl});
+    EXPECT_EQ(first.skipped, skips ? core::kMaxSkipped : 0);
+    auto waiter = enter_by(2);
+    waiter.proposal = start;
+    lock.does(waiter);
+    lock.does(release_by(1));
+    ASSERT_EQ(lock.messages.size(), 1U);
+    EXPECT_EQ(lock.messages[0].hand_over.fencing, start + (skips ? 64 : 1));
+    EXPECT_EQ(lock.messages[0].hand_over.skipped, skips ? 63 : 0);
+  }
+}
+
 TEST_F(Execute, ARequestThatOnlyReadsLeavesTheRecordAlone) {
   fill();
   const LockRecord before = lock_.record;

@@ -141,6 +141,7 @@ inline std::ostream& operator<<(std::ostream& out, const Reply& reply) {
   if (reply.cause != Cause::none) out << '(' << to_string(reply.cause) << ')';
   if (reply.time_left != kNoTimeLeft) out << " left=" << reply.time_left.count() << "ms";
   if (reply.fencing != kNoFencing) out << " fencing=" << reply.fencing;
+  if (reply.skipped != 0) out << " skipped=" << reply.skipped;
   if (reply.share != Share::whole) out << " share=" << name_of(reply.share);
   if (reply.arrival != kNoArrival) out << " arrival=" << reply.arrival << " rank=" << reply.rank;
   if (reply.after) out << " after";

@@ -63,6 +63,31 @@ TEST(HandOverMessage, ReadsAShareOfALock) {
     EXPECT_FALSE(read_hand_over(head({"redlock1", kTokenDigits, wrong, "0", "lock:a"}))) << wrong;
 }
 
+TEST(HandOverMessage, ReadsSkippedCounterValues) {
+  const auto read = [](const char* counter, const char* share, const char* skipped) {
+    return read_hand_over(head({"redlock1", kTokenDigits, "7", counter, "lock:a", share, skipped}));
+  };
+  const auto message = read("1000", "0", "999");
+  ASSERT_TRUE(message);
+  EXPECT_EQ(message->hand_over,
+            (core::HandOverMessage{{1, 2}, core::Round{7}, 1000, core::Share::whole, 999}));
+  for (const char* wrong : {"0", "-1", "1000", "65537", "x", ""})
+    EXPECT_FALSE(read("5000", "0", wrong)) << wrong;
+  EXPECT_FALSE(read("5", "0", "5"));
+  EXPECT_FALSE(read("0", "0", "5"));
+  EXPECT_FALSE(read("5000", "1", "5"));
+  EXPECT_FALSE(read_hand_over(head({"redlock1", kTokenDigits, "7", "5000", "lock:a", "0", "5", "5"})));
+}
+
+TEST(HandOverMessage, ThisVersionShowsThatItReadsSkippedValues) {
+  for (const std::uint64_t random : {std::uint64_t{0}, std::uint64_t{1} << 16U, ~std::uint64_t{0}}) {
+    const core::Waiter waiter = core::waiter_of(random);
+    EXPECT_NE(waiter, core::kNobody);
+    EXPECT_TRUE(core::reads_skipped(waiter));
+    EXPECT_TRUE(core::may_be_later(waiter));
+  }
+}
+
 TEST(HandOverMessage, AHeartbeatsNumberSaysWhatTheWaiterWants) {
   for (const auto sharing :
        {core::Sharing::exclusive, core::Sharing::readers, core::permits(1), core::permits(999)})

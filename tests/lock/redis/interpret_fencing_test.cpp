@@ -42,6 +42,34 @@ TEST(InterpretFencing, AGrantHasTheCounterOfTheReply) {
   }
 }
 
+Value numbers(std::initializer_list<std::int64_t> all) {
+  Value array{Value::Type::array, 0, {}, {}};
+  for (const auto number : all) array.items.push_back(integer(number));
+  return array;
+}
+Interpreted entered(const Value& value, Fencing proposal = 1) {
+  return interpret(core::EnterRequest{.proposal = proposal}, &value);
+}
+
+TEST(InterpretFencing, AGrantHasTheSkippedValuesOfTheReply) {
+  const core::Reply expected{.kind = ReplyKind::granted, .fencing = 1000, .skipped = 999};
+  EXPECT_EQ(acquired({status("OK"), numbers({1000, 999})}).reply, expected);
+  EXPECT_EQ(count(numbers({1000, 999})).reply, expected);
+  EXPECT_EQ(entered(numbers({1, 1000, 0, 999})).reply, expected);
+}
+
+TEST(InterpretFencing, ImpossibleSkippedValuesAreProtocolErrors) {
+  const Fencing cases[][2] = {{5000, 0}, {5000, -1}, {5000, 1000}, {5, 5}, {0, 5}, {kMax + 1, 5}};
+  for (const auto& [counter, skipped] : cases) {
+    EXPECT_TRUE(count(numbers({counter, skipped})).protocol_error) << counter << ' ' << skipped;
+    EXPECT_TRUE(entered(numbers({1, counter, 0, skipped})).protocol_error) << counter << ' ' << skipped;
+  }
+  EXPECT_TRUE(count(numbers({5000, 5, 5})).protocol_error);
+  EXPECT_TRUE(entered(numbers({1, 5000, 0, 5, 5})).protocol_error);
+  EXPECT_TRUE(entered(numbers({1, 5000, 2, 5})).protocol_error);
+  EXPECT_TRUE(entered(numbers({1, 5000, 0, 5}), kNoFencing).protocol_error);
+}
+
 // The SET succeeded but the counter script failed. The node has the key, which the client must remove later.
 // So the reply is still a grant, but without a fencing counter.
 TEST(InterpretFencing, AGrantWithAnUnusableCounterHasNone) {

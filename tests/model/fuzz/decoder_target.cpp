@@ -112,6 +112,7 @@ void check_meaning(const core::Request& request, const Interpreted& got) {
   FUZZ_CHECK(reply.fencing == core::kNoFencing || reply.kind == ReplyKind::granted);
   FUZZ_CHECK(reply.fencing == core::kNoFencing || counts ||
              std::holds_alternative<core::RaiseRequest>(request));
+  FUZZ_CHECK(reply.skipped <= core::kMaxSkipped && (reply.skipped == 0 || reply.skipped < reply.fencing));
   FUZZ_CHECK((reply.kind == ReplyKind::granted) == (reply.cause == Cause::none));
   FUZZ_CHECK((reply.kind == ReplyKind::held) == (reply.cause == Cause::held));
   FUZZ_CHECK(reply.kind == ReplyKind::held || reply.time_left == core::kNoTimeLeft);

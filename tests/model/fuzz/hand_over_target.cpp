@@ -15,6 +15,10 @@ void hand_over(const std::uint8_t* data, std::size_t size) {
   FUZZ_CHECK(!heard->key.empty() && heard->key.size() < size);
   FUZZ_CHECK(bytes.find(heard->key) != std::string_view::npos);
   FUZZ_CHECK(heard->hand_over.fencing == core::kNoFencing || core::usable(heard->hand_over.fencing));
+  const core::HandOverMessage& message = heard->hand_over;
+  FUZZ_CHECK(message.skipped <= core::kMaxSkipped);
+  FUZZ_CHECK(message.skipped == 0 ||
+             (message.skipped < message.fencing && message.share == core::Share::whole));
   FUZZ_CHECK(heard->reading || !redis::read_hand_over(bytes.substr(0, size - 1)));
   FUZZ_CHECK(!redis::read_hand_over(std::string(bytes) + "+\r\n"));
   if (!heard->reading || heard->reading->failed != Cause::none) return;

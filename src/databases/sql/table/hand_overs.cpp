@@ -67,7 +67,7 @@ void HandOvers::on_answer(const std::string& key, const core::Request& request, 
   if (reply.kind != ReplyKind::granted) return;  // the client's next heartbeat finds out more
   inquiries_.end(key, heartbeat->token);
   if (repeated && answer.facts)
-    events_.found(key, {heartbeat->token, heartbeat->heartbeat, reply.fencing, reply.share},
+    events_.found(key, {heartbeat->token, heartbeat->heartbeat, reply.fencing, reply.share, reply.skipped},
                   answer.facts->reading);
 }
 

@@ -38,10 +38,15 @@ inline constexpr Waiter kNobody{0};
 // bits of their numbers are random. A client that knows them shows this by a number whose first 16 bits are
 // 0.
 constexpr Waiter waiter_of(std::uint64_t random) {
-  return Waiter{random >> 16U | 1U};
+  return Waiter{(random >> 18U << 2U) | 2U};
 }
 constexpr bool may_be_later(Waiter waiter) {
   return static_cast<std::uint64_t>(waiter) >> 48U == 0;
+}
+// Clients of versions without cohorts reject a hand-over message that has HandOverMessage::skipped. Their
+// numbers are odd.
+constexpr bool reads_skipped(Waiter waiter) {
+  return static_cast<std::uint64_t>(waiter) % 2 == 0;
 }
 
 // Which client gets the lock when a node removes our key.

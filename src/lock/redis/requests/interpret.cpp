@@ -15,14 +15,24 @@ namespace {
 using core::Millis;
 using core::ReplyKind;
 
-// Makes the reply for a granted lock with a fencing counter. `value` is the counter, or the error why there
-// is none. The key has our token in both cases. But without a counter, the vote does not count for a client
-// that needs a fencing token.
+// True if the value is an array that has only integers, and at least one.
+bool has_integers(const Value& value) {
+  return value.type == Value::Type::array && !value.items.empty() &&
+         std::all_of(value.items.begin(), value.items.end(),
+                     [](const Value& item) { return item.type == Value::Type::integer; });
+}
+
+// Makes the reply for a granted lock with a fencing counter. `value` is the reply of count.lua, or the error
+// why there is no counter. The key has our token in both cases. But without a counter, the vote does not
+// count for a client that needs a fencing token.
 Interpreted granted_with_counter(const Value& value) {
   auto result = plain(ReplyKind::granted);
   if (value.type == Value::Type::error) {
     result.text = clean_text(value.text);
     result.no_script = value.text.starts_with("NOSCRIPT");
+  } else if (value.type == Value::Type::array) {
+    result.reply.fencing = value.items[0].integer;
+    result.reply.skipped = static_cast<std::uint16_t>(value.items[1].integer);
   } else if (core::usable(value.integer)) {
     result.reply.fencing = value.integer;
   }
@@ -30,14 +40,9 @@ Interpreted granted_with_counter(const Value& value) {
 }
 
 bool may_be_counter(const Value& value) {
+  if (has_integers(value))
+    return value.items.size() == 2 && may_have_skipped(value.items[0].integer, value.items[1].integer);
   return value.type == Value::Type::error || (value.type == Value::Type::integer && value.integer >= 0);
-}
-
-// True if the value is an array that has only integers, and at least one.
-bool has_integers(const Value& value) {
-  return value.type == Value::Type::array && !value.items.empty() &&
-         std::all_of(value.items.begin(), value.items.end(),
-                     [](const Value& item) { return item.type == Value::Type::integer; });
 }
 
 // Reads the reply of a script that has granted a share of a lock. `counter` is the fencing counter, which is
@@ -121,11 +126,18 @@ Interpreted read(const core::RaiseRequest& /*request*/, const Value* values) {
   return result;
 }
 
-// Reads the reply {kDone, counter, share}: the lock is granted.
+// Reads the reply {kDone, counter, share}, or {kDone, counter, 0, skipped}: the lock is granted.
 Interpreted read_grant(const core::EnterRequest& request, const Value& value) {
-  if (value.items.size() != 3) return protocol_error(value);
-  return granted_share(value, value.items[1].integer, value.items[2].integer,
-                       request.proposal != core::kNoFencing);
+  const auto& items = value.items;
+  const bool fenced = request.proposal != core::kNoFencing;
+  if (items.size() == 3) return granted_share(value, items[1].integer, items[2].integer, fenced);
+  const bool fits = items.size() == 4 && fenced && items[2].integer == 0 &&
+                    may_have_skipped(items[1].integer, items[3].integer);
+  if (!fits) return protocol_error(value);
+  auto result = plain(ReplyKind::granted);
+  result.reply.fencing = items[1].integer;
+  result.reply.skipped = static_cast<std::uint16_t>(items[3].integer);
+  return result;
 }
 
 // Reads the reply {kMissing or kHeldNoExpiry, PTTL, arrival, rank, after, TIME, holder}: the client is in the

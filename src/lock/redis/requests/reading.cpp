@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "lock/core/vote/fencing.h"
+
 namespace redlock::redis {
 namespace {
 
@@ -60,6 +62,10 @@ Interpreted refused(const Value& value, bool is_script) {
   result.text = clean_text(value.text);
   result.no_script = is_script && value.text.starts_with("NOSCRIPT");
   return result;
+}
+
+bool may_have_skipped(core::Fencing counter, std::int64_t skipped) {
+  return core::usable(counter) && skipped > 0 && skipped <= core::kMaxSkipped && skipped < counter;
 }
 
 }  // namespace redlock::redis

@@ -21,4 +21,7 @@ Interpreted protocol_error(const Value& value);
 // (lock/core/messages/write_set.h).
 Interpreted refused(const Value& value, bool is_script);
 
+// Returns whether a script can report `skipped` together with this value of the fencing counter.
+bool may_have_skipped(core::Fencing counter, std::int64_t skipped);
+
 }  // namespace redlock::redis

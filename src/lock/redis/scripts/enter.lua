@@ -1,7 +1,8 @@
 -- Enters the wait queue, or renews our entry. Takes the lock if it is free and we are first in the queue.
 --
--- Returns {DONE, counter, share} if the key has our token, or we have a share of the lock. It then lasts for at least
--- TTL, and our entry is removed. The counter is 0 without fencing.
+-- Returns {DONE, counter, share, skipped} if the key has our token, or we have a share of the lock. It then lasts for at
+-- least TTL, and our entry is removed. The counter is 0 without fencing. `skipped` is as in count.lua; it is omitted if it
+-- is 0, and for a share.
 --
 -- Otherwise our entry is stored, and the script returns {state, left, arrival, rank, after, now_us, holder}:
 --   state    MISSING: there is no key, or a permit is free; HELD: others have the lock
@@ -62,7 +63,8 @@ if owner == TOKEN or mine then
   -- raise it to our proposal. This matters if the node was settling at the hand-over, so that its vote did not count. If
   -- its vote counts now, the token must be from now, too (rule S5 in docs/internals/protocol.md).
   local was_handed = string.sub(stored, TOKEN_FROM, TOKEN_TO) == TOKEN
-  local counter = FENCED == '1' and advance_counter(now_us, PROPOSAL, MAX_TTL, was_handed and 0 or 1) or 0
+  local counter, skipped = 0, nil
+  if FENCED == '1' then counter, skipped = advance_counter(now_us, PROPOSAL, MAX_TTL, was_handed and 0 or 1) end
   if at then cut_entry(queue, at) elseif #stored >= HALF_FULL_SIZE then leave_later(queue, TOKEN) end
   -- All nodes must have the same arrival in the first record. If each used its own clock, two clients that share the votes
   -- could each seem to have arrived first.
@@ -71,7 +73,7 @@ if owner == TOKEN or mine then
   end
   --include lock/redis/scripts/parts/leave_queue.lua
   store_queue(queue)
-  return {DONE, counter, mine and share_at(shares, mine) or WHOLE_LOCK}
+  return mine and {DONE, counter, share_at(shares, mine)} or {DONE, counter, WHOLE_LOCK, skipped}
 end
 
 -- Store our entry. It keeps its place unless its arrival changes.
@@ -110,12 +112,12 @@ end
 
 -- Hand out what is free.
 local sharing = sharing_of(HEARTBEAT)
-local own_counter, own_share
+local own_grant
 local may_join = shares and (sharing == READER or sharing > 0 and TAKE_FREE == '1')
 if may_join or not owner and TAKE_FREE == '1' then
   --include lock/redis/scripts/parts/hand_over.lua
   local _
-  owner, shares, _, own_counter, own_share = hand_over(queue, owner, shares, WAITER, true, now_us, PROPOSAL, MAX_TTL)
+  owner, shares, _, own_grant = hand_over(queue, owner, shares, WAITER, true, now_us, PROPOSAL, MAX_TTL)
 end
 
 -- Find our rank, and store the queue with a new TTL.
@@ -134,7 +136,7 @@ store_later(queue.later)
 if records ~= stored or redis.call('PEXPIRE', queue_key, QUEUE_TTL) == 0 then
   redis.call('PSETEX', queue_key, QUEUE_TTL, records)
 end
-if own_counter then return {DONE, own_counter, own_share} end
+if own_grant then return own_grant end
 
 -- Describe what we wait for.
 local after, holder = 0, 0

@@ -231,7 +231,7 @@ TEST_F(ServerHandOver, TheReleaseProposesTheCounterAndItGrows) {
     const Fencing value = messages[0].hand_over.fencing;
     EXPECT_GT(value, last);
     if (proposal <= now) {
-      EXPECT_EQ(value, last + 1);
+      EXPECT_EQ(value, last + 64) << "for the waiter's cohort";
     } else {
       EXPECT_EQ(value == proposal, proposal == now + 5000000);
     }

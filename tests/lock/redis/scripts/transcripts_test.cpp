@@ -84,6 +84,7 @@ std::string message_text(const std::string& bytes) {
   std::string text = heard->key + " for " + abbreviate(heard->hand_over.token.to_string()) + ", fencing " +
                      abbreviate(std::to_string(heard->hand_over.fencing)) + ", share " +
                      std::to_string(static_cast<int>(heard->hand_over.share));
+  if (heard->hand_over.skipped != 0) text += ", skipped " + std::to_string(heard->hand_over.skipped);
   if (heard->reading) {
     const Cause failed = heard->reading->failed;
     text += failed == Cause::none         ? ", check"

@@ -54,7 +54,7 @@ void Process::start(std::vector<std::string> names) {
   config.cohorts = !is_old_;
   Dice luck = world_.dice_for(World::Luck::subscription, static_cast<std::uint64_t>(id_));
   if (world_.swarm.wait_queue && (world_.calm() || !luck.chance(world_.swarm.queue_off_per_million)))
-    config.waiter = is_old_ ? core::Waiter{luck.next() | 1ULL << 63U} : core::waiter_of(luck.next());
+    config.waiter = is_old_ ? core::Waiter{luck.next() | 1ULL << 63U | 1U} : core::waiter_of(luck.next());
   client_ = std::make_unique<client::Client>(*this, std::move(config));
   for (std::size_t i = 0; i < links_.size(); ++i) {
     links_[i].first_deadline = world_.queue.now() + world_.swarm.connect_timeout;

@@ -190,7 +190,7 @@ struct Swarm {
 
   [[nodiscard]] record::Scripts scripts() const { return {.entries = queue_entries}; }
   [[nodiscard]] record::Scripts old_scripts() const {
-    return {.shares = false, .entries = queue_entries, .later = 0};
+    return {.shares = false, .entries = queue_entries, .later = 0, .skips = false};
   }
 
   // ---- callers

@@ -14,6 +14,7 @@ local DIGITS = '^%d+$'
 local PROPOSAL_SLACK = 250
 local TOKEN_SLACK = 500
 local HOUR = 3600000
+local MAX_SKIPPED = 999  -- kMaxSkipped in lock/core/vote/fencing.h
 
 -- Returns the TTL for a counter with this value.
 --
@@ -23,15 +24,19 @@ local function counter_ttl(value, now_us, max_ttl)
   return string.format('%.0f', math.max(value - now_us, 0) / 1000 + max_ttl + HOUR)
 end
 
--- Does what count.lua does, but adds `step` instead of 1, and never fails. Returns 0 if the counter cannot be used.
+-- Does what count.lua does, but adds `step` instead of 1, and never fails. A larger step is taken only if the result would be
+-- an acceptable proposal. Returns the new value, and the number of skipped values if there are any. Returns 0 if the counter
+-- cannot be used.
 local function advance_counter(now_us, proposal, max_ttl, step)
   local key = FENCE_KEY
   local stored = redis.pcall('GET', key) or '0'
   if type(stored) ~= 'string' or #stored > MAX_COUNTER_DIGITS or not string.find(stored, DIGITS) then return 0 end
   local slack = max_ttl * PROPOSAL_SLACK
   local near = math.max(now_us - slack, math.min(now_us + slack, tonumber(proposal)))
+  stored = tonumber(stored)
+  if step > 1 and stored + step > now_us + slack then step = 1 end
   local value = math.max(stored + step, near)
   if value > MAX_COUNTER then return 0 end
   if redis.pcall('SET', key, string.format('%.0f', value), 'PX', counter_ttl(value, now_us, max_ttl)).err then return 0 end
-  return value
+  return value, value > stored + 1 and math.min(value - stored - 1, MAX_SKIPPED) or nil
 end

@@ -6,6 +6,8 @@
 --include lock/redis/scripts/parts/later_waiters.lua
 --include lock/redis/scripts/parts/shared_lock.lua
 local SUBSCRIBE_TIME_US = 2000000
+-- The sender's clock may lag the counter. The waiter's cohort then still gets so many fencing tokens.
+local COHORT_STEP = 64
 
 -- Returns the replies to the guard's check, as this node would send them to a client.
 local function guard_check()
@@ -35,11 +37,12 @@ end
 -- The message is not replicated. Otherwise a replica would send it to its own subscribers, which the master does not count.
 -- If the master has no subscriber, it deletes the key again. A client that is subscribed at the replica would then believe
 -- that it got the lock.
-local function publish(waiter, token, heartbeat, counter, share, check)
+local function publish(waiter, token, heartbeat, counter, share, skipped, check)
   local name = LOCK_NAME
   local head = string.format('*%d\r\n$8\r\nredlock1\r\n$32\r\n%s\r\n$10\r\n%s\r\n$16\r\n%016.0f\r\n$%d\r\n',
-    share == WHOLE_LOCK and 5 or 6, token, heartbeat, counter, #name)
+    skipped and 7 or share == WHOLE_LOCK and 5 or 6, token, heartbeat, counter, #name)
   local tail = share == WHOLE_LOCK and '' or string.format('$5\r\n%05.0f\r\n', share)
+  if skipped then tail = string.format('$1\r\n0\r\n$3\r\n%03d\r\n', skipped) end
   local muted = pcall(redis.set_repl, redis.REPL_NONE)
   local listeners = redis.pcall(PUBLISH_COMMAND, QUEUE_PREFIX .. waiter, head .. name .. '\r\n' .. tail .. check)
   if muted then redis.set_repl(redis.REPL_ALL) end
@@ -52,11 +55,11 @@ end
 --   sender_waits       whether we may get the lock, too. We get no message
 --   proposal, max_ttl  for the fencing token, as in count.lua
 --
--- Returns the new `owner` and `shares`, and whether anybody got something. If we did, also returns our fencing token and our
--- share. The caller must still store the queue.
+-- Returns the new `owner` and `shares`, and whether anybody got something. If we did, also returns enter.lua's reply. The
+-- caller must still store the queue.
 local function hand_over(queue, owner, shares, sender, sender_waits, now_us, proposal, max_ttl)
   local at, now = RECORD_SIZE, math.floor(now_us / 1000)
-  local check, is_given, own_counter, own_share
+  local check, is_given, own_grant
   while at < #queue.records or move_up(queue) do
     local entry = string.sub(queue.records, at + 1, at + RECORD_SIZE)
     local waiter, token, heartbeat, ttl, expiry, fenced, message = string.match(entry, RECORD_PATTERN)
@@ -93,7 +96,12 @@ local function hand_over(queue, owner, shares, sender, sender_waits, now_us, pro
           set = redis.pcall('SET', LOCK_KEY, value, 'PX', ttl)
         end
         if set.err then break end
-        local counter = fenced == '1' and advance_counter(now_us, proposal, max_ttl, 1) or 0
+        local counter, skipped = 0, nil
+        if fenced == '1' then
+          local takes_range = share == WHOLE_LOCK and string.find(waiter, EVEN_DIGIT, WAITER_SIZE)
+          counter, skipped = advance_counter(now_us, proposal, max_ttl, takes_range and COHORT_STEP or 1)
+          if not takes_range then skipped = nil end
+        end
         local listeners = 1
         if waiter ~= sender and message ~= NO_MESSAGE then
           local attached = ''
@@ -101,13 +109,13 @@ local function hand_over(queue, owner, shares, sender, sender_waits, now_us, pro
             check = check or guard_check()
             attached = check
           end
-          listeners = publish(waiter, token, heartbeat, counter, share, attached)
+          listeners = publish(waiter, token, heartbeat, counter, share, skipped, attached)
         end
 
         if type(listeners) == 'number' and listeners > 0 then
           -- The entry becomes the queue's first record, unless it would claim a fencing token that was not created.
           owner, shares, is_given = value, new_shares, true
-          if waiter == sender then own_counter, own_share = counter, share end
+          if waiter == sender then own_grant = {DONE, counter, share, skipped} end
           if fenced == '1' and counter == 0 then entry = EMPTY_QUEUE end
           local records = queue.records
           queue.records = entry .. string.sub(records, ENTRIES_FROM, at) .. string.sub(records, at + RECORD_SIZE + 1)
@@ -134,5 +142,5 @@ local function hand_over(queue, owner, shares, sender, sender_waits, now_us, pro
       at = at + RECORD_SIZE
     end
   end
-  return owner, shares, is_given, own_counter, own_share
+  return owner, shares, is_given, own_grant
 end

@@ -4,7 +4,7 @@
 --
 --   field      digits
 --   arrival    16      when the client began to wait, in microseconds
---   waiter     16 hex  the client's id
+--   waiter     16 hex  the client's id; even if the client can read `skipped` in a hand-over message
 --   token      32 hex  what the key is set to in a hand-over
 --   heartbeat  10      the number of the client's latest request to renew the entry; it also says what the client wants
 --                      (sharing_of() in shared_lock.lua)
@@ -31,6 +31,8 @@ local RECORD_SIZE = 107
 local ARRIVAL_TO = 16
 local WAITER_FROM = 18
 local WAITER_TO = 33
+local WAITER_SIZE = 16
+local EVEN_DIGIT = '^[02468ace]'
 local TOKEN_FROM = 35
 local TOKEN_TO = 66
 local HEARTBEAT_FROM = 68
