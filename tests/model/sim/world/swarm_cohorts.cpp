@@ -25,6 +25,7 @@ void Swarm::use_cohorts(std::uint64_t seed) {
   const Micros holds[] = {200us, 2ms, 10ms, 40ms};
   hold_max = dice.pick(holds);
   usual_ttl = core::Millis{dice.between(ttl_low.count(), ttl_high.count())};
+  if (fenced_per_million > 0) fenced_per_million = std::max(fenced_per_million, 900000U);
   try_per_million = std::min(try_per_million, 100000U);
   expire_per_million = std::min(expire_per_million, 100000U);
   min_hold_per_million = std::min(min_hold_per_million, 100000U);
