@@ -22,6 +22,7 @@ class ClientCohortTest : public testing::Test {
   };
 
   ClientCohortTest() {
+    host.wall_time = 1h;
     for (int i = 0; i < 3; ++i) host.node_up(core::node_at(i));
   }
   // The nodes grant the lock to `a` while `b` and `c` wait.
@@ -169,7 +170,7 @@ TEST_F(ClientCohortTest, TheNodesStoreTheNoteOfTheCurrentHolder) {
   host.advance(4s);
   answer_all(kGranted);
   ASSERT_FALSE(host.notes.empty());
-  EXPECT_EQ(core::read_holder_text(host.notes.back().text)->note, "second");
+  EXPECT_EQ(core::read_holder_text(host.notes.back().text).value().note, "second");
 }
 
 TEST_F(ClientCohortTest, AStoredNoteIsSharedOnlyIfItIsTheSame) {
