@@ -25,8 +25,8 @@ namespace redlock {
 // The result of a release. q is the quorum, the majority of all configured nodes.
 enum class Released : std::uint8_t {
   // q nodes answered, and at least one of them had this lease's key. The key is deleted. If
-  // AcquireOptions::min_hold is not over, the key stays until then. Also if the lock has passed directly to
-  // another caller of the same client (ClientOptions::strict_order).
+  // AcquireOptions::min_hold is not over, the key stays until then. This is also the result if the lock has
+  // passed directly to another caller of the same client.
   released,
   // q nodes answered, and none of them had this lease's key: the key had expired, or the lock was broken.
   already_gone,
@@ -58,7 +58,7 @@ class REDLOCK_API Lease {
   // On an empty lease, the getters below return empty values or 0.
   [[nodiscard]] const std::string& name() const;
   // Whoever knows the token can release the lock. So after this call, the lock does not pass directly to the
-  // next caller of the same client, which slows a hot lock down (ClientOptions::strict_order).
+  // next caller of the same client, which slows a hot lock down (docs/use/library.md).
   [[nodiscard]] Token token() const;
   // The lease's fencing token. The lease has one if it was acquired with options.fencing, or adopted with a
   // fencing token. It is larger than that of every earlier holder. Send it to the resource with each write;

@@ -14,8 +14,8 @@
 // A thread that holds a Mutex cannot lock it again. Use a RecursiveMutex for that (recursive_mutex.h).
 //
 // Threads: any thread may call every member. As with std::mutex, the thread that locked a Mutex must unlock
-// it. Waiting threads get the lock in order of arrival. fork: a child process does not hold what its
-// parent locked, and its unlock() does nothing.
+// it. The waiting threads of a process get the lock in order of arrival. fork: a child process does not hold
+// what its parent locked, and its unlock() does nothing.
 #pragma once
 
 #include <chrono>

@@ -45,6 +45,7 @@ struct LockEvent {
   std::string name;
   std::chrono::system_clock::time_point at;  // when it happened, by this machine's clock
   // The first 8 digits of the token, which `redlock inspect` shows as well. Empty before the lock is granted.
+  // Successive leases have the same token if the lock passes directly from caller to caller.
   std::string token;
   std::string request_id;  // AcquireOptions::request_id
   std::string note;        // AcquireOptions::note

@@ -124,7 +124,8 @@ struct ClientOptions {
 
   // By default, the callers of this client that are already waiting when it gets a lock pass it on among
   // themselves for up to 20 ms, without asking the nodes. That makes a hot lock many times faster, but they
-  // overtake waiters in other processes. If true, every release goes through the wait queue on the nodes.
+  // overtake waiters in other processes. If true, every release goes to the nodes, which hand the lock to the
+  // client that has waited longest.
   bool strict_order = false;
 };
 

@@ -1,6 +1,7 @@
 // The random value that identifies the holder of a lock. The client creates a new token for every attempt,
 // from 128 bits of the operating system's random generator. A node extends or releases a lock only for the
 // token that holds it. So a client cannot release a lock that another client has got in the meantime.
+// Callers of one client may pass a lock on under one token, but only while none of them has read it.
 #pragma once
 
 #include <compare>

@@ -38,12 +38,12 @@ bool count_forks() noexcept {
   return true;
 }
 
+// Not on first use: a child that was forked meanwhile would wait for ever for that initialization to end.
+[[maybe_unused]] const bool counts_forks = count_forks();
+
 }  // namespace
 
-ForkWatch::ForkWatch() noexcept {
-  [[maybe_unused]] static const bool counting = count_forks();
-  finished_ = forks_finished;
-}
+ForkWatch::ForkWatch() noexcept : finished_(forks_finished) {}
 
 bool ForkWatch::happened() const noexcept {
   return forks_begun != finished_;

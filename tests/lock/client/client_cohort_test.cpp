@@ -139,6 +139,15 @@ TEST_F(ClientCohortTest, ACancelledOrExpiredCallIsSkipped) {  // L2
   EXPECT_EQ(d.answers, 1);
 }
 
+TEST_F(ClientCohortTest, ACallThatIsCancelledRightAfterTheReleaseGetsNoLease) {
+  form();
+  a.release(TokenIs::secret);
+  host.client->cancel(b.call);
+  host.finish_iteration();
+  ASSERT_TRUE(b.error);
+  EXPECT_EQ(b.error->code, ErrorCode::cancelled);
+}
+
 TEST_F(ClientCohortTest, AClientThatClosesPassesNothingOn) {
   form();
   a.release(TokenIs::secret);

@@ -36,7 +36,8 @@ struct SessionSlot {
   // Only for a `patient` call (Client::acquire()): nodes were missing or too slow when its deadline last
   // passed.
   bool nodes_failed = false;
-  std::uint64_t order = 0;  // calls that began earlier have smaller numbers
+  bool is_cancelled = false;  // by a call of cancel(), which takes effect at the end of the loop iteration
+  std::uint64_t order = 0;    // calls that began earlier have smaller numbers
   // The lease is being released so that an earlier call of this client gets the lock (Admission::hand_on()).
   bool hands_on = false;
   // The holder has called detach(), so the keys must stay on the nodes. The slot is freed at the end of the
@@ -73,6 +74,7 @@ struct SessionSlot {
     give_up_at.reset();
     awaits_hand_over = false;
     nodes_failed = false;
+    is_cancelled = false;
     hands_on = false;
     detached = false;
     token_prefix = 0;

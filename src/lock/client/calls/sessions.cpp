@@ -80,6 +80,7 @@ expected<CallId, Error> Sessions::acquire(const core::LockRequest& request, Acqu
 }
 
 void Sessions::cancel(CallId call) {
+  if (Entry* entry = find(call)) entry->value.is_cancelled = true;
   scheduler_.begin_later([this, call] {
     if (Entry* entry = find(call)) step(*entry, {.kind = EventKind::cancel});
   });

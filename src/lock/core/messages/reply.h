@@ -41,7 +41,7 @@ struct Reply {
   bool counted = true;
   Fencing fencing = kNoFencing;  // the value of the fencing counter, if granted and asked for
   Share share = Share::whole;    // granted: the share of the lock that the node has given to the token
-  // So many values directly below `fencing` are larger than the counter was before this grant. May be too
+  // This many values directly below `fencing` are larger than the counter was before this grant. May be too
   // low.
   std::uint16_t skipped = 0;
   // ---- only in replies to an EnterRequest that did not get the lock; the first two also for a LookRequest

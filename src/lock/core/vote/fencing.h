@@ -37,7 +37,7 @@ constexpr Fencing proposal(Micros wall) {
   return std::clamp(Fencing{wall.count()}, Fencing{1}, kMaxFencing);
 }
 
-// At most so many skipped values are used. A node that has lost its counter derives the next value from its
+// At most this many skipped values are used. A node that has lost its counter derives the next value from its
 // clock, and cannot know that the values below are unused. It has settled for 2 ms longer than rule S5 needs,
 // of which the rounding of expiry times takes one.
 inline constexpr std::uint16_t kMaxSkipped = 999;
