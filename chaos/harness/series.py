@@ -10,6 +10,7 @@ from .child import Broken, output, spawn
 from .cluster.gaps import check_gaps
 from .cluster.scenarios import CLUSTER_SCENARIOS
 from .cluster.slots import ONLY_TAG, start_slots, stop_slots
+from .cohorts import COHORT_SCENARIOS, HOT_LOCK, check_cohorts
 from .nodes.database_node import DatabaseNode
 from .faults.database import DATABASE_SCENARIOS, OF_A_FILE, OF_A_SERVER
 from .names import NAME_SCENARIOS
@@ -25,7 +26,8 @@ from .sites.node import GRACE_S, ReplicatedNode
 from .sites.scenarios import SITE_SCENARIOS
 
 EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS, **SITE_SCENARIOS,
-                  **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS, **REPLACEMENT_SCENARIOS}
+                  **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS, **REPLACEMENT_SCENARIOS,
+                  **COHORT_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
@@ -41,6 +43,15 @@ ON_A_PLAIN_CLUSTER = {**ON_A_CLUSTER, "scenarios": [name for name in CLUSTER_SCE
 # The library's default timing, and workers that stay in the queues of the shared locks.
 DEFAULTS_WITH_WAITERS = {"max_ttl_s": 30.0, "grace_s": 12.0, "ttls": (5,), "near": True, "workers": [(8, 0)] * 4,
                          "worker_options": ["--long-percent", "0", "--wait-max", "10m"]}
+
+# Sections are so short that about ten fit into a cohort. Few are long, since each stops its lock for about a ttl.
+IN_COHORTS = {"locks": (HOT_LOCK, "hot-2"), "workers": [(1, 100), (24, 0), (24, 0), (24, 0)],
+              "worker_options": ["--hold-max", "2ms", "--long-percent", "0.1"],
+              "cohorts": ["--secret-percent", "92", "--reuse-percent", "50", "--impatient-percent", "10"]}
+# The threads of a hot worker need longer than a cohort may last, so both limits of a cohort matter.
+BEHIND_COHORTS = {"scenarios": list(COHORT_SCENARIOS), "locks": (HOT_LOCK,), "workers": [(12, 0), (1, 0), (12, 0), (12, 0)],
+                  "worker_options": ["--hold-max", "10ms", "--long-percent", "0", "--wait-max", "60s"],
+                  "cohorts": ["--secret-percent", "100"], "single_waiter": 1}
 
 
 @dataclass
@@ -73,10 +84,21 @@ class Series:
     # For each client process: its number of threads, and how often a thread uses its own lock, in percent. Empty: the
     # values of settings.py.
     workers: list = field(default_factory=list)
+    locks: tuple = ()        # the names that the workers share; empty: those of settings.py
+    cohorts: list = field(default_factory=list)  # options that let workers pass leases, which the series must then prove
+    # The index of the worker that competes with the cohorts. Only this one uses the old version, the adapter or agents.
+    single_waiter: int | None = None
 
 
 ALL = [
     Series("guarded", "guarded and fenced, every fault", "clean"),
+    Series("cohorts", "hot locks that pass between the threads of a process, fenced, every fault", "clean", **IN_COHORTS),
+    Series("cohorts-short", "the same, with three faults", "clean", ["all-empty", "partition-client", "client-stopped"],
+           **IN_COHORTS),
+    Series("single-waiter", "one thread competes with the cohorts of three processes", "clean", **BEHIND_COHORTS),
+    Series("single-waiter-old", "one thread of another version competes with cohorts", "clean", old=True, **BEHIND_COHORTS),
+    Series("single-waiter-agent", "REDLOCK.ACQUIRE on an agent of another version competes with cohorts", "clean",
+           adapter="redis-py", adapter_options="queued", agents=1, old_agents=2, **BEHIND_COHORTS),
     Series("sentinel", "guarded and fenced, every node a master behind Sentinels", "clean", list(SENTINEL_SCENARIOS),
            sentinels=True),
     Series("sites", "a master with three replicas on two sites, and min-replicas-to-write 2", "clean", list(SITE_SCENARIOS),
@@ -197,7 +219,10 @@ class Runner:
         await c.sentinels.stop()
         c.events.close()
         verdict = await self.judge(series, directory)
-        if series.old:
+        if series.cohorts:
+            waiter = None if series.single_waiter is None else f"w{series.single_waiter + 1}"
+            verdict |= check_cohorts(directory, verdict, waiter)
+        elif series.old:
             history = read_history(directory)
             checked = checks(history, verdict) if series.alike else judged(verdict)
             verdict["missed"] = [f"{check.title}: {check.seen}" for check in checked if not check.holds]
@@ -209,7 +234,8 @@ class Runner:
     def names(self, series, only):
         if only:
             return [n for n in series.scenarios if n in only]
-        return [n for n in series.scenarios if self.c.settings.long or series.id != "guarded" or n not in LONG_ONLY]
+        every = self.c.settings.long or series.id not in ("guarded", "cohorts")
+        return [n for n in series.scenarios if every or n not in LONG_ONLY]
 
     async def wait_grants(self, directory):
         for _ in range(300):
@@ -224,7 +250,7 @@ class Runner:
         c = self.c
         names = self.names(series, only)
         turn = 0
-        if series.old:
+        if series.old and not series.cohorts:
             until_us = c.now_us() + round(c.settings.old_s * 1e6)
         while turn < series.rounds or (until_us and c.now_us() < until_us and names):
             c.reseed("order", turn)

@@ -1,6 +1,7 @@
 """Checks how two versions of the client share the locks of the same nodes, from the events that the clients logged.
 chaos_judge already checks that no lock has two holders and that fencing tokens grow. This module checks who got a lock
-from whom, how soon, and whether a version was left out.
+from whom, how soon, and whether a version was left out. The workers read every token, so there are no cohorts, and the
+order of arrival holds for both versions. cohorts.py checks what remains of it with cohorts.
 
 A section is one call for a lock, and the lease that it returned. Machines may be slow and busy. So every limit is a
 ratio or a count that only a broken client reaches."""
@@ -41,6 +42,8 @@ class Section:
     failed: int | None = None
     error: str = ""
     released: int | None = None
+    token: str = ""
+    fence: int = 0
 
 
 @dataclass
@@ -67,6 +70,9 @@ class Check:
     seen: str
     holds: bool
 
+    def line(self) -> str:
+        return f"{'ok' if self.holds else 'FAILED':<7}{self.title:<40}{self.seen}"
+
 
 # --- reading ------------------------------------------------------------------------------------------------
 
@@ -85,7 +91,7 @@ def sections_of(process: str, version: str, events: Iterable[Event]) -> list[Sec
             sections[event["id"]] = Section(process, version, event["name"], at)
         elif section := sections.get(event.get("id", -1)):
             if kind == "grant":
-                section.granted = at
+                section.granted, section.token, section.fence = at, event.get("token", ""), event.get("fence", 0)
             elif kind == "fail":
                 section.failed, section.error = at, event["error"]
             elif kind == "release":
@@ -266,7 +272,7 @@ def table(history: History, checked: list[Check]) -> list[str]:
     for giver in VERSIONS:
         row(f"handed over by {giver} to", (f"{len(times[giver, v])}, {median_ms(times[giver, v]):.0f} ms" for v in VERSIONS))
     lines.append("")
-    lines += [f"{'ok' if check.holds else 'FAILED':<7}{check.title:<40}{check.seen}" for check in checked]
+    lines += [check.line() for check in checked]
     return lines
 
 

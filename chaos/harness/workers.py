@@ -94,15 +94,18 @@ class Workers:
         s, plan = self._settings, self._plan
         threads, own_percent = self._sizes[listener]
         ttl_s = s.ttl_s * plan.ttls[listener % len(plan.ttls)]
-        old = plan.old and listener % 2 == 1
-        argv = [self._programs["chaos_worker_old" if old else plan.worker], "--nodes", self._servers(listener), "--threads", threads,
-                "--names", ",".join(s.names), "--ttl", f"{round(ttl_s * 1000)}ms",
+        hot = bool(plan.cohorts) and listener != plan.single_waiter
+        old = plan.old and listener % 2 == 1 and not hot
+        adapter = f"{self.adapters[plan.adapter]} {plan.adapter_options}".strip() if plan.adapter and not hot else ""
+        servers = self.urls(listener) if hot else self._servers(listener)
+        argv = [self._programs["chaos_worker_old" if old else plan.worker], "--nodes", servers, "--threads", threads,
+                "--names", ",".join(plan.locks or s.names), "--ttl", f"{round(ttl_s * 1000)}ms",
                 "--max-ttl", f"{round(s.max_ttl_s * 1000)}ms", "--seed", f"{s.seed * 1000 + number}",
                 "--register", f"redis://{self._registers.address}", "--own-percent", own_percent,
                 "--deployment", "chaos",
                 *([] if plan.slots else ["--grace", f"{round(s.grace_s * 1000)}ms"]),  # a cluster needs the default
-                *plan.worker_options, *(self._old_options if old else plan.new_options),
-                *(["--adapter", f"{self.adapters[plan.adapter]} {plan.adapter_options}".strip()] if plan.adapter else [])]
+                *plan.worker_options, *(self._old_options if old else plan.new_options), *(plan.cohorts if hot else []),
+                *(["--adapter", adapter] if adapter else [])]
         worker = Worker(number, listener, list(map(str, (self.names.wrapper if plan.names else []) + argv)), self._directory)
         if plan.old:
             self._events.write("version", w=worker.id, version="old" if old else "new")

@@ -166,6 +166,14 @@ class WhatIsFound(Judge):
         self.judge("overlaps", 1)
         self.judge("broken", 0)
 
+    def test_members_of_a_cohort_need_their_own_fencing_tokens(self):
+        for token in ({"token": "same"}, {}):
+            for fence, inversions in ((11, 0), (10, 1)):
+                events = section("w1.1", 1, "x", 1, 1.1, 1.11, fence=10) + section("w1.2", 2, "x", 1, 1.111, 1.12, fence=fence)
+                self.file("w1", worker("w1"), [{key: e[key] for key in e if key != "token"} | token for e in events])
+                self.file("harness", KEYS)
+                self.assertEqual(len(self.judge(code=inversions)["inversions"]), inversions)
+
     def test_leftovers(self):
         self.two_in_order()
         self.file("harness", event(60, "keys", left=["lock:x on node 2"]))

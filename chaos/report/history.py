@@ -61,6 +61,8 @@ class History:
 
     def add(self, file, event):
         t = event["t"]
+        if event["e"] in ("version", "queued"):  # only the harness needs these
+            return
         handler = self.handlers.get(event["e"])
         if handler is None:
             self.notes.add(f"events/{file}: an event of unknown kind {event['e'][:40]!r} was left out")

@@ -20,9 +20,11 @@ redlock_python_test(chaos_worker GROUP tools LABELS threads FILE ../worker/test_
   ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>" "CHAOS_WORKER=$<TARGET_FILE:chaos_worker>"
   "CHAOS_JUDGE=$<TARGET_FILE:chaos_judge>" CHAOS_MUTANTS=${mutants})
 if(NOT REDLOCK_SANITIZE)
-  foreach(name harness child cleanup side_by_side)
+  foreach(name harness child cleanup side_by_side cohorts)
     redlock_python_test(chaos_${name} GROUP tools FILE test_${name}.py NEEDS chaos_programs ${build})
   endforeach()
+  redlock_python_test(chaos_cohort_run GROUP tools FILE test_cohort_run.py NEEDS chaos_programs
+    ${build} "CHAOS_WORKER=$<TARGET_FILE:chaos_worker>")
   foreach(name make browser)
     redlock_python_test(chaos_report_${name} GROUP tools DEBIAN FILE ../report/tests/test_${name}.py)
   endforeach()

@@ -48,10 +48,30 @@ void check(const Arguments& a) {
     // An adapter (adapter.h) gets the name as a word in a line of text, so the name must not contain spaces.
     if (name.find_first_of(" \t\r\n") != std::string::npos) refuse("--names: no spaces in \"" + name + "\"");
   }
+  if (a.workload.reuse_percent > 0 && !a.adapter.empty()) refuse("--reuse-percent: not with --adapter");
   if (a.line) return;
   if (a.id.empty()) refuse("--id is needed: a name for this process, as in w2");
   if (a.events.empty()) refuse("--events is needed: the file to write");
   if (a.workload.names.empty()) refuse("--names is needed: the locks to work on, separated by commas");
+}
+
+void add_percentages(CLI::App& app, Workload& work) {
+  const auto add = [&app](const std::string& name, double& percent, const std::string& help) {
+    app.add_option(name, percent, help)->check(CLI::Range(0.0, 100.0));
+  };
+  add("--long-percent", work.long_percent, "Sections that hold for about ttl and more");
+  add("--own-percent", work.own_percent, "Sections on a lock that only its thread uses");
+  add("--careless-percent", work.careless_percent,
+      "Sections that write without looking whether they still hold");
+  add("--share-percent", work.share_percent,
+      "Sections that take only a share: as readers, and for every second lock one of two permits");
+  add("--crash-percent", work.crash_percent, "Sections that end the process instead of releasing");
+  add("--secret-percent", work.secret_percent,
+      "Sections that never look at their token, so the lease may pass on");
+  add("--reuse-percent", work.reuse_percent,
+      "Of the other sections, those that use their token after the release");
+  add("--impatient-percent", work.impatient_percent,
+      "Sections that cancel their call or time out within 200 ms");
 }
 
 }  // namespace
@@ -83,19 +103,7 @@ Arguments parse_arguments(int argc, char** argv) {
   app.add_option("--seed", work.seed, "Of the choices that the sections make");
   app.add_option("--hold-max", duration(work.hold_max), "Of most sections (50ms)");
   app.add_option("--wait-max", duration(work.wait_max), "Longest wait for a lock (5s)");
-  const CLI::Range percent(0.0, 100.0);
-  app.add_option("--long-percent", work.long_percent, "Sections that hold for about ttl and more")
-      ->check(percent);
-  app.add_option("--own-percent", work.own_percent, "Sections on a lock that only its thread uses")
-      ->check(percent);
-  app.add_option("--careless-percent", work.careless_percent,
-                 "Sections that write without looking whether they still hold")
-      ->check(percent);
-  app.add_option("--share-percent", work.share_percent,
-                 "Sections that take only a share: as readers, and for every second lock one of two permits")
-      ->check(percent);
-  app.add_option("--crash-percent", work.crash_percent, "Sections that end the process instead of releasing")
-      ->check(percent);
+  add_percentages(app, work);
   app.add_option("--register", register_url(a.registers), "Server of the registers, redis://HOST:PORT");
   app.add_option("--register-port", port, "The same, on 127.0.0.1")->check(CLI::Range(1, 65535));
   app.add_option("--api", api, "Of the library: blocking, async, or any, which is by the seed (any)")

@@ -82,10 +82,7 @@ struct OnLoop {
 class AsyncHeld final : public Held {
  public:
   AsyncHeld(Loop& loop, std::shared_ptr<OnLoop> state)
-      : loop_(loop),
-        state_(std::move(state)),
-        token_(state_->lease.token().to_string().substr(0, 16)),
-        fence_(state_->lease.fencing_token()) {}
+      : loop_(loop), state_(std::move(state)), fence_(state_->lease.fencing_token()) {}
   ~AsyncHeld() override {
     loop_.post([state = std::move(state_)] {
       state->on_loss.reset();
@@ -93,7 +90,9 @@ class AsyncHeld final : public Held {
     });
   }
 
-  [[nodiscard]] std::string token() const override { return token_; }
+  [[nodiscard]] Token whole_token() const override {
+    return loop_.ask<Token>([state = state_](const auto& answer) { answer(state->lease.token()); });
+  }
   [[nodiscard]] std::optional<std::uint64_t> fence() const override { return fence_; }
 
   // Reads the clock before valid_for(). So the computed end of the lease may be too early, but never too
@@ -127,7 +126,6 @@ class AsyncHeld final : public Held {
  private:
   Loop& loop_;
   std::shared_ptr<OnLoop> state_;
-  std::string token_;
   std::optional<std::uint64_t> fence_;
 };
 
@@ -157,23 +155,18 @@ class AsyncLocks final : public Locks {
     options.fencing = wanted.fencing;
     options.stop = cancel->get_token();
     using Answer = expected<std::shared_ptr<OnLoop>, std::string>;
-    auto answer =
-        loop_.ask<Answer>([this, name = wanted.name, sharing = wanted.sharing, options](const auto& give) {
-          const auto failed = [give](const Error& error) {
-            give(unexpected<std::string>(std::string(to_string(error.code))));
-          };
-          const auto done = [give, failed](expected<AsyncLease, Error> lease) {
-            if (!lease) return failed(lease.error());
-            auto state = std::make_shared<OnLoop>();
-            state->lease = std::move(*lease);
-            give(std::move(state));
-          };
-          const auto begun = sharing == Sharing::reader ? client_->acquire_shared(name, options, done)
-                             : sharing == Sharing::permit
-                                 ? client_->acquire_permit(name, kPermits, options, done)
-                                 : client_->acquire(name, options, done);
-          if (!begun) failed(begun.error());
-        });
+    auto answer = loop_.ask<Answer>([this, wanted, options](const auto& give) {
+      const auto failed = [give](const Error& error) {
+        give(unexpected<std::string>(std::string(to_string(error.code))));
+      };
+      const auto done = [give, failed](expected<AsyncLease, Error> lease) {
+        if (!lease) return failed(lease.error());
+        auto state = std::make_shared<OnLoop>();
+        state->lease = std::move(*lease);
+        give(std::move(state));
+      };
+      if (const auto begun = start(wanted, options, done); !begun) failed(begun.error());
+    });
     if (!answer) return unexpected<std::string>(std::move(answer.error()));
     return std::make_unique<AsyncHeld>(loop_, std::move(*answer));
   }
@@ -183,6 +176,21 @@ class AsyncLocks final : public Locks {
   [[nodiscard]] bool can_fence() const override { return true; }
 
  private:
+  expected<AsyncCall, Error> start(const Wanted& wanted, const AcquireOptions& options,
+                                   const AsyncClient::AcquireCallback& done) {
+    if (wanted.former) {
+      if (wanted.release_again) {
+        const auto begun = client_->release(wanted.name, wanted.former->token, [](Released) {});
+        if (!begun) return unexpected<Error>(begun.error());
+      }
+      return client_->adopt(*wanted.former, options, done);
+    }
+    if (wanted.sharing == Sharing::reader) return client_->acquire_shared(wanted.name, options, done);
+    if (wanted.sharing == Sharing::permit)
+      return client_->acquire_permit(wanted.name, kPermits, options, done);
+    return client_->acquire(wanted.name, options, done);
+  }
+
   std::optional<AsyncClient> client_;
   Loop loop_;  // declared last, so destroyed first: its last tasks still use client_
 };

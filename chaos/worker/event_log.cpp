@@ -115,8 +115,8 @@ void EventLog::waiting(const Who& who, Us ttl) {
 
 void EventLog::granted(const Who& who, std::string_view token, Us until, std::optional<std::uint64_t> fence,
                        Sharing sharing) {
-  auto rest = fmt::format(R"(,"id":{},"name":{},"token":{},"until":{})", who.id, json_string(who.name),
-                          json_string(token), until);
+  auto rest = fmt::format(R"(,"id":{},"name":{},"until":{})", who.id, json_string(who.name), until);
+  if (!token.empty()) rest += fmt::format(R"(,"token":{})", json_string(token));
   if (fence) rest += fmt::format(R"(,"fence":{})", *fence);
   if (sharing == Sharing::reader) rest += R"(,"share":"reader")";
   if (sharing == Sharing::permit) rest += fmt::format(R"(,"share":"permit","permits":{})", kPermits);

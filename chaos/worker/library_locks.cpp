@@ -13,7 +13,7 @@ class LibraryHeld final : public Held {
  public:
   explicit LibraryHeld(Lease lease) : lease_(std::move(lease)) {}
 
-  [[nodiscard]] std::string token() const override { return lease_.token().to_string().substr(0, 16); }
+  [[nodiscard]] Token whole_token() const override { return lease_.token(); }
   [[nodiscard]] std::optional<std::uint64_t> fence() const override { return lease_.fencing_token(); }
 
   // Reads the clock before valid_for(). So the computed end of the lease may be too early, but never too
@@ -44,7 +44,8 @@ class LibraryLocks final : public Locks {
     options.watchdog = wanted.watchdog;
     options.fencing = wanted.fencing;
     options.stop = wanted.stop;
-    auto lease = wanted.sharing == Sharing::reader   ? manager_.acquire_shared(wanted.name, options)
+    auto lease = wanted.former                       ? manager_.adopt(*wanted.former, options)
+                 : wanted.sharing == Sharing::reader ? manager_.acquire_shared(wanted.name, options)
                  : wanted.sharing == Sharing::permit ? manager_.acquire_permit(wanted.name, kPermits, options)
                                                      : manager_.acquire(wanted.name, options);
     if (!lease) {

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "event_log.h"
+#include "redlock/detached.h"
 #include "redlock/options.h"
 #include "redlock/result.h"
 
@@ -29,13 +30,20 @@ struct Wanted {
   bool fencing = false;
   Sharing sharing = Sharing::none;
   std::stop_token stop;
+  // Adopt this lease, which was released, instead of acquiring the lock. With `release_again`, release it by
+  // its token first, if the client has such a call.
+  std::optional<Detached> former{};
+  bool release_again = false;
 };
 
 // A lease. Its destructor releases the lock without waiting for an answer.
 class Held {
  public:
   virtual ~Held() = default;
-  [[nodiscard]] virtual std::string token() const = 0;  // as much of the token as identifies the lease
+  // Both reveal the token, so the library will not pass the lease to the next caller. token() returns as much
+  // of it as identifies the lease. Only the library has a whole_token().
+  [[nodiscard]] virtual std::string token() const { return whole_token().to_string().substr(0, 16); }
+  [[nodiscard]] virtual Token whole_token() const { return {}; }
   [[nodiscard]] virtual std::optional<std::uint64_t> fence() const = 0;
   // Returns the time on CLOCK_MONOTONIC at which the lease will end unless it is extended. The result may be
   // up to a millisecond too early, but never too late. Returns nothing once the lease has ended.

@@ -4,8 +4,10 @@
 #include "section.h"
 
 #include <algorithm>
+#include <condition_variable>
 #include <cstdio>
 #include <cstdlib>
+#include <mutex>
 #include <thread>
 #include <utility>
 
@@ -20,6 +22,8 @@ constexpr int kAdapterGone = 70;
 // Validity is counted in whole milliseconds. So if it is read twice, the computed ends may differ by a
 // millisecond although the lease was not extended.
 constexpr Us kSameEnd = 1500;
+// About as long as a hot lock takes to go round the workers of a chaos run.
+constexpr milliseconds kMaxImpatientWait{200};
 
 Us us(milliseconds span) {
   return microseconds(span).count();
@@ -27,6 +31,19 @@ Us us(milliseconds span) {
 
 void sleep_us(Us span) {
   if (span > 0) std::this_thread::sleep_for(microseconds(span));
+}
+
+// Cancels the call after this time.
+auto acquire_for(Locks& locks, Wanted wanted, milliseconds limit) {
+  std::stop_source cancel;
+  wanted.stop = cancel.get_token();
+  const std::jthread timer([&](const std::stop_token& answered) {
+    std::mutex mutex;
+    std::unique_lock lock(mutex);
+    std::condition_variable_any().wait_for(lock, answered, limit, [] { return false; });
+    cancel.request_stop();
+  });
+  return locks.acquire(wanted);
 }
 
 }  // namespace
@@ -76,7 +93,21 @@ Plan Chooser::next() {
     plan.hold = chance(30) ? between(0, hold_max) : between(0, hold_max / 20);
     plan.extend_by_hand = chance(3);
   }
+  choose_for_cohorts(plan);
   return plan;
+}
+
+void Chooser::choose_for_cohorts(Plan& plan) {
+  plan.secret = chance(workload_.secret_percent);
+  plan.reuse = !plan.secret && chance(workload_.reuse_percent);
+  plan.release_again = chance(50);
+  if (!chance(workload_.impatient_percent)) return;
+  const milliseconds limit{between(1, kMaxImpatientWait.count())};
+  if (chance(50)) {
+    plan.cancel_after = limit;
+  } else {
+    plan.wait = limit;
+  }
 }
 
 milliseconds Chooser::pause() {
@@ -104,11 +135,17 @@ Worker::Worker(Locks& locks, EventLog& log, const Workload& workload,
   if (registers) registers_.emplace(std::move(*registers));
 }
 
+// The adoption of a released lease must fail. If it succeeds, it is a section like any other, and repeats a
+// fencing token. So chaos_judge finds it even if it overlaps no other section.
 void Worker::run(const std::stop_token& stop) {
-  while (!stop.stop_requested()) section(chooser_.next(), stop);
+  while (!stop.stop_requested()) {
+    const Plan plan = chooser_.next();
+    if (const auto former = section(plan, stop)) section(plan, stop, former);
+  }
 }
 
-void Worker::section(const Plan& plan, const std::stop_token& stop) {
+std::optional<Detached> Worker::section(const Plan& plan, const std::stop_token& stop,
+                                        const std::optional<Detached>& former) {
   Section section;
   section.who = {thread_, ids_.fetch_add(1) + 1, plan.name};
   Wanted wanted;
@@ -119,8 +156,10 @@ void Worker::section(const Plan& plan, const std::stop_token& stop) {
   wanted.fencing = workload_.fencing;
   wanted.sharing = plan.sharing;
   wanted.stop = stop;
+  wanted.former = former;
+  wanted.release_again = plan.release_again;
   log_.waiting(section.who, us(workload_.ttl));
-  auto held = locks_.acquire(wanted);
+  auto held = plan.cancel_after ? acquire_for(locks_, wanted, *plan.cancel_after) : locks_.acquire(wanted);
   if (!held) {
     log_.failed(section.who, held.error());
     if (held.error() == kAdapterEnded) {
@@ -129,18 +168,23 @@ void Worker::section(const Plan& plan, const std::stop_token& stop) {
       std::_Exit(kAdapterGone);
     }
     if (!stop.stop_requested()) std::this_thread::sleep_for(chooser_.pause());
-    return;
+    return std::nullopt;
   }
   section.held = std::move(*held);
   section.promised = section.held->until().value_or(monotonic_us());
-  log_.granted(section.who, section.held->token(), section.promised, section.held->fence(), plan.sharing);
+  log_.granted(section.who, plan.secret ? "" : section.held->token(), section.promised, section.held->fence(),
+               plan.sharing);
   section.held->watch([this, who = section.who] { log_.lost(who); });
 
   read(section);
   hold(section, plan);
   const bool may_write = plan.sharing == Sharing::none;
   if (may_write && (plan.careless || section.held->until())) write(section);
-  end(section, plan);
+  std::optional<Detached> reused;
+  if (plan.reuse)
+    reused = Detached{plan.name, section.held->whole_token(), workload_.ttl, section.held->fence()};
+  // After any other result, the lease may really still exist on the nodes.
+  return end(section, plan) ? reused : std::nullopt;
 }
 
 // Works under the lock until the planned end, or until the lease is lost. Checks the lease often, and logs
@@ -199,7 +243,7 @@ void Worker::write(Section& section) {
   log_.wrote(section.who, "fenced", fenced.outcome == Registers::Outcome::done, fenced.last, section.fenced);
 }
 
-void Worker::end(Section& section, const Plan& plan) {
+bool Worker::end(Section& section, const Plan& plan) {
   if (plan.crash) {
     log_.dying();
     std::_Exit(kCrashed);
@@ -212,6 +256,7 @@ void Worker::end(Section& section, const Plan& plan) {
     result = section.held->release();
   }
   log_.released(section.who, result);
+  return result == "released";
 }
 
 }  // namespace redlock::chaos

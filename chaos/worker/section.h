@@ -30,7 +30,10 @@ struct Workload {
   double own_percent = 40;      // use a lock that no other thread uses, so it is always free
   double careless_percent = 5;  // write at the end even if the lease is lost, as many programs do
   double crash_percent = 0;
-  double share_percent = 0;  // take only a share of the lock: as a reader, or one of two permits
+  double share_percent = 0;      // take only a share of the lock: as a reader, or one of two permits
+  double secret_percent = 0;     // never look at the token, so that the lease may pass to the next caller
+  double reuse_percent = 0;      // of the other sections: use the token again after the release
+  double impatient_percent = 0;  // cancel the call or time out soon, perhaps just as the lease arrives
 };
 
 // The random choices for one section.
@@ -44,6 +47,10 @@ struct Plan {
   bool crash = false;
   bool drop = false;  // release without waiting for the answer
   Sharing sharing = Sharing::none;
+  bool secret = false;
+  bool reuse = false;
+  bool release_again = false;  // see Wanted
+  std::optional<milliseconds> cancel_after;
 };
 
 class Chooser {
@@ -53,6 +60,7 @@ class Chooser {
   [[nodiscard]] milliseconds pause();  // Returns how long to wait after a failed call, to avoid a busy loop.
 
  private:
+  void choose_for_cohorts(Plan& plan);
   bool chance(double percent);
   Us between(Us low, Us high);
 
@@ -70,12 +78,15 @@ class Worker {
 
  private:
   struct Section;
-  void section(const Plan& plan, const std::stop_token& stop);
+  // Adopts `former` if there is one, instead of acquiring the lock. Returns the released lease if the plan is
+  // to reuse its token.
+  std::optional<Detached> section(const Plan& plan, const std::stop_token& stop,
+                                  const std::optional<Detached>& former = std::nullopt);
   void hold(Section& section, const Plan& plan);
   void note_extension(Section& section);
   void read(Section& section);
   void write(Section& section);
-  void end(Section& section, const Plan& plan);
+  bool end(Section& section, const Plan& plan);  // returns whether a quorum confirmed the release
 
   Locks& locks_;
   EventLog& log_;

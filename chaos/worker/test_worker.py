@@ -332,7 +332,8 @@ class Refused(Worker):
                             (good[:6], "--events"), (good + ["--ttl", "soon"], "soon"), (good + ["--ttl", "1ms"], "ttl"),
                             (good + ["--threads", "0"], "--threads"), (good + ["--careless-percent", "101"], "101"),
                             (good + ["--register", "unix:///x"], "redis://HOST:PORT"), (good + ["--names", "a b"], "spaces"),
-                            (good[:3] + ["nonsense://x"] + good[4:], "node 1"), (good + ["--what"], "--what")):
+                            (good[:3] + ["nonsense://x"] + good[4:], "node 1"), (good + ["--what"], "--what"),
+                            (good + ["--reuse-percent", "1", "--adapter", "true"], "--reuse-percent")):
             result = self.run_to_its_end(*arguments)
             self.assertEqual(result.returncode, 64, arguments)
             self.assertIn(what, result.stderr)

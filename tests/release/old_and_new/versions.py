@@ -7,6 +7,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
+FORMAT_2 = "1bb6698"  # the first version with an agent
 FORMAT_3 = "9174648"  # the first version with Redis Cluster, and whose agent stores records
 
 
