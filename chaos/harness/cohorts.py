@@ -7,6 +7,7 @@ follows from the order and the times of events, however slow the machine is."""
 from __future__ import annotations
 
 import asyncio
+import math
 from collections import Counter
 from itertools import pairwise
 from pathlib import Path
@@ -42,7 +43,6 @@ async def watched_queue(c: Any) -> None:
             c.events.write("queued", token=token)
         seen |= arrived
         await asyncio.sleep(0.02)
-    await c.last()  # a fault may send a waiter to the back of the queue, so let the watched ones finish
     await once(kill_restart_empty(c, c.nodes))
     await c.ready()
     await c.last()
@@ -113,6 +113,8 @@ def check_attempts(verdict: dict[str, Any]) -> list[Check]:
 
 def check_single_waiter(history: History, process: str) -> list[Check]:
     queued = {event["token"]: event["t"] for event in history.harness if event["e"] == "queued"}
+    # A fault may send a waiter to the back of the queue.
+    first_fault = min((event["t"] for event in history.harness if event["e"] == "fault"), default=math.inf)
     waits: list[int] = []  # for each watched wait, the most cohorts that one process had meanwhile
     larger: list[bool] = []  # for each grant after a passed lease, whether its fencing token was larger
     for sections in holders(history):
@@ -120,7 +122,9 @@ def check_single_waiter(history: History, process: str) -> list[Check]:
             if waiter.process != process:
                 continue
             if since := queued.get(waiter.token[:TOKEN_DIGITS]):
-                ahead = [cohort for cohort in cohorts_of(sections[:at]) if (cohort[-1].granted or 0) > since]
+                ahead = [
+                    cohort for cohort in cohorts_of(sections[:at]) if any(since < (s.granted or 0) < first_fault for s in cohort)
+                ]
                 waits.append(max(Counter(cohort[0].process for cohort in ahead).values(), default=0))
             if at >= 2 and was_passed(*sections[at - 2 : at]) and sections[at - 1].fence:
                 larger.append(waiter.fence > sections[at - 1].fence)

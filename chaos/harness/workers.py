@@ -104,8 +104,10 @@ class Workers:
                 "--register", f"redis://{self._registers.address}", "--own-percent", own_percent,
                 "--deployment", "chaos",
                 *([] if plan.slots else ["--grace", f"{round(s.grace_s * 1000)}ms"]),  # a cluster needs the default
-                *plan.worker_options, *(self._old_options if old else plan.new_options), *(plan.cohorts if hot else []),
+                *plan.worker_options, *(self._old_options if old else plan.new_options),
                 *(["--adapter", adapter] if adapter else [])]
+        if hot:  # both APIs must have cohorts, whatever the seed
+            argv += [*plan.cohorts, "--api", "async" if listener == len(self._sizes) - 1 else "blocking"]
         worker = Worker(number, listener, list(map(str, (self.names.wrapper if plan.names else []) + argv)), self._directory)
         if plan.old:
             self._events.write("version", w=worker.id, version="old" if old else "new")

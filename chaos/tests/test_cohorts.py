@@ -79,6 +79,11 @@ class SingleWaiterTest(unittest.TestCase):
         history.harness[-1]["t"] += 40 * MS
         self.assertEqual(self.check(history), [True, True])
 
+    def test_cohorts_after_a_fault_do_not_count(self) -> None:
+        history = history_of([*FAIR, "w1", "w3", "w1", WAITER])
+        history.harness.append({"t": history.harness[-1]["t"] + 70 * MS, "e": "fault"})
+        self.assertEqual(self.check(history), [True, True])
+
     def test_cohort_that_lasts_too_long_fails(self) -> None:
         self.assertEqual(self.check(history_of(FAIR, size=21)), [True, True])
         self.assertEqual(self.check(history_of(FAIR, size=22)), [False, True])
