@@ -93,12 +93,9 @@ class Series:
 ALL = [
     Series("guarded", "guarded and fenced, every fault", "clean"),
     Series("cohorts", "hot locks that pass between the threads of a process, fenced, every fault", "clean", **IN_COHORTS),
-    Series("cohorts-short", "the same, with three faults", "clean", ["all-empty", "partition-client", "client-stopped"],
-           **IN_COHORTS),
+    Series("cohorts-short", "hot locks that pass between threads, fenced, three faults", "clean",
+           ["all-empty", "partition-client", "client-stopped"], **IN_COHORTS),
     Series("single-waiter", "one thread competes with the cohorts of three processes", "clean", **BEHIND_COHORTS),
-    Series("single-waiter-old", "one thread of another version competes with cohorts", "clean", old=True, **BEHIND_COHORTS),
-    Series("single-waiter-agent", "REDLOCK.ACQUIRE on an agent of another version competes with cohorts", "clean",
-           adapter="redis-py", adapter_options="queued", agents=1, old_agents=2, **BEHIND_COHORTS),
     Series("sentinel", "guarded and fenced, every node a master behind Sentinels", "clean", list(SENTINEL_SCENARIOS),
            sentinels=True),
     Series("sites", "a master with three replicas on two sites, and min-replicas-to-write 2", "clean", list(SITE_SCENARIOS),
@@ -165,6 +162,9 @@ ALL = [
     Series("agents-old-and-new", "strings, hashes and sorted sets through one agent of each version", "clean",
            ["two-down", "restart-empty-two", "flushall", "stop-long", *AGENT_SCENARIOS], adapter="redis-py",
            adapter_options="mixed", agents=2, old_agents=1, ttls=(0.5, 1), workers=THROUGH_AGENTS["workers"]),
+    Series("single-waiter-old", "one thread of another version competes with cohorts", "clean", old=True, **BEHIND_COHORTS),
+    Series("single-waiter-agent", "REDLOCK.ACQUIRE on an agent of another version competes with cohorts", "clean",
+           adapter="redis-py", adapter_options="queued", agents=1, old_agents=2, **BEHIND_COHORTS),
 ]
 
 
