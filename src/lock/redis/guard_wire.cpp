@@ -13,6 +13,8 @@ namespace {
 constexpr core::Millis kMaxDuration = std::chrono::hours(10000);
 // The error code that repair.lua returns as a receipt. The number of the lock space follows.
 constexpr std::string_view kReceipt = "REDLOCK_WATCH_";
+// The secondary replication id of a server that was never promoted. One comparison is faster than a search.
+constexpr std::string_view kNoHistory = "0000000000000000000000000000000000000000";
 
 // A server's id has the format of a token.
 std::string hex(const core::ServerId& id) {
@@ -70,10 +72,10 @@ void read_facts(std::string_view replication, std::string_view stats, CheckMemor
   reading.master = role == "master";
   const auto replicas = info_line(replication, "\nconnected_slaves:", places[1]);
   reading.replicas = parse_number<std::uint16_t>(replicas).value_or(1);
-  reading.history = parse_server_id(info_line(replication, "\nmaster_replid:", places[2]));
+  reading.history = memory.history.of(info_line(replication, "\nmaster_replid:", places[2]), parse_server_id);
   if (!reading.history.known() && shows_only_role(replication)) reading.history = core::kHiddenHistory;
   const auto second = info_line(replication, "\nmaster_replid2:", places[3]);
-  reading.was_replica = second.find_first_not_of('0') != std::string_view::npos;
+  reading.was_replica = second != kNoHistory && second.find_first_not_of('0') != std::string_view::npos;
   const auto evicted = parse_number<std::int64_t>(info_line(stats, "\nevicted_keys:", places[4]));
   if (role.empty() || !reading.history.known() || !evicted || *evicted < 0)
     reading.failed = Cause::unverified;
@@ -83,7 +85,7 @@ void read_facts(std::string_view replication, std::string_view stats, CheckMemor
 
 void read_mark(const Value& value, CheckMemory& memory, core::Reading& reading) {
   if (value.type == Value::Type::nil) return;
-  const auto& mark = memory.mark.parse(value.text);
+  const auto& mark = memory.mark.of(value.text, parse_mark);
   reading.mark_state = mark ? core::MarkState::present : core::MarkState::garbled;
   if (mark) reading.mark = *mark;
 }
@@ -136,14 +138,6 @@ std::string format_mark(const core::Mark& mark) {
   add(format_settings(mark.settings));
   add(std::to_string(mark.lost));
   return text;
-}
-
-const std::optional<core::Mark>& MarkMemory::parse(std::string_view text) {
-  if (text_ != text) {
-    mark_ = parse_mark(text);
-    text_ = text;
-  }
-  return mark_;
 }
 
 std::optional<core::Mark> parse_mark(std::string_view text) {

@@ -39,21 +39,29 @@ constexpr int check_replies(Sections sections) {
 }
 std::string check_commands(Sections sections, const Tag& tag);
 
-// Parses marks, and keeps the last one. A node's mark hardly ever changes, and comparing its text costs a
-// tenth of parsing it.
-class MarkMemory {
+// Keeps the last text that was parsed, and the result. A node's mark and replication id hardly ever change,
+// and comparing their text costs a tenth of parsing it. An empty text must parse as `Parsed{}`.
+template <class Parsed>
+class LastParsed {
  public:
-  const std::optional<core::Mark>& parse(std::string_view text);
+  const Parsed& of(std::string_view text, Parsed (*parse)(std::string_view)) {
+    if (text_ != text) {
+      parsed_ = parse(text);
+      text_ = text;
+    }
+    return parsed_;
+  }
 
  private:
-  std::string text_;  // the text of mark_; at first both are empty
-  std::optional<core::Mark> mark_;
+  std::string text_;
+  Parsed parsed_{};
 };
 
-// Remembers where the needed lines were in one server's last reply to INFO, so that the next reply is read
-// faster. This never changes the result, since no server repeats a line.
+// Remembers one server's last replies to a check, so that the next ones are read faster. This never changes
+// the result, since no server repeats a line of INFO.
 struct CheckMemory {
-  MarkMemory mark;
+  LastParsed<std::optional<core::Mark>> mark;
+  LastParsed<core::ServerId> history;
   std::array<std::size_t, 6> places{};  // where each line of INFO was in the last reply
   bool may_be_slot = true;              // only the replies of a cluster's slot tell of migrations
 };

@@ -8,14 +8,24 @@
 
 namespace redlock::redis {
 
+// A release that stays alone is not sent as a batch, so the first one is encoded only when a second arrives.
 void ReleaseBatch::add(const core::RemoveRequest& request, std::string_view key, const Tag& tag) {
-  if (size_++ == 0) first_ = request;
+  if (++size_ == 1) {
+    first_ = request;
+    first_key_ = key;
+    return;
+  }
   REDLOCK_ASSERT(size_ <= core::kMaxBatch && request.waiter == first_.waiter);
-  append_argument(keys_, Key{tag, key});
-  tokens_ += std::string_view(TokenDigits(request.token));
+  const auto encode = [&](std::string_view name, Token token) {
+    append_argument(keys_, Key{tag, name});
+    tokens_ += std::string_view(TokenDigits(token));
+  };
+  if (size_ == 2) encode(first_key_, first_.token);
+  encode(key, request.token);
 }
 
 void ReleaseBatch::append(bool full_script, std::string& out, const Tag& tag) const {
+  REDLOCK_ASSERT(size_ > 1);
   const auto append_all = [&](const auto&... arguments) { (append_argument(out, arguments), ...); };
   const Script& script = kReleaseBatchScript.for_node(tag);
   append_header(out, '*', 3 + size_ + 5);

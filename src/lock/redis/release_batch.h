@@ -17,11 +17,13 @@ class ReleaseBatch {
  public:
   void add(const core::RemoveRequest& request, std::string_view key, const Tag& tag);
   [[nodiscard]] std::size_t size() const { return size_; }
+  // Call this only for two or more requests.
   void append(bool full_script, std::string& out, const Tag& tag) const;
   void clear();
 
  private:
   core::RemoveRequest first_;
+  std::string first_key_;
   std::string keys_;  // in RESP
   std::string tokens_;
   std::size_t size_ = 0;
