@@ -19,7 +19,7 @@ constexpr const char* kUsage =
     "       [--n N] [--workers N] [--timeout MS] [--warm N] [--ttl MS] [--prefix P] [--guard 0|1] [--line "
     "0|1] [--fencing "
     "0|1]\n"
-    "       [--tls CA.PEM]\n";
+    "       [--strict 0|1] [--work US] [--tls CA.PEM]\n";
 
 [[noreturn]] void usage(const std::string& problem) {
   std::fprintf(stderr, "bench_redlock: %s\n%s", problem.c_str(), kUsage);
@@ -51,6 +51,7 @@ void check(const Arguments& a) {
   if (bare && (a.mode != "times" || a.workers != 1 || a.node.empty()))
     usage("--peer " + a.peer + ": needs --node, --mode times and --workers 1");
   if (a.peer == "floor-threads" && a.mode != "times") usage("--peer floor-threads: needs --mode times");
+  if (a.work_us != 0 && a.peer != "redlock-blocking") usage("--work: only for --peer redlock-blocking");
   if (a.ports.empty() && a.node.empty()) usage("--ports or --node is required");
   if (a.peer.starts_with("floor") && (a.fencing != 0 || !a.tls.empty()))
     usage("--peer floor: supports neither --fencing nor --tls");
@@ -64,6 +65,15 @@ std::string list(const std::vector<double>& values) {
   for (const double value : values) {
     std::snprintf(one, sizeof one, "%s%.1f", text.size() == 1 ? "" : ",", value);
     text += one;
+  }
+  return text + "]";
+}
+
+std::string list(const std::vector<Hold>& holds) {
+  std::string text = "[";
+  for (const Hold& hold : holds) {
+    if (text.size() > 1) text += ',';
+    text += list(std::vector{hold.from, hold.until});
   }
   return text + "]";
 }
@@ -89,6 +99,8 @@ Arguments parse_arguments(int argc, char** argv) {
   line.number("--guard", a.guard);
   line.number("--fencing", a.fencing);
   line.number("--line", a.line);
+  line.number("--strict", a.strict);
+  line.number("--work", a.work_us, 0, kMax);
   line.number("--observe", a.observe);
   if (const auto error = line.parse({argv + 1, argv + argc})) usage(*error);
   check(a);
@@ -114,7 +126,7 @@ void print_result(const Arguments& arguments, const Samples& samples, const Mete
       R"({"peer":"%s","mode":"%s","ops":%ld,"acq":%s,"rel":%s,"fails":%ld,"errs":%ld,"wall":%.4f,"cpu":%.4f)",
       arguments.peer.c_str(), arguments.mode.c_str(), samples.done, spread(samples.acquire).c_str(),
       spread(samples.release).c_str(), samples.failed, samples.errors, wall_s, cpu_s);
-  if (many) std::printf(R"(,"workers":%d,"viol":%ld)", arguments.workers, samples.overlaps);
+  if (many) std::printf(R"(,"workers":%d,"viol":%ld)", arguments.workers, count_violations(samples.holds));
   std::puts("}");
   std::fflush(stdout);
 }
@@ -126,11 +138,11 @@ void print_batch(const Samples& samples, double cpu_us_per_pair) {
 }
 
 void print_times(const Samples& samples, double wall_us, double cpu_us) {
-  std::printf(R"({"ops":%ld,"failed":%ld,"errors":%ld,"overlaps":%ld,"wall_us":%.0f,"cpu_us":%.0f,)"
-              R"("acquire_us":%s,"release_us":%s})"
+  std::printf(R"({"ops":%ld,"failed":%ld,"errors":%ld,"wall_us":%.0f,"cpu_us":%.0f,)"
+              R"("acquire_us":%s,"release_us":%s,"held_us":%s})"
               "\n",
-              samples.done, samples.failed, samples.errors, samples.overlaps, wall_us, cpu_us,
-              list(samples.acquire).c_str(), list(samples.release).c_str());
+              samples.done, samples.failed, samples.errors, wall_us, cpu_us, list(samples.acquire).c_str(),
+              list(samples.release).c_str(), list(samples.holds).c_str());
   std::fflush(stdout);
 }
 

@@ -37,6 +37,8 @@ struct Arguments {
   int guard = 1;    // 0: disable the library's guard
   int fencing = 0;  // 1: request fencing tokens
   int line = 1;     // 0: retry at intervals instead of using the wait queue
+  int strict = 0;   // 1: ClientOptions::strict_order
+  int work_us = 0;  // redlock-blocking with several workers: how long each holder sleeps
   int observe = 0;  // mode idle, 1: each client has an observer
 };
 

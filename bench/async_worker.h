@@ -6,8 +6,6 @@
 
 #include <chrono>
 #include <coroutine>
-#include <cstdio>
-#include <cstdlib>
 #include <exception>
 #include <functional>
 #include <optional>
@@ -20,11 +18,6 @@
 #include "redlock/async_client.h"
 
 namespace redlock::bench {
-
-[[noreturn]] inline void give_up(const Error& error) {
-  std::fprintf(stderr, "bench_redlock: %s\n", error.message().c_str());
-  std::exit(70);
-}
 
 class AsyncSide {
  public:

@@ -2,7 +2,6 @@
 // worker, the manager does its work in yet another thread, so each call costs two thread switches. The
 // clients in loop_peer.cpp need no switch, so they are faster.
 #include <algorithm>
-#include <atomic>
 #include <cstdio>
 #include <cstdlib>
 #include <iostream>
@@ -10,66 +9,15 @@
 #include <string>
 #include <utility>
 
-#include "client_options.h"
 #include "loop_peer.h"
-#include "redlock/lock_manager.h"
-#include "worker_threads.h"
+#include "manager_worker.h"
 
 namespace redlock::bench {
 
 namespace {
 
-LockManager make_manager(const Arguments& a) {
-  auto manager = LockManager::create(client_options(a));
-  if (!manager) {
-    std::fprintf(stderr, "bench_redlock: %s\n", manager.error().message().c_str());
-    std::exit(70);
-  }
-  // Wait for the first lock, so that connecting is never timed.
-  if (auto lease = manager->acquire(a.prefix + "ready", acquire_options(a, {}))) lease->release();
-  return std::move(*manager);
-}
-
-// Times one acquire and one release. Calls `held` once while the lock is held.
-template <class Held>
-void pair(LockManager& manager, const std::string& name, const AcquireOptions& options, Samples& samples,
-          Held held) {
-  const double began = micros_now();
-  auto lease = manager.acquire(name, options);
-  const double acquired = micros_now();
-  if (!lease) {
-    lease.error().code == ErrorCode::contended ? ++samples.failed : ++samples.errors;
-    return;
-  }
-  held();
-  const double releasing = micros_now();
-  lease->release();
-  samples.acquire.push_back(acquired - began);
-  samples.release.push_back(micros_now() - releasing);
-  ++samples.done;
-}
-
 bool one_name(const Arguments& a) {
   return a.mode == "contend" || a.mode == "share";
-}
-
-// Each thread acquires and releases `pairs` times, but begins nothing new after `micros`
-// microseconds.
-Samples run_threads(WorkerThreads& threads, LockManager& manager, const Arguments& a, int pairs,
-                    bool one_name, double micros) {
-  std::atomic<int> holders{0};
-  const double give_up = micros_now() + micros;
-  const auto options =
-      acquire_options(a, one_name ? std::nullopt : std::optional(std::chrono::milliseconds{0}));
-  threads.start([&](std::size_t i, Samples& mine) {
-    const auto name = one_name ? a.prefix : a.prefix + std::to_string(i);
-    for (int k = 0; k < pairs && micros_now() < give_up; ++k)
-      pair(manager, name, options, mine, [&] {
-        if (one_name && holders.fetch_add(1) != 0) ++mine.overlaps;
-        if (one_name) holders.fetch_sub(1);
-      });
-  });
-  return threads.finish();
 }
 
 int run_faults(LockManager& manager, const Arguments& a) {
@@ -111,7 +59,7 @@ int run_batches(LockManager& manager, const Arguments& a) {
     Samples samples;
     const int pairs = std::atoi(line.c_str());
     const double cpu = cpu_micros();
-    for (int i = 0; i < pairs; ++i) pair(manager, a.prefix, options, samples, [] {});
+    for (int i = 0; i < pairs; ++i) pair(manager, a.prefix, options, samples);
     print_batch(samples, (cpu_micros() - cpu) / std::max(1, pairs));
   }
   return 0;
@@ -123,7 +71,7 @@ int run_times(WorkerThreads& threads, LockManager& manager, const Arguments& a) 
     const Meter meter;
     const auto samples = a.mode == "share" ? run_threads(threads, manager, a, std::numeric_limits<int>::max(),
                                                          true, number * 1e3)
-                                           : run_threads(threads, manager, a, number, false, kMaxRunMicros);
+                                           : run_threads(threads, manager, a, number, false);
     print_times(samples, meter.wall_us(), meter.cpu_us());
   }
   return 0;
@@ -135,10 +83,10 @@ int run_blocking_peer(const Arguments& a) {
   auto manager = make_manager(a);
   Samples samples;
   for (int i = 0; i < a.warm; ++i)
-    pair(manager, a.prefix, acquire_options(a, std::chrono::milliseconds{0}), samples, [] {});
+    pair(manager, a.prefix, acquire_options(a, std::chrono::milliseconds{0}), samples);
   const bool many = a.mode == "tput" || a.mode == "times" || one_name(a);
   WorkerThreads threads(many ? a.workers : 0);
-  if (many) run_threads(threads, manager, a, 2, false, kMaxRunMicros);
+  if (many) run_threads(threads, manager, a, 2, false);
   print_ready();
   if (a.mode == "batch") return run_batches(manager, a);
   if (a.mode == "times" || a.mode == "share") return run_times(threads, manager, a);
@@ -149,11 +97,10 @@ int run_blocking_peer(const Arguments& a) {
   const Meter meter;
   samples = {};
   if (many) {
-    samples = run_threads(threads, manager, a, a.mode == "tput" ? a.n / a.workers : a.n, one_name(a),
-                          kMaxRunMicros);
+    samples = run_threads(threads, manager, a, a.mode == "tput" ? a.n / a.workers : a.n, one_name(a));
   } else {
     for (int i = 0; i < a.n; ++i)
-      pair(manager, a.prefix, acquire_options(a, std::chrono::milliseconds{0}), samples, [] {});
+      pair(manager, a.prefix, acquire_options(a, std::chrono::milliseconds{0}), samples);
   }
   print_result(a, samples, meter);
   return 0;

@@ -2,14 +2,22 @@
 #pragma once
 
 #include <chrono>
+#include <cstdio>
+#include <cstdlib>
 #include <optional>
 #include <string>
 
 #include "arguments.h"
+#include "redlock/error.h"
 #include "redlock/node_url.h"
 #include "redlock/options.h"
 
 namespace redlock::bench {
+
+[[noreturn]] inline void give_up(const Error& error) {
+  std::fprintf(stderr, "bench_redlock: %s\n", error.message().c_str());
+  std::exit(70);
+}
 
 inline ClientOptions client_options(const Arguments& a) {
   ClientOptions options;
@@ -22,6 +30,7 @@ inline ClientOptions client_options(const Arguments& a) {
   options.tls.ca_file = a.tls;
   options.guard.enabled = a.guard != 0;
   options.waiting_line = a.line != 0;
+  options.strict_order = a.strict != 0;
   if (a.timeout_ms > 0) options.min_node_timeout = std::chrono::milliseconds{a.timeout_ms};
   return options;
 }

@@ -61,8 +61,7 @@ class Crowd {
         return;
       }
       samples_.acquire.push_back(held - member.began);
-      if (one_name_ && holders_++ != 0) ++samples_.overlaps;
-      if (one_name_) --holders_;
+      if (one_name_) samples_.holds.push_back({held, micros_now()});
       member.worker.release([this, &member, held](bool) {
         samples_.release.push_back(micros_now() - held);
         ++samples_.done;
@@ -83,7 +82,6 @@ class Crowd {
   Samples& samples_;
   std::vector<Member> members_;
   std::size_t live_ = 0;
-  int holders_ = 0;
   double give_up_ = 0;
   bool finished_ = false;
 };

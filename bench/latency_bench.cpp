@@ -1,5 +1,6 @@
-// bench_latency: the latency of an uncontended lock on real nodes, as a Google Benchmark program. Each
-// iteration acquires and releases one lock. bench/gbench starts the nodes and passes their ports.
+// bench_latency: an uncontended lock and a hot lock on real nodes, as a Google Benchmark program. Each
+// iteration acquires and releases one lock. bench/gbench starts the nodes and passes their ports. The exit
+// code is 1 if a lock was refused or had two holders.
 #include <benchmark/benchmark.h>
 #include <hiredis/hiredis.h>
 #include <unistd.h>
@@ -14,11 +15,19 @@
 #include "async_worker.h"
 #include "crowd.h"
 #include "floor_worker.h"
-#include "redlock/lock_manager.h"
+#include "manager_worker.h"
 
 namespace redlock::bench {
 
 namespace {
+
+bool has_failed = false;
+
+// Google Benchmark only prints the error, and would exit with 0.
+void fail(benchmark::State& state, const char* error) {
+  has_failed = true;
+  state.SkipWithError(error);
+}
 
 // Returns NaN if the node does not report its CPU time.
 double node_cpu_micros(int port) {
@@ -41,6 +50,16 @@ double mean_node_cpu_micros(const Arguments& a) {
   return total / static_cast<double>(a.ports.size());
 }
 
+// `node_cpu` is the result of mean_node_cpu_micros() before the first iteration.
+void report(benchmark::State& state, const Arguments& a, const Samples& samples, double node_cpu) {
+  if (samples.failed + samples.errors != 0) return fail(state, "a lock was not granted");
+  if (count_violations(samples.holds) != 0)
+    return fail(state, "a lock had two holders, or a fencing token did not increase");
+  state.counters["node_cpu_us"] = {mean_node_cpu_micros(a) - node_cpu, benchmark::Counter::kAvgIterations};
+  state.counters["acquire_p50_us"] = percentile(samples.acquire, 50);
+  state.counters["acquire_p99_us"] = percentile(samples.acquire, 99);
+}
+
 // `lock_once` records its result in `samples`.
 template <class LockOnce>
 void measure(benchmark::State& state, const Arguments& a, Samples& samples, LockOnce lock_once) {
@@ -48,10 +67,7 @@ void measure(benchmark::State& state, const Arguments& a, Samples& samples, Lock
   samples = {};
   const double node_cpu = mean_node_cpu_micros(a);
   for ([[maybe_unused]] auto iteration : state) lock_once();
-  if (samples.failed != 0) return state.SkipWithError("a free lock was not granted");
-  state.counters["node_cpu_us"] = {mean_node_cpu_micros(a) - node_cpu, benchmark::Counter::kAvgIterations};
-  state.counters["acquire_p50_us"] = percentile(samples.acquire, 50);
-  state.counters["acquire_p99_us"] = percentile(samples.acquire, 99);
+  report(state, a, samples, node_cpu);
 }
 
 template <class Worker>
@@ -78,19 +94,34 @@ void with_manager(benchmark::State& state, const Arguments& a) {
   });
 }
 
-void add(const char* name, void (*function)(benchmark::State&, const Arguments&), const Arguments& a) {
+// The workers share the iterations equally, so the time of one is the interval between two grants.
+void hot_lock(benchmark::State& state, const Arguments& a) {
+  auto manager = make_manager(a);
+  WorkerThreads threads(a.workers);
+  run_threads(threads, manager, a, 2, true);
+  const auto pairs = (state.max_iterations + a.workers - 1) / a.workers;
+  Samples samples;
+  const double node_cpu = mean_node_cpu_micros(a);
+  while (state.KeepRunningBatch(pairs * a.workers))
+    samples = run_threads(threads, manager, a, static_cast<int>(pairs), true,
+                          std::numeric_limits<double>::infinity());
+  state.SetItemsProcessed(samples.done);
+  report(state, a, samples, node_cpu);
+}
+
+void add(const std::string& name, void (*function)(benchmark::State&, const Arguments&), const Arguments& a) {
   const auto run = [=](benchmark::State& state) {
     // The previous run may have disconnected before a slow node saw its last release, so use a new name.
     static int runs = 0;
     Arguments own = a;
     own.prefix += std::to_string(getpid()) + "-" + std::to_string(++runs) + "-";
-    own.workers = 1;
     function(state, own);
   };
-  benchmark::RegisterBenchmark(name, run)->UseRealTime()->Unit(benchmark::kMicrosecond);
+  benchmark::RegisterBenchmark(name.c_str(), run)->UseRealTime()->Unit(benchmark::kMicrosecond);
 }
 
-void add_all(const Arguments& defaults) {
+void add_uncontended(Arguments defaults) {
+  defaults.workers = 1;
   Arguments fenced = defaults;
   fenced.fencing = 1;
   Arguments unguarded = defaults;
@@ -102,6 +133,17 @@ void add_all(const Arguments& defaults) {
   add("AsyncClient/unguarded", on_event_loop<AsyncWorker>, unguarded);
 }
 
+void add_hot(Arguments defaults, const std::string& name, int work_us) {
+  defaults.work_us = work_us;
+  Arguments fenced = defaults;
+  fenced.fencing = 1;
+  Arguments strict = defaults;
+  strict.strict = 1;
+  add(name, hot_lock, defaults);
+  add(name + "/fenced", hot_lock, fenced);
+  add(name + "/strict_order", hot_lock, strict);
+}
+
 }  // namespace
 
 }  // namespace redlock::bench
@@ -109,6 +151,10 @@ void add_all(const Arguments& defaults) {
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);
   benchmark::Initialize(&argc, argv);
-  redlock::bench::add_all(redlock::bench::parse_arguments(argc, argv));
-  return benchmark::RunSpecifiedBenchmarks() == 0 ? 64 : 0;
+  const auto arguments = redlock::bench::parse_arguments(argc, argv);
+  redlock::bench::add_uncontended(arguments);
+  redlock::bench::add_hot(arguments, "hot/0ms", 0);
+  redlock::bench::add_hot(arguments, "hot/1ms", 1000);
+  if (benchmark::RunSpecifiedBenchmarks() == 0) return 64;
+  return redlock::bench::has_failed ? 1 : 0;
 }

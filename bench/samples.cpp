@@ -8,6 +8,19 @@
 
 namespace redlock::bench {
 
+long count_violations(std::vector<Hold> holds) {
+  std::ranges::sort(holds, {}, &Hold::from);
+  long violations = 0;
+  Hold latest;
+  for (const Hold& hold : holds) {
+    const bool is_stale = hold.fencing_token != 0 && hold.fencing_token <= latest.fencing_token;
+    if (hold.from < latest.until || is_stale) ++violations;
+    latest.until = std::max(latest.until, hold.until);
+    latest.fencing_token = std::max(latest.fencing_token, hold.fencing_token);
+  }
+  return violations;
+}
+
 double percentile(std::vector<double> values, double percent) {
   if (values.empty()) return -1;
   const auto at = std::min(values.size() - 1,

@@ -35,10 +35,10 @@ class WorkerThreads {
     for (const auto& one : samples_) {
       all.acquire.insert(all.acquire.end(), one.acquire.begin(), one.acquire.end());
       all.release.insert(all.release.end(), one.release.begin(), one.release.end());
+      all.holds.insert(all.holds.end(), one.holds.begin(), one.holds.end());
       all.done += one.done;
       all.failed += one.failed;
       all.errors += one.errors;
-      all.overlaps += one.overlaps;
     }
     return all;
   }

@@ -65,7 +65,7 @@ def dotnet(run):
     place = run.programs["bench_redlock"].parents[1] / "bench-dotnet"
     output(["dotnet", "build", project, "-c", "Release", "--nologo", "-p:RestoreLockedMode=true", "--artifacts-path", place,
             "--disable-build-servers"], timeout=300)
-    return {"redlocknet": Peer("redlocknet", "NuGet: RedLock.net", ["dotnet", place / "bin/Peer/release/Peer.dll"])}
+    return {"redlocknet": Peer("redlocknet", "NuGet: RedLock.net", ["dotnet", place / "bin/Peer/release/Peer.dll"], jit=True)}
 
 
 def agent(run):

@@ -1,9 +1,12 @@
 """Runs the drivers, and lets them take turns. A driver is a program that measures one lock client. All drivers take the
 same commands and answer in the same way (bench/README.md)."""
+import copy
 import json
 import time
+from collections.abc import Sequence
+from typing import NamedTuple
 
-from shared.processes import Failed
+from shared.processes import Failed, Process
 
 from . import figures
 from .processes import Talker
@@ -12,9 +15,10 @@ from .processes import Talker
 class Peer:
     """A client to measure: how to start its driver, and its name on the report page."""
 
-    def __init__(self, name, title, argv, env=None, bound=False, min_share=1.0, **options):
+    def __init__(self, name, title, argv, env=None, bound=False, min_share=1.0, jit=False, **options):
         self.name, self.title, self.argv, self.env, self.options = name, title, argv, env, options
         self.bound = bound
+        self.jit = jit  # whether it is compiled at run time, and so needs a long warm-up
         self.share = min_share  # share of the usual pairs in each batch; slow clients do fewer
 
     def start(self, mode, ports, **options):
@@ -23,8 +27,23 @@ class Peer:
             arguments += ["--" + name, value]
         return Talker(arguments, self.env)
 
+    def with_options(self, **options):
+        other = copy.copy(self)
+        other.options = {**self.options, **options}
+        return other
+
     def described(self):
         return {"name": self.name, "title": self.title, "bound": self.bound}
+
+
+class Client(NamedTuple):
+    """A peer with its servers."""
+
+    title: str
+    peer: Peer
+    ports: list[int]
+    servers: Sequence[Process]
+    ours: bool = False
 
 
 class Several:

@@ -1,6 +1,6 @@
 """The set `contention` of bench/run. Several processes with several workers each take one lock as often as they can,
 and release it at once. The results are how long they wait, how evenly they get the lock, and how many requests the
-servers receive for each grant."""
+servers receive for each grant. Workers of one process form cohorts, except with `strict`."""
 import json
 
 from shared.processes import Failed
@@ -10,7 +10,7 @@ from .clients import ready, settle
 from .peers import as_peer
 
 CASES = ((1, 16), (1, 100), (2, 1), (4, 1), (8, 1), (16, 1), (4, 4), (10, 10), (200, 10))
-NAMES = ("floor", "callbacks", "trying", "unguarded", "blocking")
+NAMES = ("floor", "callbacks", "strict", "trying", "unguarded", "blocking")
 SPAN_MS = 1000
 MAX_BASELINE_CONTENDERS = 8  # the floor polls every millisecond; with more contenders, hardly any gets the lock
 MAX_OTHER_CONTENDERS = 100  # more contenders only show how the wait queue grows
@@ -40,7 +40,7 @@ def one_peer(run, peer, nodes, case, rounds):
             "distribution": figures.distribution(waits), "shares": shares, "apart": figures.shares_apart(shares),
             "requests": requests / max(1, sum(shares)),
             "failed": sum(batch["failed"] + batch["errors"] for some in batches for batch in some),
-            "overlaps": sum(batch["overlaps"] for some in batches for batch in some)}
+            "overlaps": figures.overlaps([hold for some in batches for batch in some for hold in batch["held_us"]])}
 
 
 def contention(run):

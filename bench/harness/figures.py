@@ -35,6 +35,15 @@ def median(values):
     return statistics.median(values) if values else None
 
 
+def overlaps(holds):
+    """Counts the holds that began before an earlier one had ended. Each is a pair of times."""
+    count, latest = 0, 0
+    for began, ended in sorted(holds):
+        count += began < latest
+        latest = max(latest, ended)
+    return count
+
+
 def shares_apart(shares):
     """Returns how unevenly processes got a lock: the largest share divided by the smallest. None if the smallest is
     0."""

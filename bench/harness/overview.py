@@ -2,39 +2,36 @@
 It produces the chart and the first tables of docs/reference/performance.md."""
 
 import json
-from collections.abc import Sequence
-from typing import Any, NamedTuple
+from typing import Any
 
-from shared.processes import Failed, Process
+from shared.processes import Failed
 
-from . import etcd, figures, handover
+from . import etcd, figures, handover, hot
 from .agent import dotnet
 from .chart import Row, chart
-from .clients import Peer, Several, by_turns, ready, summary
+from .clients import Client, by_turns, ready, summary
 from .cpu import Metered
+from .hot import WORKERS, Load
 from .nodes import Nodes
-from .table import number, table
+from .table import number, table, waits
 
-WORKERS = 64
 BATCH_MS = 100
 MIN_PAIRS = 8  # per worker and batch, so that slow clients also reach a steady state
 WARM_UP_MS = 1000  # mainly for the JIT compilers of Node.js and .NET
 HANDOVERS_PER_ROUND = 5
-
-
-class Client(NamedTuple):
-    title: str
-    peer: Peer
-    ports: list[int]
-    servers: Sequence[Process]
-    ours: bool = False
+ROUNDS_PER_HOT_BATCH = 6  # a batch on the hot lock takes much longer than others
+HOT_LOADS = (Load(1, WORKERS), Load(4, WORKERS // 4), Load(4, WORKERS // 4, 1000))
+NO_COHORTS = Load(16, 1)  # every release hands the lock to another process
+# What users of other locks can do about a hot lock. With a local mutex, only one worker of each process asks the servers. That
+# makes short retry delays affordable; without the mutex, they only overload the servers.
+TUNING = {"npm-redlock": {"local": 1, "retry": 10}, "redlocknet": {"local": 1, "retry": 10}, "etcd": {"local": 1}}
 
 
 def redis_clients(run: Any, nodes: Nodes) -> dict[str, Client]:
     titles = {
         "floor": "baseline (not a safe lock)",
-        "callbacks": "redlock AsyncClient",
         "blocking": "redlock LockManager",
+        "callbacks": "redlock AsyncClient",
         "npm-redlock": "npm redlock 4",
         "npm-redlock-5": "npm redlock 5 beta",
         "redlocknet": "RedLock.net",
@@ -75,20 +72,29 @@ def separate_locks(run: Any, clients: dict[str, Client], workers: int) -> list[R
     return rows
 
 
-def one_lock(run: Any, nodes: Nodes) -> list[Row]:
-    threads = run.peers["blocking"].start("share", nodes.ports, workers=WORKERS)
-    processes = Several([run.peers["callbacks"].start("share", nodes.ports, workers=10) for _ in range(10)])
-    drivers = {
-        f"LockManager, {WORKERS} threads": Metered(threads, nodes.servers),
-        "AsyncClient, 10 processes × 10": Metered(processes, nodes.servers),
+def hot_clients(clients: dict[str, Client]) -> dict[str, Client]:
+    """npm redlock 5 is left out: with several processes, it stalls for many seconds at a time."""
+
+    def variant(of: Client, title: str, **options: int) -> Client:
+        return of._replace(title=f"{of.title}, {title}", peer=of.peer.with_options(**options))
+
+    manager = clients["blocking"]
+    chosen = {
+        "blocking": manager,
+        "fenced": variant(manager, "fenced", fencing=1),
+        "synced": clients["synced"],
+        "strict": variant(manager, "strict order", strict=1),
     }
-    ready(drivers)
-    batches = by_turns(drivers, run.rounds, lambda _: 2 * BATCH_MS, run.progress("all workers on one lock"))
-    for driver in drivers.values():
-        driver.end()
-    rows = [{"title": title, **summary(some, some)} for title, some in batches.items()]
-    run.say(table(rows))
-    return rows
+    for name, options in TUNING.items():
+        if name in clients:
+            chosen |= {name: clients[name], f"{name}-tuned": variant(clients[name], "tuned", **options)}
+    return chosen
+
+
+def one_lock(run: Any, clients: dict[str, Client], load: Load) -> dict[str, Any]:
+    rows = hot.compete(run, clients, load, max(1, run.rounds // ROUNDS_PER_HOT_BATCH))
+    run.say(waits(rows))
+    return {"title": load.title, **load._asdict(), "members": rows}
 
 
 def hand_over(run: Any, client: Client, nodes: Nodes) -> Row:
@@ -101,17 +107,24 @@ def hand_over(run: Any, client: Client, nodes: Nodes) -> Row:
 def overview(run: Any) -> dict[str, Any]:
     nodes, synced = run.nodes(5), run.nodes(5, syncs=True)
     clients = redis_clients(run, nodes)
-    clients["synced"] = Client("redlock AsyncClient, with fsync", run.peers["callbacks"], synced.ports, synced.servers, True)
+    clients["synced"] = Client("redlock LockManager, with fsync", run.peers["blocking"], synced.ports, synced.servers, True)
     clusters = etcd.clusters(run)
     for name, (peer, cluster) in clusters.items():
         clients[name] = Client(peer.title, peer, [], cluster.members)
     alone, loaded = (separate_locks(run, clients, workers) for workers in (1, WORKERS))
+    contended = [one_lock(run, hot_clients(clients), load) for load in HOT_LOADS]
     synced.stop()
     for _, cluster in clusters.values():
         cluster.stop()
-    contended = one_lock(run, nodes)
-    handovers = [hand_over(run, clients[name], nodes) for name in ("callbacks", "npm-redlock-5") if name in clients]
+    no_cohorts = one_lock(run, {"blocking": clients["blocking"]}, NO_COHORTS)
+    handovers = [hand_over(run, clients[name], nodes) for name in ("blocking", "npm-redlock") if name in clients]
     nodes.stop()
-    (run.out / "overview.svg").write_text(chart(alone, loaded, WORKERS), encoding="utf-8")
+    (run.out / "overview.svg").write_text(chart(alone, loaded, WORKERS, contended), encoding="utf-8")
     run.say(f"{run.out}/overview.svg")
-    return {"alone": alone, "loaded": loaded, "one_lock": contended, "handover": handovers, "left_out": run.npm.missing}
+    return {
+        "alone": alone,
+        "loaded": loaded,
+        "one_lock": [*contended, no_cohorts],
+        "handover": handovers,
+        "left_out": run.npm.missing,
+    }

@@ -21,6 +21,7 @@ def loop_peers(driver, timeout_ms=0):
         peer("floor-threads", "baseline with threads", "floor-threads", bound=True),
         peer("callbacks", "callbacks"),
         peer("trying", "callbacks, no queue", line=0),
+        peer("strict", "callbacks, strict order", strict=1),
         peer("coroutine", "coroutines", "redlock-coroutine"),
         peer("blocking", "LockManager (threads)", "redlock-blocking"),
         peer("unguarded", "callbacks, unguarded", guard=0),
@@ -56,5 +57,5 @@ class Npm:
             self.missing = str(error)
 
     def peers(self):
-        return {name: Peer(name, NPM[name][1], [self._run, self._place], peer=NPM[name][0], min_share=0.2)
+        return {name: Peer(name, NPM[name][1], [self._run, self._place], peer=NPM[name][0], min_share=0.2, jit=True)
                 for name in self._loads}

@@ -6,9 +6,9 @@ import time
 
 from shared.processes import Failed
 
-from . import figures
+from . import figures, hot
 from .agent_hung import with_a_hung_node
-from .clients import by_turns, middle, pair, ready, settle
+from .clients import Client, by_turns, middle, pair, ready, settle
 from .cluster import against_masters
 from .nodes import Delay
 
@@ -64,6 +64,14 @@ def threads(run, nodes):
 
 def alone(run, nodes):
     return manager(run, nodes, "floor", run.rounds * 8, 200, lambda batch: batch["cpu_us"] / batch["ops"])
+
+
+def hot_lock(run, nodes):
+    variants = {"strict": {"strict": 1}, "plain": {}, "fenced": {"fencing": 1}}
+    clients = {name: Client(name, run.peers["blocking"].with_options(**options), nodes.ports, nodes.servers)
+               for name, options in variants.items()}
+    strict, plain, fenced = (row["per_s"] for row in hot.compete(run, clients, hot.Load(1, hot.WORKERS), run.rounds))
+    return min(plain, fenced) / strict, f"locks/s: {plain:.0f}, fenced {fenced:.0f}, strict {strict:.0f}"
 
 
 def guarded(run, ports, rounds, pairs, measure):
@@ -143,6 +151,7 @@ PROMISES = {
     "delay": (delay, "<=", 1.1, "2 ms each way to every node: acquire, against the baseline"),
     "tput": (tput, ">=", 0.9, "64 workers on names of their own: locks per second, against the baseline"),
     "threads": (threads, ">=", 0.6, "the same with a thread per worker, and LockManager"),
+    "hot": (hot_lock, ">=", 3, "64 threads on one name, with or without fencing: locks per second, against strict order"),
     "alone": (alone, "<=", 1.8, "one thread and LockManager: CPU time for lock and release, against the baseline"),
     "guard": (guard, "<=", 1.25, "lock and release with the guard on loopback, against without"),
     "guard_delay": (guard_delay, "<=", 1.03, "acquire with the guard, 2 ms each way, against without"),

@@ -17,7 +17,7 @@ from .waiting import waiting
 
 # name: (description, function, rounds)
 SETS = {
-    "overview": ("this library, the baseline, npm, .NET and etcd, with a chart", overview, 20),
+    "overview": ("free locks and a hot lock: this library, npm, .NET and etcd, with a chart", overview, 12),
     "latency": ("acquire and release: 1 to 7 nodes, 0 to 10 ms away, every face and kind, nodes out", latency, 20),
     "throughput": ("locks per second of 1 to 1024 workers on names of their own", throughput, 10),
     "handover": ("from a release to the next holder, 2 to 16 processes", handover, 8),

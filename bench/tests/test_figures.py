@@ -13,9 +13,9 @@ from xml.etree import ElementTree
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 # pylint: disable=wrong-import-position
-from harness import clients, figures, main  # noqa: E402
+from harness import clients, figures, hot, main  # noqa: E402
 from harness.chart import chart  # noqa: E402
-from harness.table import table  # noqa: E402
+from harness.table import table, waits  # noqa: E402
 
 
 class Figures(unittest.TestCase):
@@ -39,6 +39,10 @@ class Figures(unittest.TestCase):
         self.assertIsNone(figures.ratio([None], [1]))
         self.assertIsNone(figures.ratio([1], [0]))
 
+    def test_overlaps(self):
+        self.assertEqual(figures.overlaps([[5, 6], [1, 2], [2, 2], [2, 5]]), 0)
+        self.assertEqual(figures.overlaps([[2, 3], [4, 5], [1, 9], [9, 10]]), 2)
+
     def test_shares(self):
         self.assertEqual(figures.shares_apart([10, 5, 20]), 4)
         self.assertIsNone(figures.shares_apart([3, 0]))
@@ -47,7 +51,7 @@ class Figures(unittest.TestCase):
 
 def batch(acquire, release, wall=1e6, failed=0):
     return {"acquire_us": acquire, "release_us": release, "ops": len(acquire), "wall_us": wall, "cpu_us": 10 * len(acquire),
-            "failed": failed, "errors": 0, "overlaps": 0}
+            "failed": failed, "errors": 0}
 
 
 class Turns(unittest.TestCase):
@@ -87,6 +91,26 @@ class Turns(unittest.TestCase):
         self.assertEqual((none["acquire_us"], none["ratio"]["acquire"]), (None, None))
 
 
+class HotLock(unittest.TestCase):
+    def compete(self, *holds_of_each_process):
+        def driver(holds):
+            answer = {**batch([1] * len(holds), [1] * len(holds), wall=5e6), "held_us": holds}
+            return mock.Mock(line=mock.Mock(side_effect=["READY", *[json.dumps(answer)] * 2]))
+
+        peer = mock.Mock(jit=False, start=mock.Mock(side_effect=map(driver, holds_of_each_process)))
+        client = clients.Client("some lock", peer, [], [mock.Mock()])
+        with mock.patch("harness.cpu.cpu_us", return_value=0):
+            return hot.compete(mock.Mock(brief=False), {"x": client}, hot.Load(len(holds_of_each_process), 1), 1)[0]
+
+    def test_time_after_the_span_counts_for_the_waits_but_not_for_the_rate(self):
+        found = self.compete([[7e6, 7.1e6], [7.9e6, 8e6]], [[7.5e6, 7.6e6], [11e6, 12e6]])
+        self.assertEqual((found["per_s"], found["acquire_us"]["n"]), (3, 4))
+
+    def test_holders_in_two_processes_fail_the_run(self):
+        with self.assertRaisesRegex(hot.Failed, "some lock"):
+            self.compete([[1, 3]], [[2, 4]])
+
+
 def row(title, acquire, **more):
     batches = [{**batch(acquire, acquire, **more), "node_cpu_us": 7}]
     return {"title": title, "ours": False, **clients.summary(batches, batches)}
@@ -100,10 +124,15 @@ class Output(unittest.TestCase):
         lines = table([row("x" * 100, [], failed=3)]).splitlines()
         self.assertEqual((max(map(len, lines)), lines[-1].strip()), (80, "3 failed"))
 
+    def test_table_of_waits_shows_the_longest(self):
+        lines = waits([row("x", [1000] * 200 + [900_000])]).splitlines()
+        self.assertEqual((lines[2].split()[:4], max(map(len, lines))), (["x", "1", "1", "900"], 80))
+
     def test_bars_are_proportional(self):
         rows = [row("a < b", [100, 100]), row("c", [400])]
-        _, *bars = ElementTree.fromstring(chart(rows, rows, 64)).findall("{*}rect")
-        self.assertEqual([float(bar.get("width")) for bar in bars], [55, 220, 220, 110])
+        _, *bars = ElementTree.fromstring(chart(rows, rows, 64, [{"title": "hot", "members": rows[::-1]}])).findall("{*}rect")
+        widths = [float(bar.get("width")) for bar in bars]
+        self.assertEqual([first / second for first, second in zip(widths[::2], widths[1::2])], [0.5, 0.25, 2])
 
 
 class Arguments(unittest.TestCase):

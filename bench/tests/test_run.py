@@ -62,7 +62,7 @@ class Run(unittest.TestCase):
         self.assertTrue(os.path.exists(os.path.join(self.out, "report.html")))
         sets = results["sets"]
         groups = sets["latency"]["groups"] + sets["throughput"]["points"]
-        groups += [{"members": sets["overview"][part]} for part in ("alone", "loaded", "one_lock")]
+        groups += [{"members": sets["overview"][part]} for part in ("alone", "loaded")] + sets["overview"]["one_lock"]
         self.assertTrue(os.path.exists(os.path.join(self.out, "overview.svg")))
         for member in (member for group in groups for member in group["members"]):
             self.assertGreater(member["acquire_us"]["n"], 0, member)
@@ -76,10 +76,10 @@ class Run(unittest.TestCase):
         self.assertEqual({group["delay_ms"] for group in sets["latency"]["groups"]}, {0, 2})
         for member in (member for point in sets["handover"]["points"] for member in point["members"]):
             self.assertEqual(sum(member["held"]), member["handover_us"]["n"], member)
-        for member in (member for case in sets["contention"]["cases"] for member in case["members"]):
+        for workers, member in ((case["workers"], member) for case in sets["contention"]["cases"] for member in case["members"]):
             self.assertNotIn("stuck", member)
             self.assertEqual((member["overlaps"], min(member["shares"]) > 0), (0, True), member)
-            self.assertGreaterEqual(member["requests"], 10, member)  # five to acquire, five to release
+            self.assertGreaterEqual(member["requests"], 10 / workers, member)  # five to acquire, five to release, per cohort
         held = sets["holding"]["cases"][0]
         self.assertEqual((held["leases"], held["lost"]), (100, 0))
         self.assertGreater(held["extensions"], 100)
@@ -97,18 +97,18 @@ class Run(unittest.TestCase):
                 self.assertGreaterEqual(member["acquire_us"]["n"], 2 * int(clients), row)
         self.assertTrue(all(one["ns"] > 0 for one in sets["core"]["benchmarks"]))
         self.assertEqual([row["name"] for row in sets["promises"]["rows"]],
-                         ["delay", "tput", "threads", "alone", "guard", "guard_delay", "fault", "fault_p99", "agent_hung",
-                          "cluster", "cluster_far"])
+                         ["delay", "tput", "threads", "hot", "alone", "guard", "guard_delay", "fault", "fault_p99",
+                          "agent_hung", "cluster", "cluster_far"])
 
     def test_google_benchmark(self):
         # The long node timeout lets the run survive a stall of the machine.
         out = subprocess.check_output([sys.executable, "-B", os.path.join(os.path.dirname(RUN), "gbench"), "--build", BUILD,
-                                       "--timeout", "2000", "--benchmark_format=json", "--benchmark_min_time=0.01",
-                                       "--benchmark_filter=-fenced"],
+                                       "--timeout", "2000", "--benchmark_format=json", "--benchmark_min_time=0.01"],
                                       env={**os.environ, "TMPDIR": self.tmp, MARK: self.mark}, timeout=60)
         rows = json.loads(out)["benchmarks"]
         self.assertEqual([row["name"].removesuffix("/real_time") for row in rows],
-                         ["baseline", "LockManager", "AsyncClient", "AsyncClient/unguarded"])
+                         ["baseline", "LockManager", "AsyncClient", "AsyncClient/fenced", "AsyncClient/unguarded",
+                          *(f"hot/{work}{kind}" for work in ("0ms", "1ms") for kind in ("", "/fenced", "/strict_order"))])
         for row in rows:
             self.assertTrue(0 < row["acquire_p50_us"] <= row["acquire_p99_us"] and row["node_cpu_us"] > 0, row)
 

@@ -1,5 +1,5 @@
-// RedLock.net behind the line protocol of bench/README.md, in the mode `times`. Each line that it reads is a number of locks
-// for each worker to take and release.
+// RedLock.net behind the line protocol of bench/README.md, in the modes `times` and `share`. `--retry` sets the mean delay
+// between its attempts.
 using System.Diagnostics;
 using System.Text.Json;
 using RedLockNet.SERedis;
@@ -9,6 +9,7 @@ using StackExchange.Redis;
 var options = new Dictionary<string, string>
 {
     ["workers"] = "1", ["prefix"] = "k", ["ttl"] = "10000", ["warm"] = "50", ["ports"] = "", ["node"] = "",
+    ["mode"] = "times", ["work"] = "0", ["retry"] = "0", ["local"] = "0",
 };
 for (var i = 0; i + 1 < args.Length; i += 2)
 {
@@ -21,50 +22,79 @@ foreach (var place in places)
 {
     servers.Add(new RedLockMultiplexer(await ConnectionMultiplexer.ConnectAsync(place)));
 }
-using var factory = RedLockFactory.Create(servers);
+// The library draws each delay at random, from zero up to `retryDelayMs`.
+var retries = options["retry"] == "0" ? null : new RedLockRetryConfiguration(retryDelayMs: 2 * int.Parse(options["retry"]));
+using var factory = RedLockFactory.Create(servers, retries);
+var shares = options["mode"] == "share";
+using var mutex = options["local"] == "0" ? null : new SemaphoreSlim(1);
+var work = TimeSpan.FromMicroseconds(double.Parse(options["work"]));
 var ttl = TimeSpan.FromMilliseconds(double.Parse(options["ttl"]));
 
-await RunAsync(1, int.Parse(options["warm"]));
+await RunAsync($"{options["prefix"]}warm{Environment.ProcessId}", 1, (i, _) => i < int.Parse(options["warm"]));
 Console.WriteLine("READY");
 while (Console.ReadLine() is { } line)
 {
-    Console.WriteLine(await RunAsync(int.Parse(options["workers"]), int.Parse(line)));
+    var number = int.Parse(line);
+    Console.WriteLine(await RunAsync(options["prefix"], int.Parse(options["workers"]), (i, ms) => (shares ? ms : i) < number));
 }
 
-async Task<List<(double Acquire, double Release)>> WorkAsync(string name, int pairs)
+// CLOCK_MONOTONIC in microseconds.
+static double Now() => Stopwatch.GetTimestamp() * (1e6 / Stopwatch.Frequency);
+
+// Returns null if the lock was not granted.
+async Task<Pair?> PairAsync(string name)
 {
-    var times = new List<(double, double)>();
-    for (var i = 0; i < pairs; ++i)
+    var asked = Now();
+    await (mutex?.WaitAsync() ?? Task.CompletedTask);
+    // A waiting call has no default for the pause after each series of three attempts; 10 ms is the minimum.
+    var taken = await (shares
+        ? factory.CreateLockAsync(name, ttl, TimeSpan.FromMinutes(1), TimeSpan.FromMilliseconds(10))
+        : factory.CreateLockAsync(name, ttl));
+    var granted = Now();
+    if (!taken.IsAcquired)
     {
-        var one = Stopwatch.StartNew();
-        var taken = await factory.CreateLockAsync(name, ttl);
-        var acquire = one.Elapsed.TotalMicroseconds;
-        if (taken.IsAcquired)
-        {
-            await taken.DisposeAsync();
-            times.Add((Math.Round(acquire, 1), Math.Round(one.Elapsed.TotalMicroseconds - acquire, 1)));
-        }
+        mutex?.Release();
+        return null;
     }
-    return times;
+    if (work > TimeSpan.Zero)
+    {
+        Thread.Sleep(work); // Task.Delay is too coarse for a millisecond
+    }
+    var releasing = Now();
+    await taken.DisposeAsync();
+    mutex?.Release();
+    return new Pair(asked, granted, releasing, Now());
 }
 
-async Task<string> RunAsync(int workers, int pairs)
+// Each worker goes on while `more` accepts the number of its pairs and the elapsed milliseconds.
+async Task<string> RunAsync(string prefix, int workers, Func<int, double, bool> more)
 {
     using var process = Process.GetCurrentProcess();
     var processor = process.TotalProcessorTime;
     var whole = Stopwatch.StartNew();
-    var each = await Task.WhenAll(Enumerable.Range(0, workers).Select(i => WorkAsync(options["prefix"] + i, pairs)));
-    var times = each.SelectMany(some => some).ToList();
+    var each = await Task.WhenAll(Enumerable.Range(0, workers).Select(async worker =>
+    {
+        var name = shares ? prefix : prefix + worker;
+        var mine = new List<Pair?>();
+        while (more(mine.Count, whole.Elapsed.TotalMilliseconds))
+        {
+            mine.Add(await PairAsync(name));
+        }
+        return mine;
+    }));
+    var pairs = each.SelectMany(some => some).OfType<Pair>().ToList();
     process.Refresh();
     return JsonSerializer.Serialize(new
     {
-        ops = times.Count,
-        failed = workers * pairs - times.Count,
+        ops = pairs.Count,
+        failed = each.Sum(some => some.Count) - pairs.Count,
         errors = 0,
-        overlaps = 0,
-        acquire_us = times.Select(one => one.Acquire),
-        release_us = times.Select(one => one.Release),
+        acquire_us = pairs.Select(one => Math.Round(one.Granted - one.Asked, 1)),
+        release_us = pairs.Select(one => Math.Round(one.Released - one.Releasing, 1)),
+        held_us = pairs.Where(_ => shares).Select(one => new[] { one.Granted, one.Releasing }),
         wall_us = whole.Elapsed.TotalMicroseconds,
         cpu_us = (process.TotalProcessorTime - processor).TotalMicroseconds,
     });
 }
+
+internal sealed record Pair(double Asked, double Granted, double Releasing, double Released);

@@ -1,5 +1,5 @@
-// Measures the lock of etcd's own client for bench/run, in the mode "times" of bench/README.md. All locks share one
-// lease, as in a program that runs for long.
+// Measures the lock of etcd's own client for bench/run, in the modes "times" and "share" of bench/README.md. Leases are
+// reused, as in a program that runs for long.
 package main
 
 import (
@@ -14,20 +14,21 @@ import (
 	"sync"
 	"syscall"
 	"time"
+	"unsafe"
 
 	"go.etcd.io/etcd/clientv3"
 	"go.etcd.io/etcd/clientv3/concurrency"
 )
 
 type batch struct {
-	Ops      int       `json:"ops"`
-	Failed   int       `json:"failed"`
-	Errors   int       `json:"errors"`
-	Overlaps int       `json:"overlaps"`
-	Wall     float64   `json:"wall_us"`
-	CPU      float64   `json:"cpu_us"`
-	Acquire  []float64 `json:"acquire_us"`
-	Release  []float64 `json:"release_us"`
+	Ops     int          `json:"ops"`
+	Failed  int          `json:"failed"`
+	Errors  int          `json:"errors"`
+	Wall    float64      `json:"wall_us"`
+	CPU     float64      `json:"cpu_us"`
+	Acquire []float64    `json:"acquire_us"`
+	Release []float64    `json:"release_us"`
+	Held    [][2]float64 `json:"held_us"`
 }
 
 func check(err error) {
@@ -36,8 +37,12 @@ func check(err error) {
 	}
 }
 
-func microsSince(began time.Time) float64 {
-	return float64(time.Since(began).Nanoseconds()) / 1000
+// Go's own monotonic clock starts with the process, so other processes could not compare its readings.
+func micros() float64 {
+	const clockMonotonic = 1
+	var now syscall.Timespec
+	syscall.RawSyscall(syscall.SYS_CLOCK_GETTIME, clockMonotonic, uintptr(unsafe.Pointer(&now)), 0)
+	return float64(now.Nano()) / 1000
 }
 
 func processorMicros() float64 {
@@ -46,54 +51,103 @@ func processorMicros() float64 {
 	return float64(usage.Utime.Nano()+usage.Stime.Nano()) / 1000
 }
 
-// Each lock has its own goroutine, which fills its own part of the results.
-func measure(locks []*concurrency.Mutex, pairs int) batch {
-	total := pairs * len(locks)
-	result := batch{Ops: total, Acquire: make([]float64, total), Release: make([]float64, total)}
-	began, processor := time.Now(), processorMicros()
+type locker interface {
+	Lock(context.Context) error
+	Unlock(context.Context) error
+}
+
+// Lets one goroutine at a time use etcd's lock, in the order of arrival.
+type behindMutex struct {
+	turn chan struct{}
+	lock *concurrency.Mutex
+}
+
+func (b behindMutex) Lock(ctx context.Context) error {
+	b.turn <- struct{}{}
+	return b.lock.Lock(ctx)
+}
+
+func (b behindMutex) Unlock(ctx context.Context) error {
+	defer func() { <-b.turn }()
+	return b.lock.Unlock(ctx)
+}
+
+// Each lock has its own goroutine, which goes on while `more` accepts the number of its pairs and the elapsed
+// milliseconds.
+func measure(locks []locker, work time.Duration, more func(int, float64) bool) batch {
+	result := batch{Acquire: []float64{}, Release: []float64{}, Held: [][2]float64{}} // nil would become null
+	var results sync.Mutex
+	began, processor := micros(), processorMicros()
 	var workers sync.WaitGroup
 	workers.Add(len(locks))
-	for worker, lock := range locks {
-		go func(first int, lock *concurrency.Mutex) {
+	for _, lock := range locks {
+		go func(lock locker) {
 			defer workers.Done()
-			for i := first; i < first+pairs; i++ {
-				asked := time.Now()
+			for i := 0; more(i, (micros()-began)/1000); i++ {
+				asked := micros()
 				check(lock.Lock(context.Background()))
-				result.Acquire[i] = microsSince(asked)
-				asked = time.Now()
+				granted := micros()
+				time.Sleep(work)
+				releasing := micros()
 				check(lock.Unlock(context.Background()))
-				result.Release[i] = microsSince(asked)
+				released := micros()
+				results.Lock()
+				result.Ops++
+				result.Acquire = append(result.Acquire, granted-asked)
+				result.Release = append(result.Release, released-releasing)
+				result.Held = append(result.Held, [2]float64{granted, releasing})
+				results.Unlock()
 			}
-		}(worker*pairs, lock)
+		}(lock)
 	}
 	workers.Wait()
-	result.Wall, result.CPU = microsSince(began), processorMicros()-processor
+	result.Wall, result.CPU = micros()-began, processorMicros()-processor
 	return result
 }
 
+func newSession(client *clientv3.Client) *concurrency.Session {
+	session, err := concurrency.NewSession(client)
+	check(err)
+	return session
+}
+
 func main() {
-	mode := flag.String("mode", "times", "only times")
-	workers := flag.Int("workers", 1, "each has its own lock")
+	mode := flag.String("mode", "times", "times or share")
+	workers := flag.Int("workers", 1, "goroutines")
 	node := flag.String("node", "", "the URL of a member")
 	prefix := flag.String("prefix", "", "of the lock's name")
 	warm := flag.Int("warm", 0, "pairs before the first batch")
+	work := flag.Int("work", 0, "microseconds for which each holder sleeps")
+	local := flag.Int("local", 0, "1: in the mode share, workers first wait for a local mutex")
 	flag.Parse()
-	if *mode != "times" || *workers < 1 || *node == "" {
-		log.Fatal("usage: driver --node URL --prefix NAME [--workers N] [--warm N]")
+	shares := *mode == "share"
+	if (*mode != "times" && !shares) || *workers < 1 || *node == "" {
+		log.Fatal("usage: driver --node URL --prefix NAME [--mode times|share] [--workers N] [--warm N] [--work US] [--local 1]")
 	}
 	client, err := clientv3.New(clientv3.Config{Endpoints: []string{*node}, DialTimeout: 10 * time.Second})
 	check(err)
-	session, err := concurrency.NewSession(client)
-	check(err)
-	locks := make([]*concurrency.Mutex, *workers)
+	session := newSession(client)
+	locks := make([]locker, *workers)
+	common := behindMutex{make(chan struct{}, 1), concurrency.NewMutex(session, *prefix)}
 	for i := range locks {
-		locks[i] = concurrency.NewMutex(session, *prefix+strconv.Itoa(i))
+		if shares && *local != 0 {
+			locks[i] = common
+		} else if shares {
+			// The lease identifies the holder, so workers with the same lease would not exclude each other.
+			locks[i] = concurrency.NewMutex(newSession(client), *prefix)
+		} else {
+			locks[i] = concurrency.NewMutex(session, *prefix+strconv.Itoa(i))
+		}
 	}
-	measure(locks[:1], *warm)
+	measure(locks[:1], 0, func(i int, _ float64) bool { return i < *warm })
 	fmt.Println("READY")
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
-		pairs, err := strconv.Atoi(lines.Text())
+		number, err := strconv.Atoi(lines.Text())
 		check(err)
-		check(json.NewEncoder(os.Stdout).Encode(measure(locks, pairs)))
+		more := func(i int, _ float64) bool { return i < number }
+		if shares {
+			more = func(_ int, ms float64) bool { return ms < float64(number) }
+		}
+		check(json.NewEncoder(os.Stdout).Encode(measure(locks, time.Duration(*work)*time.Microsecond, more)))
 	}
 }

@@ -1,18 +1,21 @@
 // Lock clients from npm, behind the line protocol of bench/README.md. It has the modes times, share and serve, and
 // `check`, which only loads the client. There is one ioredis client per node. The packages use their default settings,
-// except that they retry without limit where the benchmark waits for a lock.
+// except that they retry without limit where the benchmark waits for a lock. `--retry` sets the mean delay of `redlock`.
 'use strict';
 
 const fs = require('node:fs');
 const readline = require('node:readline');
+const { setTimeout: sleep } = require('node:timers/promises');
 
-const options = { mode: 'times', peer: 'redlock4', ports: '', node: '', workers: 1, warm: 50, ttl: 10000, prefix: 'k' };
+const options = { mode: 'times', peer: 'redlock4', ports: '', node: '', workers: 1, warm: 50, ttl: 10000, prefix: 'k',
+  work: 0, retry: 0, local: 0 };
 for (let at = 2; at + 1 < process.argv.length; at += 2) {
   const name = process.argv[at].slice(2);
   if (!(name in options)) fail(`--${name}: unknown`);
   options[name] = typeof options[name] === 'number' ? Number(process.argv[at + 1]) : process.argv[at + 1];
 }
 const waits = options.mode === 'share' || options.mode === 'serve';
+const retries = { retryCount: -1, ...(options.retry ? { retryDelay: options.retry, retryJitter: options.retry } : {}) };
 
 function fail(why) {
   process.stderr.write(`npm driver: ${why}\n`);
@@ -35,13 +38,13 @@ const nodes = () => (options.node || options.ports).split(',').map((place) => {
 const makers = {
   redlock4() {
     const Redlock = require('redlock4');
-    const redlock = new Redlock(nodes(), waits ? { retryCount: -1 } : {});
+    const redlock = new Redlock(nodes(), waits ? retries : {});
     redlock.on('clientError', () => {});
     return { acquire: (key) => redlock.lock(key, options.ttl), release: (lock) => lock.unlock() };
   },
   redlock5() {
     const { default: Redlock } = require('redlock5');
-    const redlock = new Redlock(nodes(), waits ? { retryCount: -1 } : {});
+    const redlock = new Redlock(nodes(), waits ? retries : {});
     redlock.on('error', () => {});
     return { acquire: (key) => redlock.acquire([key], options.ttl), release: (lock) => lock.release() };
   },
@@ -64,10 +67,29 @@ const makers = {
 const packages = { redlock4: 'redlock4', redlock5: 'redlock5', universal: 'redlock-universal' };
 if (!(options.peer in makers)) fail(`--peer: unknown: ${options.peer}`);
 
+// Lets one worker at a time use the client, in the order of arrival.
+function behindMutex(client) {
+  let last = Promise.resolve();
+  return {
+    async acquire(key) {
+      let unlock;
+      const previous = last;
+      last = new Promise((resolve) => { unlock = resolve; });
+      await previous;
+      try {
+        return { lock: await client.acquire(key), unlock };
+      } catch (error) {
+        unlock();
+        throw error;
+      }
+    },
+    release: (held) => client.release(held.lock).finally(held.unlock),
+  };
+}
+
 // Runs every worker until `more` returns false, and collects their times.
 async function crowd(client, more) {
-  const found = { ops: 0, failed: 0, errors: 0, overlaps: 0, acquire_us: [], release_us: [] };
-  let inside = 0;
+  const found = { ops: 0, failed: 0, errors: 0, acquire_us: [], release_us: [], held_us: [] };
   const began = now();
   const cpu = process.cpuUsage();
   await Promise.all([...Array(options.workers).keys()].map(async (worker) => {
@@ -81,10 +103,11 @@ async function crowd(client, more) {
         ++found.failed;
         continue;
       }
-      found.acquire_us.push(now() - start);
-      if (options.mode === 'share' && ++inside !== 1) ++found.overlaps;
-      if (options.mode === 'share') --inside;
+      const granted = now();
+      found.acquire_us.push(granted - start);
+      if (options.work) await sleep(options.work / 1e3);
       const releasing = now();
+      if (options.mode === 'share') found.held_us.push([granted, releasing]);
       try {
         await client.release(lock);
       } catch {
@@ -118,7 +141,7 @@ async function main() {
     require(packages[options.peer]);
     return process.exit(0);
   }
-  const client = makers[options.peer]();
+  const client = options.local ? behindMutex(makers[options.peer]()) : makers[options.peer]();
   const warm = options.prefix + 'warm' + process.pid;
   for (let i = 0; i < options.warm; ++i) await client.release(await client.acquire(warm));
   const lines = readline.createInterface({ input: process.stdin });
