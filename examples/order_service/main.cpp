@@ -57,7 +57,9 @@ int serve(const shop::Options& options, shop::Connections& database) {
   const sigset_t signals = block_end_signals();
   const shop::Metrics metrics;
   const auto nodes = std::make_shared<shop::LockLog>(metrics.observer());
-  auto locks = redlock::LockManager::create(lock_options(nodes));
+  auto for_sales = lock_options(nodes);
+  for_sales.strict_order = options.strict_order;
+  auto locks = redlock::LockManager::create(for_sales);
   if (!locks) throw std::invalid_argument(locks.error().message());
 
   shop::Switches switches(database, options.with, options.demo);

@@ -19,6 +19,7 @@ usage: order_service --database URL [OPTION]...
   --without NAME,...  takes safeguards away, to show what they are for: lock, condition, fencing,
                       unique-key, transaction, commit-before-release, requestNo
   --pause MS          waits between reading the stock and selling, as a slow service does
+  --strict-order      serves all instances in the order of arrival, which is slower
   init                deletes all orders, fills the stock and ends
 
 REDLOCK_NODES in the environment has the URLs of the lock's nodes, with commas between them. One
@@ -33,6 +34,7 @@ struct Options {
   Safeguards with;
   bool demo = false;
   std::chrono::milliseconds pause{0};
+  bool strict_order = false;
   bool init = false;
   bool help = false;
   std::string stock;

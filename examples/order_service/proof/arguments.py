@@ -14,7 +14,8 @@ Redis nodes (unless REDLOCK_NODES names others), and a database. Then:
   sale         1000 impatient customers want 100 items. In the end the database
                must show that each item was sold once. This is the default.
   safeguards   the same without some of the safeguards, to show what they are for
-  speed        customers served in a second, with the lock and without it
+  speed        customers served in a second: with the lock, with the lock in
+               strict order, and without it
   open         nothing: you are the customer, in the browser, until Ctrl-C
 """
 FAULT_PAUSE_MS = 50  # races and faults need a sale that lasts

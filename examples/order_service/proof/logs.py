@@ -21,14 +21,14 @@ def caught(folder: Path) -> dict[str, int]:
 
 def selling_since(log: Path, token: str) -> float | None:
     """When the instance read the stock under the lock with this token, in seconds since 1970. None if it has not done
-    that yet, or has answered already."""
+    that yet, or has answered already. The requests of a cohort share a token, so only the last of them counts."""
     request, since = "", None
     for line in lines(log):
         if "acquired after" in line and f"(token {token[:8]}" in line:  # logs show 8 digits of a token
-            request = line.rpartition("request ")[2]
+            request, since = line.rpartition("request ")[2], None
         elif request and line.endswith(request):
             if " POST " in line:
-                return None
-            if " selling to " in line:
+                request, since = "", None
+            elif " selling to " in line:
                 since = datetime.datetime.fromisoformat(line.split()[0]).timestamp()
     return since

@@ -48,8 +48,8 @@ def explain(found: Programs, settings: Settings, args: argparse.Namespace, folde
                 yield Part("\n".join(safeguards.lines(shown)), shown, shown.as_promised)
 
 
-def measure(found: Programs, settings: Settings, _: argparse.Namespace, folder: Path) -> Iterator[Part]:
-    speeds = list(speed.measure(found, settings, folder))
+def measure(found: Programs, settings: Settings, args: argparse.Namespace, folder: Path) -> Iterator[Part]:
+    speeds = speed.measure(found, settings, args.runs or 1, folder)
     yield Part(speed.table(speeds))
     yield from (Part("", one) for one in speeds)
 

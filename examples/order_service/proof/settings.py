@@ -20,3 +20,4 @@ class Settings:
     calm: bool = False  # customers click once, and wait for the answer
     locks: str = LOCKS[0]  # where they are
     demo: bool = False  # whether everybody may take safeguards away meanwhile
+    strict_order: bool = False  # whether every release goes through the queue on the nodes

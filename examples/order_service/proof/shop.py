@@ -58,6 +58,8 @@ class Shop:
             argv += ["--without", ",".join(settings.without)]
         if settings.pause_ms:
             argv += ["--pause", str(settings.pause_ms)]
+        if settings.strict_order:
+            argv.append("--strict-order")
         if settings.demo:
             argv.append("--demo")
         self.instances = [Instance(number, argv, self._env, folder) for number in range(1, INSTANCES + 1)]

@@ -92,9 +92,10 @@ class RunTest(unittest.TestCase):
 
     def test_measures_the_speed_with_the_lock_and_without(self) -> None:
         words = [word.replace("NAME", "sqlite") for word in in_the_text("run speed")]
-        with self.start(*words, "--customers", "100", "--json") as run:
+        with self.start(*words, "--runs", "1", "--customers", "100", "--json") as run:
             speeds = json.loads(run.communicate()[0])
-        self.assertEqual([speed["way"] for speed in speeds if speed["answers_per_s"] > 0], ["with the lock", "without it"])
+        self.assertEqual([(speed["way"], speed["passed_on"] > 0) for speed in speeds if speed["answers_per_s"] > 0],
+                         [("with the lock", True), ("strict order", False), ("without it", False)])
 
     def test_sells_each_item_once_with_the_locks_in_its_own_database(self) -> None:
         for database in DATABASES:
