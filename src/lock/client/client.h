@@ -76,8 +76,16 @@ class Client {
   // tokens.
   void set_token_prefix(CallId call, std::uint32_t prefix) { sessions_.set_token_prefix(call, prefix); }
   // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.
-  // Returns its votes, or nothing if the lease is lost.
-  [[nodiscard]] std::optional<core::LiveVotes> abandon(CallId lease);
+  // Returns its votes, or nothing if the lease is lost. With `holds_back`, the next call for this lock does
+  // not start before resume(), but waits at most for core::Cohort::kDuration (calls/admission_guest.cpp).
+  [[nodiscard]] std::optional<core::LiveVotes> abandon(CallId lease, bool holds_back = false);
+  // Whether a call is held back that belongs to the holder's cohort. The guest may then release the lock
+  // without handing it over.
+  [[nodiscard]] bool has_successor(std::string_view name) {
+    return sessions_.admission().has_successor(name);
+  }
+  // Starts the call that is held back, if there is one. Call this inside the event that sends the release.
+  void resume(std::string_view name, bool as_successor) { sessions_.admission().resume(name, as_successor); }
   // Shortens the TTL of a key if this reply shows that it is longer than any client asks for.
   void trim(core::Node node, const std::string& key, const core::Reply& reply) {
     guard_.trim(node, key, reply);

@@ -12,12 +12,13 @@ Hosting Client::admit(Guest& guest) {
   return {context_.host, scheduler_, config_, context_.reporter};
 }
 
-std::optional<core::LiveVotes> Client::abandon(CallId lease) {
+std::optional<core::LiveVotes> Client::abandon(CallId lease, bool holds_back) {
   const SessionSlot* const held = sessions_.held(lease);
   if (held == nullptr) return std::nullopt;
   const core::LiveVotes votes = held->session.live_votes();
   if (observed_) observed_->detached(lease);
   stay_in_use(config_.max_ttl);
+  if (holds_back) sessions_.admission().hold_back_next(*held, sessions_.next_order());
   sessions_.forget(lease);
   return votes;
 }

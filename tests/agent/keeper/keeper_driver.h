@@ -130,7 +130,7 @@ class KeeperDriver : public testing::Test {
     const auto value = core::value_request(sent.request);
     auto result = value ? nodes[index].execute_value(now(), *value, sent.key)
                         : record::ValueResult{nodes[index].execute(now(), sent.request, sent.key)};
-    if (settling.has(node)) {
+    if (settling.has(node) && !sent.is<core::RemoveRequest>()) {  // the guard does not check removals
       result.reply.counted = false;
       result.reply.cause = Cause::settling;
       result.reply.renews = true;

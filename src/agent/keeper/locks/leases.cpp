@@ -81,7 +81,7 @@ void Leases::acquire(std::uint64_t client, Request request, const Acquired& done
 // Returns false if the lease is lost already.
 bool Leases::keep(std::uint64_t client, const Change& extension, const client::Granted& lease,
                   bool is_plain) {
-  const auto votes = is_plain ? nodes_.client().abandon(lease.call) : std::nullopt;
+  const auto votes = is_plain ? nodes_.client().abandon(lease.call, true) : std::nullopt;
   if (is_plain && !votes) return false;
   holders_.at(client).tokens.insert(lease.token);
   Lease& held = leases_.try_emplace(lease.token, nodes_).first->second;
@@ -112,15 +112,19 @@ void Leases::count(const LockName& name, const FenceJob::Done& done) {
       return done(unexpected<std::string>("ERR '" + printable(name.str()) +
                                           "' is in use as a lock; use a separate key for the counter"));
     if (!lease) return done(unexpected<std::string>(error_text(lease.error())));
+    const auto answer = [this, done, lease = *lease](expected<Outcome, std::string> marked) {
+      if (marked && core::passed(lease.valid_until, nodes_.now()))
+        marked = unexpected<std::string>("NOQUORUM the nodes responded too slowly");
+      // The lease may pass to the next caller only together with the marker.
+      const auto token = marked ? core::TokenIs::secret : core::TokenIs::revealed;
+      nodes_.client().release(lease.call, nullptr, false, token);
+      done(marked.map([&](const Outcome&) { return lease.fencing; }));
+    };
+    // The agent passes on no other leases. This call was already waiting when the first of its cohort set the
+    // marker, so it takes effect at that moment.
+    if (lease->was_passed) return answer(Outcome{true});
     // The marker must be set before the lock is free, or a client could acquire the key in between.
-    nodes_.later([this, name, done, lease = *lease] {
-      locks_.mark_counter(name.str(), [this, done, lease](expected<Outcome, std::string> marked) {
-        if (marked && core::passed(lease.valid_until, nodes_.now()))
-          marked = unexpected<std::string>("NOQUORUM the nodes responded too slowly");
-        nodes_.client().release(lease.call, nullptr);
-        done(marked.map([&](const Outcome&) { return lease.fencing; }));
-      });
-    });
+    nodes_.later([this, name, answer] { locks_.mark_counter(name.str(), answer); });
   };
   if (const auto call = nodes_.client().acquire({name, options}, granted, {}); !call)
     done(unexpected<std::string>(error_text(call.error())));
@@ -200,10 +204,13 @@ void Leases::give_back(Token token, const Released& done) {
 }
 
 void Leases::remove(const std::string& name, Token token, const Released& done) {
-  locks_.change_lease({.kind = Change::Kind::release, .name = name, .token = token},
-                      [done](const expected<Outcome, std::string>& outcome) {
-                        if (done) done(outcome.map([](const Outcome& one) { return one.made; }));
-                      });
+  const bool has_successor = locks_.writes_at_once(name, token) && nodes_.client().has_successor(name);
+  locks_.change_lease(
+      {.kind = Change::Kind::release, .name = name, .token = token, .has_successor = has_successor},
+      [done](const expected<Outcome, std::string>& outcome) {
+        if (done) done(outcome.map([](const Outcome& one) { return one.made; }));
+      });
+  nodes_.client().resume(name, has_successor);
 }
 
 void Leases::release(const LockName& name, Token token, Released done) {

@@ -1,7 +1,8 @@
 // The locks of the agent's own command REDLOCK.ACQUIRE. They are acquired through client::Client, so they
 // wait in the nodes' queue and can have a fencing token. The agent then manages them like its other locks,
 // and extends them until they are released or their client disconnects. So any agent can release such a lock,
-// and no extension brings it back.
+// and no extension brings it back. The waiters of this agent take turns in cohorts, each with its own token
+// (lock/client/calls/admission_guest.cpp).
 //
 // A share of a lock, and a lease of several locks, stay with client::Client, whose watchdog extends them.
 #pragma once

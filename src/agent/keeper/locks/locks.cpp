@@ -136,6 +136,11 @@ void Locks::adopt(const std::string& name, const client::Granted& lease, std::st
   lock.plan();
 }
 
+bool Locks::writes_at_once(const std::string& name, Token token) const {
+  const auto found = locks_.find(name);
+  return found != locks_.end() && !found->second->is_busy() && found->second->leads(token);
+}
+
 void Locks::add_change(const Change& change, bool is_lease, Made done) {
   if (change.kind == Change::Kind::release)
     return start<ReleaseJob>(change.name, change, is_lease, std::move(done));

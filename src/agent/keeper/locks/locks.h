@@ -43,6 +43,8 @@ class Locks final : public Store {
   void adopt(const std::string& name, const client::Granted& lease, std::string note);
   // Extends or releases a lease.
   void change_lease(const Change& change, Made done) { add_change(change, true, std::move(done)); }
+  // Whether change_lease() would send its write before it returns.
+  [[nodiscard]] bool writes_at_once(const std::string& name, Token token) const;
   // Forgets all that is known, since the machine's clock stood still.
   void distrust();
 

@@ -56,6 +56,8 @@ struct Change {
   std::optional<std::uint64_t> change{};  // KeyState::change; none: only the token must match
   std::string before{};
   bool is_counter = false;  // the key is no lock; only its marker (jobs/counter_job.h) changes
+  // ---- release
+  bool has_successor = false;  // this agent's next attempt follows at once, so no waiter is to get the lock
 
   friend bool operator==(const Change&, const Change&) = default;
 };

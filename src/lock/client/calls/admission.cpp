@@ -37,6 +37,7 @@ LocalQueue::Admission Admission::enqueue(Entry& entry, std::size_t max_waiters) 
 }
 
 void Admission::on_timer(Entry& entry) {
+  if (entry.value.is_held_back) return resume(name_of(entry), false);
   if (entry.value.give_up_at && core::passed(*entry.value.give_up_at, scheduler_.now()))
     expire_in_queue(entry);
 }
@@ -82,8 +83,9 @@ void Admission::let_precede(const Entry& waiting, core::Arrival arrival) {
     const auto head = entry ? queue_.head(name_of(*entry)) : std::nullopt;
     if (!head || *head == call) return;
     Entry& first = *find(*head);
-    if (first.value.order > entry->value.order)
-      owner_.step(first, {.kind = core::EventKind::precede, .arrival = arrival});
+    if (first.value.order <= entry->value.order) return;
+    owner_.step(first, {.kind = core::EventKind::precede, .arrival = arrival});
+    resume(name_of(*entry), false);  // the step has cleared the timer of a call that is held back
   });
 }
 
@@ -91,7 +93,7 @@ void Admission::begin_heads() {
   while (!heads_.empty())
     heads_.work_off([this](CallId call) {
       Entry* head = find(call);
-      if (head && head->value.session.phase() == Phase::idle) begin(*head);
+      if (head && head->value.session.phase() == Phase::idle && !head->value.is_held_back) begin(*head);
     });
 }
 

@@ -66,12 +66,19 @@ class Admission {
   // several locks. If so, this returns that call's part for this lock.
   [[nodiscard]] std::optional<PartId> later_part_before(CallId waiting);
 
+  // ---- the guest's cohorts; client.h describes them
+  // No call that waits now has a larger SessionSlot::order than `last_order`.
+  void hold_back_next(const SessionSlot& lease, std::uint64_t last_order);
+  [[nodiscard]] bool has_successor(std::string_view name);
+  void resume(std::string_view name, bool as_successor);
+
  private:
   [[nodiscard]] Entry* find(CallId call) { return slots_.find(call.slot, call.generation); }
   [[nodiscard]] std::string_view name_of(const Entry& entry) const {
     return std::string_view(entry.value.key).substr(context_.config.prefix.size());
   }
   LocalQueue::Admission enqueue(Entry& entry, std::size_t max_waiters);
+  [[nodiscard]] Entry* held_back(std::string_view name);
   void try_again(CallId call);
   void let_precede(const Entry& waiting, core::Arrival arrival);
   void begin(Entry& entry);

@@ -120,7 +120,9 @@ void Sessions::grant(Entry& entry, core::Instant now) {
                         slot.session.token(),
                         slot.session.valid_until(),
                         slot.session.fencing(),
-                        context_.reporter.reports(slot.session.votes(), slot.messages)});
+                        context_.reporter.reports(slot.session.votes(), slot.messages),
+                        {},
+                        entry.generation != slot.tag_generation});
 }
 
 // Reports the watchdog's latest extension to the user's observer. With `extended`, reports its success.

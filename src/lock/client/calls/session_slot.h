@@ -43,6 +43,10 @@ struct SessionSlot {
   // The holder has called detach(), so the keys must stay on the nodes. The slot is freed at the end of the
   // loop iteration.
   bool detached = false;
+  // For the guest's cohorts (admission_guest.cpp): the call is first in the local queue but has not started,
+  // and the cohort of the lease before it.
+  bool is_held_back = false;
+  std::optional<core::Cohort> guest_cohort;
   std::uint32_t token_prefix = 0;  // see Client::set_token_prefix()
   bool clock_failed = false;       // the lease was given up because this machine's clock fell behind
   PartId part;                     // set if this is one of several locks that a call takes together
@@ -77,6 +81,8 @@ struct SessionSlot {
     is_cancelled = false;
     hands_on = false;
     detached = false;
+    is_held_back = false;
+    guest_cohort.reset();
     token_prefix = 0;
     part = {};
     note.clear();

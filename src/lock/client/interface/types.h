@@ -42,6 +42,7 @@ struct Granted {
   core::Fencing fencing = core::kNoFencing;  // set if the caller wants one, or the adopted lease has one
   Reports nodes;                             // the nodes' answers about the first lock
   std::vector<Token> all{};                  // for several locks, their tokens in the order of the names
+  bool was_passed = false;                   // another caller of its cohort had the lease before
 
   [[nodiscard]] std::span<const Token> tokens() const { return all.empty() ? std::span(&token, 1) : all; }
 };

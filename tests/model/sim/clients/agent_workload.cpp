@@ -69,6 +69,7 @@ AgentWorkload::AgentWorkload(World& world, AgentHistory& history, GroundTruth& t
           }),
       operations_(keeper_.nodes, keeper_.locks, false),
       library_(world, history.of_libraries, process, keeper_, operations_),
+      crowd_(world, history.of_libraries, process, keeper_),
       actors_(static_cast<std::size_t>(world.swarm.actors)) {
   if (world.swarm.hears_losses) keeper_.locks.losses().report_to([](const auto&, const auto&) {});
   process.before_death = [this] { on_death(); };
@@ -92,6 +93,7 @@ void AgentWorkload::on_death() {
 void AgentWorkload::start() {
   for (std::size_t who = 0; who < actors_.size(); ++who) think(who);
   if (world_.swarm.libraries) library_.think();
+  if (world_.swarm.use_of_libraries == Swarm::LibraryUse::crowd) crowd_.start();
 }
 
 void AgentWorkload::think(std::size_t who) {

@@ -13,6 +13,7 @@
 
 #include "agent/keeper/commands/operations.h"
 #include "agent/keeper/keeper.h"
+#include "tests/model/sim/clients/agent_crowd.h"
 #include "tests/model/sim/clients/agent_history.h"
 #include "tests/model/sim/clients/library_workload.h"
 #include "tests/model/sim/clients/process.h"
@@ -37,7 +38,8 @@ class AgentWorkload {
   void tidy_up();
   void stop() { is_stopped_ = true; }
   [[nodiscard]] bool idle() const {
-    return !process_.alive() || (open_.empty() && leases_.empty() && waiting_ == 0 && library_.idle());
+    return !process_.alive() ||
+           (open_.empty() && leases_.empty() && waiting_ == 0 && library_.idle() && crowd_.idle());
   }
 
  private:
@@ -78,6 +80,7 @@ class AgentWorkload {
   keeper::Keeper keeper_;
   keeper::Operations operations_;
   LibraryWorkload library_;
+  AgentCrowd crowd_;
   std::vector<Actor> actors_;
   std::set<std::size_t> open_;  // entries of the history
   std::map<Token, Lease> leases_;

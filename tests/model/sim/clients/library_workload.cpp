@@ -88,6 +88,7 @@ void LibraryWorkload::act() {
     case Swarm::LibraryUse::signals:
       return take_or_pop();
     case Swarm::LibraryUse::tokens:
+    case Swarm::LibraryUse::crowd:
       break;
   }
   const std::uint64_t choice = dice_.below(4);

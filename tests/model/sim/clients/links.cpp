@@ -21,7 +21,7 @@ constexpr Micros kMinTimeout{50000};  // the default of ClientOptions::min_node_
 void Process::send(core::Node node, client::RequestTag tag, const core::Request& request,
                    std::string_view key, Micros timeout_cap) {
   preempt();
-  if (!is_agent_) observer_.sent(*this, core::index(node), tag, request, key, timeout_cap);
+  is_agent_ ? on_send(request) : observer_.sent(*this, core::index(node), tag, request, key, timeout_cap);
   Outstanding o;
   o.tag = tag;
   o.request = request;

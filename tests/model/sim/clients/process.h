@@ -70,6 +70,8 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   [[nodiscard]] bool is_agent() const { return is_agent_; }
   core::DeploymentSettings settings;   // those of the swarm, unless they are changed before start()
   std::function<void()> before_death;  // may be empty
+  // Called for each request of an agent to a node.
+  std::function<void(const core::Request&)> on_send = [](const core::Request& /*request*/) {};
   [[nodiscard]] static bool is_old(const World& world, int id);
   [[nodiscard]] Dice& dice() { return dice_; }
   [[nodiscard]] const std::string& name() const { return name_; }

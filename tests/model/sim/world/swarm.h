@@ -170,7 +170,7 @@ struct Swarm {
   void use_agents(std::uint64_t seed);
 
   // ---- clients of agents that do what lock libraries do: see library_workload.h
-  enum class LibraryUse : std::uint8_t { either, twice, tokens, signals };
+  enum class LibraryUse : std::uint8_t { either, twice, tokens, signals, crowd };
   bool libraries = false;
   LibraryUse use_of_libraries = LibraryUse::either;
   char value_type = 's';  // a keeper::Contents::Type, for the locks of agent_workload.h

@@ -76,6 +76,7 @@ void Swarm::use_libraries(std::uint64_t seed) {
   libraries = true;
   use_of_libraries = static_cast<LibraryUse>(dice.below(3));
   if (seed % 8 == 7) use_of_libraries = LibraryUse::signals;
+  if (seed % 8 == 3) use_of_libraries = LibraryUse::crowd;
   const char types[] = {'s', 'h', 'z'};
   value_type = dice.pick(types);
   if (value_type != 's') scripts_per_million = 0;
