@@ -173,6 +173,12 @@ TEST_F(ClientCohortTest, ACallForSeveralLocksGetsItsOwnToken) {
   EXPECT_NE(both->tokens()[0], a.lease->token);
 }
 
+TEST_F(ClientCohortTest, ACallWithATokenPrefixGoesThroughTheNodes) {
+  form();
+  host.client->set_token_prefix(b.call, 7);
+  EXPECT_FALSE(passes(a));
+}
+
 TEST_F(ClientCohortTest, TheNodesStoreTheNoteOfTheCurrentHolder) {
   form({.note = "first"}, {.note = "second"});
   ASSERT_TRUE(passes(a));

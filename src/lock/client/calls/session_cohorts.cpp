@@ -20,7 +20,8 @@ bool Sessions::pass_on(Entry& entry, TokenIs token, bool at_once) {
   Entry* const waiter = admission_.next_behind(entry);
   if (waiter == nullptr) return false;
   SessionSlot& next = waiter->value;
-  if (next.is_part() || next.is_cancelled || !HolderNotes::also_describe(slot, next)) return false;
+  if (next.is_part() || next.is_cancelled || next.token_prefix != 0) return false;
+  if (!HolderNotes::also_describe(slot, next)) return false;
   const core::Instant now = scheduler_.now();
   if (!slot.session.pass_on({next.session.setup(), next.order}, token, at_once, now)) return false;
 
