@@ -1,5 +1,5 @@
 // The message that tells a waiting client that a node has handed it a lock. The scripts publish it on the
-// client's own channel (scripts/parts/hand_over.lua).
+// client's own channel (scripts/parts/message.lua).
 //
 // The message is an array in RESP, so that keys may contain any bytes, and the decoder for replies can read
 // it. The array has the version, token, heartbeat, fencing counter and key. The heartbeat is the number of

@@ -23,9 +23,7 @@ local PROPOSAL = ARGV[8]  -- for the fencing token
 local MAX_TTL = ARGV[9]
 local MESSAGE = ARGV[10]  -- the hand-over message that we want
 local TAKE_FREE = ARGV[11]  -- "1": hand a free key, or a free permit, to the first in the queue
---include lock/redis/scripts/parts/fencing.lua
---include lock/redis/scripts/parts/later_waiters.lua
---include lock/redis/scripts/parts/shared_lock.lua
+--include lock/redis/scripts/parts/queue.lua
 local HOLDER_DIGITS_FROM = TOKEN_SIZE - 12
 
 local owner = redis.call('GET', LOCK_KEY)
@@ -37,7 +35,6 @@ if type(stored) ~= 'string' or #stored == 0 or #stored % RECORD_SIZE ~= 0 then
   end
   stored = EMPTY_QUEUE
 end
-local queue = {key = queue_key, stored = stored, records = stored}
 local time = redis.call('TIME')
 local now_us = time[1] * 1000000 + time[2]
 local now = math.floor(now_us / 1000)
@@ -47,6 +44,35 @@ if at then
   at = at - at % RECORD_SIZE
   old_arrival = string.sub(stored, at + 1, at + ARRIVAL_TO)
 end
+
+-- Make our entry.
+local was_later = not at and owner ~= TOKEN and redis.pcall('GET', LATER_ENTRY_PREFIX .. TOKEN)
+if type(was_later) == 'string' then old_arrival = string.sub(was_later, 1, ARRIVAL_TO) else was_later = false end
+-- The arguments are padded as text, since converting them to numbers and back costs more than a command.
+local arrival = ARRIVAL ~= '0' and string.sub(SIXTEEN_ZEROS, #ARRIVAL + 1) .. ARRIVAL or old_arrival or
+  string.format('%016.0f', now_us)
+local order = arrival .. ' ' .. WAITER
+local entry = order .. ' ' .. TOKEN .. ' ' .. string.sub(TEN_ZEROS, #HEARTBEAT + 1) .. HEARTBEAT .. ' ' ..
+  string.sub(TEN_ZEROS, #TTL + 1) .. TTL .. string.format(' %013.0f ', now + ENTRY_TTL) .. FENCED .. ' ' .. MESSAGE .. '\n'
+
+local function holder_of(value)
+  return #value == TOKEN_SIZE and string.find(value, '^%x+$') and tonumber(string.sub(value, HOLDER_DIGITS_FROM), 16)
+end
+
+-- A shortcut for the usual case: another client has the whole lock, and we join the end of a short queue. It saves a sixth
+-- of the script's instructions, many of which only define the functions below.
+local size = #stored
+local holder = owner and owner ~= TOKEN and not at and not was_later and size < HALF_FULL_SIZE and holder_of(owner)
+if holder and string.sub(stored, size - RECORD_SIZE + 1, size - RECORD_SIZE + ORDER_TO) < order then
+  redis.call('PSETEX', queue_key, QUEUE_TTL, stored .. entry)
+  local after = string.sub(stored, TOKEN_FROM, TOKEN_TO) == owner and string.sub(stored, 1, ORDER_TO) < order and 1 or 0
+  return {HELD, redis.call('PTTL', LOCK_KEY), tonumber(arrival), size / RECORD_SIZE - 1, after, now_us, holder}
+end
+
+--include lock/redis/scripts/parts/fencing.lua
+--include lock/redis/scripts/parts/later_waiters.lua
+--include lock/redis/scripts/parts/shared_lock.lua
+local queue = {key = queue_key, stored = stored, records = stored}
 local shares = read_shares(owner, now)
 
 -- We have the lock already.
@@ -77,15 +103,9 @@ if owner == TOKEN or mine then
 end
 
 -- Store our entry. It keeps its place unless its arrival changes.
-local was_later = not at and redis.pcall('GET', LATER_ENTRY_PREFIX .. TOKEN)
-if type(was_later) == 'string' then old_arrival = string.sub(was_later, 1, ARRIVAL_TO) else was_later = false end
-local arrival = tonumber(ARRIVAL)
-if arrival == 0 then arrival = tonumber(old_arrival or now_us) end
-local entry = string.format(RECORD_FORMAT, arrival, WAITER, TOKEN, HEARTBEAT, TTL, now + ENTRY_TTL, FENCED, MESSAGE)
-local order = string.sub(entry, 1, ORDER_TO)
-if at and old_arrival == string.sub(entry, 1, ARRIVAL_TO) then
+if at and old_arrival == arrival then
   queue.records = string.sub(stored, 1, at) .. entry .. string.sub(stored, at + RECORD_SIZE + 1)
-elseif was_later and old_arrival == string.sub(entry, 1, ARRIVAL_TO) then
+elseif was_later and old_arrival == arrival then
   redis.call('PSETEX', LATER_ENTRY_PREFIX .. TOKEN, ENTRY_TTL, entry)
 else
   if at then cut_entry(queue, at) end
@@ -117,7 +137,7 @@ local may_join = shares and (sharing == READER or sharing > 0 and TAKE_FREE == '
 if may_join or not owner and TAKE_FREE == '1' then
   --include lock/redis/scripts/parts/hand_over.lua
   local _
-  owner, shares, _, own_grant = hand_over(queue, owner, shares, WAITER, true, now_us, PROPOSAL, MAX_TTL)
+  owner, shares, _, own_grant = hand_over(queue, owner, shares, WAITER, true, time, now_us, PROPOSAL, MAX_TTL)
 end
 
 -- Find our rank, and store the queue with a new TTL.
@@ -139,14 +159,14 @@ end
 if own_grant then return own_grant end
 
 -- Describe what we wait for.
-local after, holder = 0, 0
+local after = 0
 if owner then
   local last_handed = string.sub(records, TOKEN_FROM, TOKEN_TO)
   local still_holds = last_handed == owner or shares and string.find(owner, last_handed, SHARES_FROM, true)
   if still_holds and string.sub(records, 1, ORDER_TO) < order then after = 1 end
-  holder = #owner == TOKEN_SIZE and string.find(owner, '^%x+$') and tonumber(string.sub(owner, HOLDER_DIGITS_FROM), 16) or 1
 end
+holder = owner and (holder_of(owner) or 1) or 0
 local wants_permit = shares and sharing > 0 and sharing < READER
 local left = wants_permit and time_to_first_expiry(shares, now, MAX_TTL) or redis.call('PTTL', LOCK_KEY)
 local permit = wants_permit and free_share(shares, sharing, TOKEN)
-return {owner and not permit and HELD or MISSING, left, arrival, rank, after, now_us, holder}
+return {owner and not permit and HELD or MISSING, left, tonumber(arrival), rank, after, now_us, holder}

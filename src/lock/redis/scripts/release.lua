@@ -24,6 +24,35 @@ if type(stored) ~= 'string' or #stored < ONE_ENTRY_SIZE or #stored % RECORD_SIZE
   stored = EMPTY_QUEUE
 end
 
+--include lock/redis/scripts/parts/message.lua
+-- A shortcut for the usual hand-over, which saves a sixth of the script's instructions: the queue is short, we have no entry in it, and
+-- the first client wants the whole lock, with the guard's check and without fencing. If that client does not listen,
+-- the code below starts again, and replaces or deletes its key.
+local FIRST = RECORD_SIZE  -- where the first entry is
+local is_usual = is_ours and HAND_OVER ~= NEVER and #stored < HALF_FULL_SIZE and
+  string.sub(stored, FIRST + FENCED_FROM, FIRST + RECORD_SIZE) == '0 1\n' and
+  not string.find(stored, TOKEN, ENTRIES_FROM, true)
+if is_usual then
+  local waiter = string.sub(stored, FIRST + WAITER_FROM, FIRST + WAITER_TO)
+  local heartbeat = string.sub(stored, FIRST + HEARTBEAT_FROM, FIRST + HEARTBEAT_TO)
+  local ttl = tonumber(string.sub(stored, FIRST + TTL_FROM, FIRST + TTL_TO))
+  local expiry = tonumber(string.sub(stored, FIRST + EXPIRY_FROM, FIRST + EXPIRY_TO))
+  local number = ttl and expiry and tonumber(heartbeat)
+  local time = number and number < FIRST_READER_HEARTBEAT and waiter ~= WAITER and redis.pcall('TIME')
+  local guard = time and not time.err and redis.pcall('MGET', GUARD_KEY, SETTLING_KEY)
+  if guard and guard[1] and not guard[2] then
+    local token = string.sub(stored, FIRST + TOKEN_FROM, FIRST + TOKEN_TO)
+    ttl = math.min(ttl, expiry - time[1] * 1000 - math.floor(time[2] / 1000))
+    if ttl >= 1 and not redis.pcall('SET', LOCK_KEY, token, 'PX', string.format('%d', ttl)).err then
+      local listeners = publish(waiter, token, heartbeat, 0, WHOLE_LOCK, nil, guard_check(guard, time))
+      if type(listeners) == 'number' and listeners > 0 then
+        write_queue(queue_key, string.sub(stored, ENTRIES_FROM))
+        return DONE
+      end
+    end
+  end
+end
+
 --include lock/redis/scripts/parts/leave_queue.lua
 --include lock/redis/scripts/parts/shared_lock.lua
 local queue = {key = queue_key, stored = stored, records = stored}
@@ -47,7 +76,8 @@ if is_ours and HAND_OVER ~= NEVER or not owner and HAND_OVER == IF_OURS_OR_FREE 
   local time = redis.pcall('TIME')
   if not time.err then
     --include lock/redis/scripts/parts/hand_over.lua
-    owner, shares, is_given = hand_over(queue, owner, shares, WAITER, false, time[1] * 1000000 + time[2], PROPOSAL, MAX_TTL)
+    local now_us = time[1] * 1000000 + time[2]
+    owner, shares, is_given = hand_over(queue, owner, shares, WAITER, false, time, now_us, PROPOSAL, MAX_TTL)
   end
 end
 store_queue(queue)

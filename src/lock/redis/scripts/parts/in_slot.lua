@@ -4,4 +4,3 @@ local IN_SLOT = true
 local TAG = slot_tag
 local LOCK_NAME = string.sub(KEYS[1], #slot_tag + 1)
 local PUBLISH_COMMAND = 'SPUBLISH'
-local CHECKED_SECTIONS = 'replication', 'stats', 'errorstats'

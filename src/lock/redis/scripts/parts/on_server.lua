@@ -3,4 +3,3 @@ local IN_SLOT = false
 local TAG = ''
 local LOCK_NAME = KEYS[1]  -- the lock's key without the tag
 local PUBLISH_COMMAND = 'PUBLISH'
-local CHECKED_SECTIONS = 'replication', 'stats'  -- of INFO, for the guard's check

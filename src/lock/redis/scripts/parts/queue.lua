@@ -25,7 +25,6 @@
 --   later    the list of later waiters, once it has been read
 -- A record is `at` the number of bytes before it. Its field then reaches from `at` + FIELD_FROM to `at` + FIELD_TO.
 --include lock/redis/scripts/parts/keys.lua
-local RECORD_FORMAT = '%016.0f %s %s %010.0f %010.0f %013.0f %s %s\n'
 local RECORD_PATTERN = '^%d+ (%x+) (%x+) (%d+) (%d+) (%d+) ([01]) ([012])\n$'
 local RECORD_SIZE = 107
 local ARRIVAL_TO = 16
@@ -36,14 +35,20 @@ local EVEN_DIGIT = '^[02468ace]'
 local TOKEN_FROM = 35
 local TOKEN_TO = 66
 local HEARTBEAT_FROM = 68
+local HEARTBEAT_TO = 77
+local TTL_FROM = 79
+local TTL_TO = 88
 local EXPIRY_FROM = 90
 local EXPIRY_TO = 102
+local FENCED_FROM = 104
 local ORDER_TO = WAITER_TO  -- entries are sorted by their text up to here
 
 local PLAIN_MESSAGE = '0'
 local MESSAGE_WITH_CHECK = '1'  -- the guard's check is attached
 local NO_MESSAGE = '2'  -- the client polls
 
+local TEN_ZEROS = string.rep('0', 10)
+local SIXTEEN_ZEROS = string.rep('0', 16)
 local QUEUE_TTL = '10000'  -- from when a client last entered
 local ENTRIES_FROM = RECORD_SIZE + 1
 local EMPTY_QUEUE = string.rep('-', RECORD_SIZE)
@@ -54,4 +59,16 @@ local LINE_SIZE = TOKEN_TO + 1  -- in the list of later waiters
 
 local function cut_entry(queue, at)
   queue.records = string.sub(queue.records, 1, at) .. string.sub(queue.records, at + RECORD_SIZE + 1)
+end
+
+-- Replaces the value of the queue's key, and keeps its TTL.
+--
+-- SET fails if memory is full, and on Redis 5, which has no KEEPTTL. The change must be stored all the same: a
+-- removed entry that stayed in the queue could be handed the key. So the script deletes the queue and writes it
+-- again. After a deletion, Redis permits a script to write even if memory is full.
+local function write_queue(key, records)
+  if redis.pcall('SET', key, records, 'KEEPTTL').err then
+    redis.pcall('DEL', key)
+    redis.pcall('PSETEX', key, QUEUE_TTL, records)
+  end
 end
