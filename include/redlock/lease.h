@@ -66,7 +66,7 @@ class REDLOCK_API Lease {
   [[nodiscard]] std::optional<std::uint64_t> fencing_token() const;
 
   // Time until the lease ends; 0 once it is over or lost. Time during which the machine is suspended counts,
-  // too.
+  // too. lost() fires up to 2 ms before this time is over, and another client may then get the lock at once.
   [[nodiscard]] std::chrono::milliseconds valid_for() const;
 
   // Returns a stop token that fires when the lease is lost, at the latest when its validity ends. A
