@@ -82,9 +82,15 @@ class PgConnection final : public sql::Connection {
   void set_up_session() {
     Call call;
     call.text = set_up(identity_).text;
-    call.parameters = {std::int64_t{PQbackendPID(db_)}, search_path_, std::int64_t{session_locks_ ? 1 : 0}};
+    call.parameters = {std::int64_t{PQbackendPID(db_)}, search_path_, std::int64_t{session_locks_ ? 1 : 0},
+                       std::string(checks_client_ ? "2000" : "0")};
     call.done = [this](const sql::Outcome& outcome) {
       if (outcome.end == End::unknown) return;  // end() reports it
+      // On Windows, and in version 14 on anything but Linux, only 0 is valid. The error names the setting in
+      // every language. This is no reason to give up the better identity.
+      if (outcome.text.find("client_connection_check_interval") != std::string::npos &&
+          std::exchange(checks_client_, false))
+        return set_up_session();
       // The server may refuse the functions for WAL and control data as forbidden, missing or unsupported. It
       // is then identified by its start time.
       const bool is_refused = outcome.cause == Cause::permission || outcome.cause == Cause::other;
@@ -247,6 +253,7 @@ class PgConnection final : public sql::Connection {
   bool session_locks_;
   std::string search_path_;
   Identity identity_ = Identity::by_wal;
+  bool checks_client_ = true;  // during a statement, the server checks that we are still connected
   Handles handles_;
   PGconn* db_ = nullptr;  // null before the connection is made, and after it has ended
   Socket socket_;

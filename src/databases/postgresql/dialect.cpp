@@ -275,7 +275,7 @@ Statement make_set_up(Identity identity) {
       "('default_transaction_isolation', 'read committed'), ('plan_cache_mode', 'force_generic_plan'), "
       "('enable_seqscan', 'off'), ('jit', 'off'), ('tcp_keepalives_idle', '5'), "
       "('tcp_keepalives_interval', '2'), ('tcp_keepalives_count', '3'), "
-      "('client_connection_check_interval', '2000'), ('search_path', nullif($2::text, '')), "
+      "('client_connection_check_interval', $4::text), ('search_path', nullif($2::text, '')), "
       "('statement_timeout', CASE $3::integer WHEN 1 THEN '0' ELSE '10000' END)";
   return make(
       "SELECT (SELECT count(set_config(name, value, false)) FROM pg_settings JOIN (VALUES " + values +

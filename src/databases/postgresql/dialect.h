@@ -17,8 +17,9 @@ const std::array<sql::Statement, 2>& wait_steps();
 enum class Identity : std::uint8_t { by_wal, by_start };
 
 // $1 the process id that the server reported while connecting, $2 search_path or an empty text, $3 1 for
-// session locks. Adapts the session's settings, and returns their number in the first column. That is 0 if
-// another server process executes the statement, as happens behind a pooler.
+// session locks, $4 client_connection_check_interval as text. Adapts the session's settings, and returns
+// their number in the first column. That is 0 if another server process executes the statement, as happens
+// behind a pooler.
 const sql::Statement& set_up(Identity identity);
 // $1 search_path or an empty text. Adapts the settings for the current transaction. Behind a pooler, it is
 // sent with each statement.

@@ -64,6 +64,29 @@ TEST_F(PostgresqlFaults, CredentialsAreRefusedWithAReason) {
   EXPECT_TRUE(client.connect());
 }
 
+// A function that shadows set_config() stands in for PostgreSQL on Windows.
+TEST_F(PostgresqlFaults, RejectedConnectionCheckChangesNothingElse) {
+  (void)server_->run(
+      "CREATE SCHEMA windows;"
+      "CREATE FUNCTION windows.set_config(text, text, boolean) RETURNS text LANGUAGE sql AS $$"
+      " SELECT pg_catalog.set_config($1,"
+      "  CASE WHEN $1 = 'client_connection_check_interval' AND $2 <> '0' THEN 'none' ELSE $2 END, $3) $$;"
+      "CREATE USER windows SUPERUSER; ALTER ROLE windows SET search_path = public, windows, pg_catalog");
+  static const sql::Statement interval{"SELECT current_setting('client_connection_check_interval', true)"};
+  static const sql::Statement others{
+      "SELECT current_setting('redlock.server'), current_setting('redlock.history'),"
+      " current_setting('lock_timeout')"};
+  auto url = url_of(*server_);
+  SqlClient usual(url);
+  url.user = "windows";
+  SqlClient windows(url);
+  ASSERT_TRUE(usual.connect());
+  ASSERT_TRUE(windows.connect());
+  EXPECT_EQ(usual.rows(interval).at(0).at(0).value_or("2s"), "2s");  // version 13 lacks the setting
+  EXPECT_EQ(windows.rows(interval).at(0).at(0).value_or("0"), "0");
+  EXPECT_EQ(windows.rows(others), usual.rows(others));
+}
+
 TEST_F(PostgresqlFaults, AddressesWithoutAServerAreReported) {
   auto url = url_of(*server_);
   url.port = free_port();
