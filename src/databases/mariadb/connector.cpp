@@ -2,9 +2,10 @@
 //   - on_wait() waits for the socket on the library's behalf (MARIADB_OPT_IO_WAIT), so that cancel() can
 //     interrupt it.
 //   - on_transfer() gives the library the name that the server's certificate must have. It knows only an IP
-//     address.
+//     address. It also notices a broken connection, which the library does not always report as such.
 #include "databases/mariadb/connector.h"
 
+#include <errmsg.h>
 #include <fcntl.h>
 #include <openssl/crypto.h>
 #include <poll.h>
@@ -145,8 +146,9 @@ int Connector::wait(my_socket socket, bool to_read) {
 // puts the name there. It also makes the socket non-blocking, since the handshake would otherwise block in
 // read().
 void Connector::on_transfer(int mode, MYSQL* session, const unsigned char* bytes, std::size_t size) {
-  if (connecting == nullptr || !connecting->to_.with_tls || connecting->has_name_) return;
-  if (session == nullptr) return;
+  if (connecting == nullptr) return;
+  if (size == 0 || size > kMaxRead) connecting->is_broken_ = true;
+  if (!connecting->to_.with_tls || connecting->has_name_ || session == nullptr) return;
   if (mode != 1) return connecting->on_greeting(session, {reinterpret_cast<const char*>(bytes), size});
   if (session->host == nullptr) return;
   const Parameters& to = connecting->to_;
@@ -182,7 +184,7 @@ bool Connector::try_address(const std::string& address) {
   if (session == nullptr) return fail(Cause::out_of_memory, "not enough memory for a connection");
   set_options(session.get());
   is_last_address_ = &address == &found_.addresses.back();
-  has_waited_ = has_name_ = is_greeted_ = lacks_tls_ = false;
+  has_waited_ = has_name_ = is_greeted_ = is_broken_ = lacks_tls_ = false;
   const NoSigpipe quiet(to_.with_tls);
   const bool local = to_.host.empty();
   if (mysql_real_connect(session.get(), local ? nullptr : address.c_str(), url_.user.c_str(),
@@ -265,6 +267,10 @@ bool Connector::fail(Cause cause, std::string text) {
 }
 
 bool Connector::fail(MYSQL* session) {
+  // MySQL's caching_sha2_password reports the same error whether the server refuses to send its RSA key, or
+  // the connection breaks first.
+  if (mysql_errno(session) == CR_AUTH_PLUGIN_ERR && is_broken_)
+    return fail(Cause::disconnected, "the connection was lost during authentication");
   const Cause cause = cause_of(mysql_errno(session));
   std::string text = mysql_error(session);
   if (cause == Cause::tls && !to_.with_tls) text += " Add ?ssl-mode=REQUIRED to the URL";

@@ -81,6 +81,7 @@ class Connector {
   bool is_last_address_ = false;
   bool has_waited_ = false;  // since the attempt with this address began
   bool is_greeted_ = false;
+  bool is_broken_ = false;  // a read or write has failed
   bool lacks_tls_ = false;
   bool has_name_ = false;  // the library knows which name the certificate must have
 };

@@ -6,7 +6,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <cstddef>
 #include <filesystem>
+#include <optional>
 #include <string>
 
 #include "databases/mariadb/dialect.h"
@@ -14,6 +16,7 @@
 #include "tests/support/certificates.h"
 #include "tests/support/five_masters.h"
 #include "tests/support/mentions.h"
+#include "tests/support/relay.h"
 #include "tests/support/substrings.h"
 
 namespace redlock::test {
@@ -89,6 +92,20 @@ TEST_F(MariadbFaults, RefusedCredentialsSayWhy) {
   url.port = free_port();
   end = refusal(url);
   EXPECT_EQ(end.cause, Cause::not_connected) << end.text;
+}
+
+TEST_F(MariadbFaults, ConnectionThatBreaksDuringTheKeyExchangeIsNotDenied) {
+  if (!Mariadb::is_mysql()) GTEST_SKIP() << "caching_sha2_password needs MySQL 8";
+  change("FLUSH PRIVILEGES");  // empties the cache of passwords, so the next login needs the server's RSA key
+  const auto bytes = [](int connection) {
+    return std::optional(32 * static_cast<std::size_t>(connection + 1));
+  };
+  const Relay relay(server_->port(), {.cut_after = bytes});
+  NodeUrl url = url_of(*server_);
+  url.port = relay.port();
+  for (auto end = refusal(url); end.cause != Cause::none; end = refusal(url))
+    ASSERT_EQ(end.cause, Cause::disconnected) << "connection " << relay.accepted() << ": " << end.text;
+  EXPECT_GT(relay.cuts(), 20) << "the key alone has 450 bytes";
 }
 
 TEST_F(MariadbFaults, UserWithoutPermissionCanLook) {
