@@ -152,11 +152,15 @@ TEST(Cohort, EachCallerHasItsOwnMinHold) {  // S8
   EXPECT_EQ(lease.last.back().end, at(13ms));
 }
 
-TEST(Cohort, ALeaseThatMayNotUseTheQueueStaysSo) {
-  Passing lease;
-  lease.next.queue = true;
-  ASSERT_TRUE(lease.pass_at(2ms));
-  EXPECT_FALSE(lease.session.setup().queue);
+TEST(Cohort, ALeaseRemembersWhetherTheNodesPermitTheQueue) {
+  for (const bool permitted : {false, true}) {
+    Session::Setup setup = nodes(3);
+    setup.queue = permitted;
+    Passing lease(setup);
+    lease.next.queue = true;
+    ASSERT_TRUE(lease.pass_at(2ms));
+    EXPECT_EQ(lease.session.setup().queue, permitted);
+  }
 }
 
 using Tokens = std::vector<Fencing>;
