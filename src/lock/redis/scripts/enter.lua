@@ -59,8 +59,8 @@ local function holder_of(value)
   return #value == TOKEN_SIZE and string.find(value, '^%x+$') and tonumber(string.sub(value, HOLDER_DIGITS_FROM), 16)
 end
 
--- A shortcut for the usual case: another client has the whole lock, and we join the end of a short queue. It saves a sixth
--- of the script's instructions, many of which only define the functions below.
+-- A shortcut for the usual case: another client has the whole lock, and we join the end of a short queue. It avoids defining
+-- the functions below, which a node does anew for each call.
 local size = #stored
 local holder = owner and owner ~= TOKEN and not at and not was_later and size < HALF_FULL_SIZE and holder_of(owner)
 if holder and string.sub(stored, size - RECORD_SIZE + 1, size - RECORD_SIZE + ORDER_TO) < order then

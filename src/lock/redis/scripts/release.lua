@@ -25,9 +25,9 @@ if type(stored) ~= 'string' or #stored < ONE_ENTRY_SIZE or #stored % RECORD_SIZE
 end
 
 --include lock/redis/scripts/parts/message.lua
--- A shortcut for the usual hand-over, which saves a sixth of the script's instructions: the queue is short, we have no entry in it, and
--- the first client wants the whole lock, with the guard's check and without fencing. If that client does not listen,
--- the code below starts again, and replaces or deletes its key.
+-- A shortcut for the usual hand-over: the queue is short, we have no entry in it, and the first client wants the whole lock,
+-- with the guard's check and without fencing. It must act like hand_over.lua, but avoids defining that file's functions. If
+-- that client is not subscribed, the code below starts again, and replaces or deletes its key.
 local FIRST = RECORD_SIZE  -- where the first entry is
 local is_usual = is_ours and HAND_OVER ~= NEVER and #stored < HALF_FULL_SIZE and
   string.sub(stored, FIRST + FENCED_FROM, FIRST + RECORD_SIZE) == '0 1\n' and

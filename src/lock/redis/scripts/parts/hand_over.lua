@@ -7,7 +7,7 @@
 --include lock/redis/scripts/parts/message.lua
 --include lock/redis/scripts/parts/shared_lock.lua
 local SUBSCRIBE_TIME_US = 2000000
--- The sender's clock may lag the counter. The waiter's cohort then still gets so many fencing tokens.
+-- The sender's clock may lag the counter. The waiter's cohort then still gets this many fencing tokens.
 local COHORT_STEP = 64
 
 --   owner              the key's value, or false
