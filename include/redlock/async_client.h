@@ -84,7 +84,7 @@ class REDLOCK_API AsyncLease {
   // Extends the lease to `ttl` from now, and never shortens it. If `ttl` is empty, the ttl with which the
   // lease was acquired is used. The result is the remaining validity or one of these errors:
   // - lost: the lease is over
-  // - no_quorum, too_slow, denied: the extension is not confirmed, and the lease keeps its former end
+  // - no_quorum, too_slow, denied: the extension is not confirmed, and the lease is still valid
   //
   // Errors returned at once: invalid, closed, lost (the lease is empty), overloaded (another extension is in
   // progress).
@@ -93,7 +93,7 @@ class REDLOCK_API AsyncLease {
       std::optional<std::chrono::milliseconds> ttl = std::nullopt);
 
   // Releases the lock. This object is an empty lease at once. `done` is called when a majority of the nodes
-  // has answered, or after the node timeout. If you do not need the result, pass an empty function.
+  // has answered, or after ttl/4. If you do not need the result, pass an empty function.
   //
   // Errors returned at once, without a callback: closed, lost (the lease is empty).
   expected<void, Error> release(ReleaseCallback done);

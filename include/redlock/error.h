@@ -45,7 +45,7 @@ enum class Cause : std::uint8_t {
   held,            // another token holds the lock
   missing,         // the node has no key for the lock
   timed_out,       // no answer within the node timeout
-  connecting,      // the first connection took longer than the connect timeout
+  connecting,      // the client is reconnecting, or its last attempt to connect timed out
   not_connected,   // no connection; the client sent nothing
   tls,             // TLS failed, and the client sent nothing: a bad certificate, or a port without TLS
   disconnected,    // the connection broke before the reply arrived

@@ -83,17 +83,17 @@ class REDLOCK_API Lease {
   [[nodiscard]] std::stop_token given_up() const;
 
   // Extends the lease to `ttl` from now, and never shortens it. If `ttl` is empty, the ttl with which the
-  // lease was acquired is used. Blocks until enough nodes have answered, for about ttl/4 at most. Value: the
-  // remaining validity.
+  // lease was acquired is used. Blocks until enough nodes have answered, for at most half of the longer of
+  // the two. Replies that come later still extend the lease. Value: the remaining validity.
   //
   // Errors:
   // - lost: the lease is over; the error has what the nodes answered to its last extension
-  // - no_quorum, too_slow, denied: the extension is not confirmed, and the lease keeps its former end
+  // - no_quorum, too_slow, denied: the extension is not confirmed, and the lease is still valid
   // - invalid, closed, wrong_thread
   expected<std::chrono::milliseconds, Error> extend(
       std::optional<std::chrono::milliseconds> ttl = std::nullopt);
 
-  // Releases the lock on every node and waits until a majority has answered, at most for the node timeout.
+  // Releases the lock on every node and waits until a majority has answered, at most for ttl/4.
   // The lease is empty afterwards. On the manager's loop thread, the call does not wait and returns
   // `unknown`.
   Released release();

@@ -89,7 +89,7 @@ class REDLOCK_API Mutex {
   bool try_lock_until(const std::chrono::time_point<Clock, Duration>& limit) {
     return try_lock_within(detail::in_millis(limit - Clock::now()));
   }
-  // Releases the lock and waits until a majority has confirmed it, at most for the node timeout. Does nothing
+  // Releases the lock and waits until a majority has confirmed it, at most for ttl/4. Does nothing
   // if the lease was already lost, or if the calling thread does not hold the lock.
   void unlock() noexcept;
 

@@ -84,12 +84,11 @@ struct ClientOptions {
   GuardOptions guard{};
 
   std::chrono::milliseconds max_ttl{30000};  // the longest ttl that any client of this deployment may use
-  // The time limit for connecting and logging in. After a connection was lost, a server that accepts a new
-  // one may take eight times as long for the login, since it may be busy with many clients. No call waits for
-  // that.
+  // The time limit for the first attempt to connect and log in. Later attempts may take four times as long to
+  // connect, and eight times as long to log in. A call that needs the node waits for them until its deadline.
   std::chrono::milliseconds connect_timeout{1000};
-  // The lower limit of the node timeout, which is how long the client waits for a node's reply. The node
-  // timeout is four round trips, but at least this long, and at most ttl/4.
+  // The lower limit of the node timeout, which is four round trips and at most ttl/4. After that time, a call
+  // goes on without the node if a majority has replied. Otherwise it keeps waiting until its deadline.
   std::chrono::milliseconds min_node_timeout{50};
 
   // If another client holds the lock, join a wait queue on the nodes. When the lock is released, the nodes
@@ -141,7 +140,9 @@ struct AcquireOptions {
   std::chrono::milliseconds ttl = kDefaultTtl;
 
   // How long to wait if another client holds the lock, or if too few nodes vote. Without a value (the
-  // default), or with milliseconds::max(), the call waits until it is cancelled. With 0 it does not wait.
+  // default), or with milliseconds::max(), the call waits until it is cancelled. With 0 it does not wait for
+  // another holder, nor for nodes that are down. It waits for slow nodes for up to three quarters of the ttl,
+  // and only while more than min_validity is left.
   //
   // If several clients try to get a free lock at the same moment, one of them gets it. With waiting_line
   // off, it can happen that none of them gets it.

@@ -55,8 +55,8 @@ void check_distance(const NodeFacts& node, Findings& out) {
   if (4 * trip > Micros{out.options.max_ttl} / 4)
     out.add(Severity::error, "slow", node,
             "a round trip takes " + text +
-                "; requests to this node may time out, because the timeout (normally four times the "
-                "round-trip time) is capped at a quarter of the TTL",
+                "; that leaves little margin, because a lease needs a majority to reply within a third of "
+                "its TTL",
             "increase ttl and max_ttl, or use a node with lower latency");
   else if (trip > Micros{out.options.min_node_timeout} && !node.probe.database)  // a database gets more time
     out.add(Severity::warning, "slow", node,

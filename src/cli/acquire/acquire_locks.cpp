@@ -69,6 +69,16 @@ std::string reason_to_wait(ClientOptions client, const std::vector<LockName>& lo
   return advice && !held->info ? reason + "; " + who + " holds it" : reason;
 }
 
+// A single attempt waits for slow nodes for most of the TTL, which may be longer than --wait. Returns when to
+// cancel it. Even a very short --wait leaves time to connect.
+std::chrono::milliseconds limit_of_attempt(const ClientOptions& client, const AcquireArguments& arguments) {
+  using std::chrono::milliseconds;
+  const milliseconds wait = arguments.options.wait.value_or(milliseconds{0});
+  if (!arguments.try_once || wait == milliseconds{0}) return milliseconds::max();
+  const milliseconds login = client.credentials ? client.credentials.options().timeout : milliseconds{0};
+  return std::max(wait, client.connect_timeout + login);
+}
+
 // `client` must be the options with which `manager` was created. If the lock is granted and a signal arrives
 // at the same time, the signal wins, and the lock is released.
 Waited wait_for_lock(const ClientOptions& client, LockManager& manager, const AcquireArguments& arguments,
@@ -101,8 +111,11 @@ Waited wait_for_lock(const ClientOptions& client, LockManager& manager, const Ac
     // shown after the progress. Elsewhere it gets a line of its own, after 10 s and then each minute.
     std::int64_t next_look = progress.seen() ? 2 : 10;
     const auto reason = std::make_shared<Synchronized<std::string>>();
+    const auto limit = limit_of_attempt(client, arguments);
     while (waited.signal == 0) {
-      ::poll(events, 2, 1000);
+      const auto left = limit - std::chrono::floor<std::chrono::milliseconds>(Clock::now() - start);
+      if (left.count() <= 0) stop.request_stop();
+      ::poll(events, 2, static_cast<int>(std::clamp<std::int64_t>(left.count(), 1, 1000)));
       if (const auto signal = end_requested(signals)) waited.signal = *signal;
       if ((events[0].revents & POLLIN) != 0) break;
       const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(Clock::now() - start).count();
@@ -162,6 +175,18 @@ bool failed_with(const Waited& waited, ErrorCode code) {
   return waited.signal == 0 && !*waited.result && waited.result->error().code == code;
 }
 
+// Whether nodes settle or are slow, as opposed to being down.
+bool is_temporary(const Waited& waited) {
+  if (failed_with(waited, ErrorCode::settling) || failed_with(waited, ErrorCode::too_slow)) return true;
+  if (!failed_with(waited, ErrorCode::no_quorum) || blames_password_command(waited.result->error()))
+    return false;
+  const std::vector<NodeReport>& nodes = waited.result->error().nodes;
+  const auto may_vote = [](const NodeReport& node) {
+    return node.cause == Cause::none || node.cause == Cause::connecting || node.cause == Cause::timed_out;
+  };
+  return std::ranges::count_if(nodes, may_vote) > std::ssize(nodes) / 2;
+}
+
 // Repeats single attempts until the nodes either grant the lock or report a holder. It never joins the queue:
 // there, each host of a scheduled job would get the lock in turn.
 Waited wait_out_settling(const ClientOptions& client, LockManager& manager, const AcquireArguments& arguments,
@@ -171,7 +196,7 @@ Waited wait_out_settling(const ClientOptions& client, LockManager& manager, cons
   // Long enough for the nodes to restart once more. A server that keeps evicting keys would settle forever.
   const auto deadline = Clock::now() + 2 * (client.max_ttl + client.guard.grace);
   Progress progress(output);
-  progress.show("waiting for the nodes to leave quarantine (^C to cancel)");
+  progress.show("waiting for the nodes to be ready (^C to cancel)");
   while (true) {
     pollfd pending{signals.descriptor(), POLLIN, 0};
     ::poll(&pending, 1, kRetryIntervalMs);
@@ -205,7 +230,7 @@ Acquired acquire_locks(const ClientOptions& client, const AcquireArguments& argu
     again = blames_password_command(waited.result->error());
     waited = wait_for_lock(client, *manager, look, signals, output);
   }
-  if (arguments.wait_settling && failed_with(waited, ErrorCode::settling)) {
+  if (arguments.wait_settling && is_temporary(waited)) {
     if (on_wait) on_wait();
     waited = wait_out_settling(client, *manager, look, signals, output);
   }

@@ -113,12 +113,14 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "connect-timeout", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_CONNECT_TIMEOUT", .bad_variable_warns = true,
    .default_value = "1s", .field = "ClientOptions::connect_timeout",
-   .help = "timeout for connecting to a node, including the handshake"},
+   .help = "timeout for connecting to a node, including the handshake",
+   .more = "After a timeout, later attempts get more time, and acquiring or extending a lock waits for them."},
   {.name = "node-timeout", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_NODE_TIMEOUT", .bad_variable_warns = true,
    .default_value = "50ms", .field = "ClientOptions::min_node_timeout",
    .help = "lower bound of the adaptive timeout for a node's reply",
-   .more = "For slow nodes, the timeout increases automatically, up to a quarter of the TTL."},
+   .more = "A node that times out is skipped only if a majority has replied. Otherwise, the client keeps waiting: for "
+           "up to three quarters of the TTL to acquire a lock, and until the lease expires to extend it."},
   {.name = "color", .other_name = "colour", .kind = Kind::choice, .value = "WHEN", .choices = "auto always never",
    .in_file = true, .variable = "REDLOCK_COLOR", .bad_variable_warns = true, .default_value = "auto",
    .help = "when to use color: always, never or auto. With auto, color is used on a terminal unless NO_COLOR is set"},
@@ -146,7 +148,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "fail if the lock is held, like --try, but wait for nodes that are settling (quarantined after a restart "
            "or failover)",
    .more = "Use this option for scheduled jobs: the quarantine starts only when a client connects, so --try can "
-           "fail even long after a restart. The wait is limited to twice the sum of --max-ttl and --guard-grace."},
+           "fail even long after a restart. Nodes that are slow to reply are awaited too. The wait is limited to twice the sum of --max-ttl and --guard-grace."},
   {.name = "shared", .commands = "run acquire",
    .help = "acquire a shared (read) lock. Other --shared clients can hold it at the same time",
    .more = "Readers and writers wait in the same queue, in order of arrival."},

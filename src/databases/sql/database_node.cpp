@@ -120,11 +120,11 @@ void DatabaseNode::on_up(const core::Verification& facts) {
 
 void DatabaseNode::on_down(Cause cause, const std::string& text, bool was_up) {
   hand_overs_.on_down();
-  core::Reply not_sent = net::unknown(was_up ? Cause::not_connected : cause);
+  // The end of a connection does not show that the database is unavailable; the next attempt will.
+  core::Reply not_sent = net::unknown(was_up ? Cause::connecting : cause);
   not_sent.nothing_sent = true;
   fail_all(not_sent, text);
   down_reply_ = not_sent;
-  if (down_reply_.cause == Cause::connecting) down_reply_.cause = Cause::not_connected;
   down_text_ = text;
   if (was_up) later([this] { report_down(); });
 }
@@ -260,9 +260,9 @@ void DatabaseNode::query(const Statement& statement, Parameters parameters, Conn
   Query query{&statement, std::move(parameters), std::move(done)};
   if (link_.connection() != nullptr) return start(std::move(query));
   if (!link_.tried()) return waiting_queries_.push_back(std::move(query));
-  later([done = std::move(query.done), outcome = Outcome{End::unknown, down_reply_.cause, down_text_}] {
-    done(outcome);
-  });
+  const Cause cause = down_reply_.cause == Cause::connecting ? Cause::not_connected : down_reply_.cause;
+  later(
+      [done = std::move(query.done), outcome = Outcome{End::unknown, cause, down_text_}] { done(outcome); });
 }
 
 void DatabaseNode::start(Query query) {

@@ -130,7 +130,7 @@ void Client::close() {
   guard_.close();
   // A closed client no longer verifies the nodes. So deliver the votes that wait for a verification now, as
   // not counted.
-  scheduler_.begin_later([this] { deliver_early_votes(false); });
+  scheduler_.begin_later([this] { deliver_early_votes(Discard::all); });
 }
 
 bool Client::quiet() const {
@@ -173,7 +173,7 @@ void Client::on_wake() {
         guest_->on_timer(key.slot);
         break;
       case Machine::guard:
-        deliver_early_votes(false);
+        deliver_early_votes(Discard::stale);
         guard_.on_timer(now, !quiet() || !core::passed(in_use_until_, now));
         run_guard_commands();
         break;
@@ -200,7 +200,8 @@ void Client::on_reply(core::Node node, RequestTag tag, core::Reply reply, std::s
   // Hold the vote back until a majority of the nodes is verified and has reported the list of voting nodes.
   // That costs no time, since the client cannot win a lock earlier anyway. The vote was checked above, before
   // it waits, because a later check would not show whether the node had forgotten locks when it voted.
-  if (guard_.must_wait(checked)) return early_votes_.push_back({node, tag, checked, {}});
+  if (guard_.must_wait(checked))
+    return early_votes_.push_back({node, tag, checked, guard_.lists_as_of(), {}});
   std::string why;
   if (!checked.counted && text.empty()) text = why = guard_.why_uncounted(node, checked.cause);
   if (tag.machine == Machine::session) {
@@ -262,18 +263,31 @@ void Client::on_verified(core::Node node, const core::Verification* found) {
   }
   run_guard_commands();
   scheduler_.finish_event();
-  // Deliver the votes that on_reply() held back. If this verification failed, the next one may be a second
-  // away, so deliver them now as not counted.
-  const bool decided = !guard_.undecided();
-  if (decided || found == nullptr) deliver_early_votes(decided);
+  // If this verification failed, the next one may be a second away.
+  deliver_early_votes(found == nullptr ? Discard::stale : Discard::none);
 }
 
-void Client::deliver_early_votes(bool counted) {
-  for (auto& [node, tag, reply, text] : std::exchange(early_votes_, {})) {
-    reply.counted = reply.counted && counted;
-    if (!counted) reply.cause = Cause::unverified;
-    on_reply(node, tag, reply, text);
+// Delivers the votes that on_reply() held back, as far as they are decided. A round that still needs a vote
+// has a deadline of its own, so its vote waits however slowly the other nodes report their lists (L9, L10).
+void Client::deliver_early_votes(Discard discard) {
+  for (EarlyVote& vote : std::exchange(early_votes_, {})) {
+    guard_.age_lists(vote.asked);
+    if (guard_.undecided()) {
+      if (discard == Discard::none ||
+          (discard == Discard::stale && guard_.lacks_lists() && is_awaited(vote.tag))) {
+        early_votes_.push_back(std::move(vote));
+        continue;
+      }
+      vote.reply.counted = false;
+      vote.reply.cause = Cause::unverified;
+    }
+    on_reply(vote.node, vote.tag, vote.reply, vote.text);
   }
+}
+
+bool Client::is_awaited(RequestTag tag) {
+  if (tag.machine == Machine::extension) return extensions_.awaits(tag);
+  return tag.machine == Machine::session && sessions_.awaits(tag);
 }
 
 void Client::run_guard_commands() {
@@ -293,7 +307,7 @@ void Client::on_repaired(core::Node node, core::RepairResult result) {
   guard_.on_repaired(node, result);
   run_guard_commands();
   scheduler_.finish_event();
-  if (!guard_.undecided()) deliver_early_votes(true);
+  deliver_early_votes(Discard::none);
 }
 
 // `reading` is what the node reported about itself, together with its votes. The host calls this before it

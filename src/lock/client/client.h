@@ -130,6 +130,7 @@ class Client {
     core::Node node{};
     RequestTag tag;
     core::Reply reply;
+    core::Instant asked;
     std::string text;  // the text of the reply; stored only for the guest's requests
   };
 
@@ -137,7 +138,10 @@ class Client {
   void detach_one(CallId lease);
   void run_guard_commands();
   void on_guest_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text);
-  void deliver_early_votes(bool counted);
+  // Which of the held-back votes that are still undecided are delivered as not counted.
+  enum class Discard : std::uint8_t { none, stale, all };
+  void deliver_early_votes(Discard discard);
+  [[nodiscard]] bool is_awaited(RequestTag tag);
 
   // Each of these members may use those declared before it, but not those declared after it.
   Context context_;

@@ -26,7 +26,8 @@ std::optional<core::LiveVotes> Client::abandon(CallId lease, bool holds_back) {
 void Client::on_guest_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text) {
   if (tag.round != Guest::kNoVote) {
     reply = guard_.check_vote(node, reply);
-    if (guard_.must_wait(reply)) return early_votes_.push_back({node, tag, reply, std::string(text)});
+    if (guard_.must_wait(reply))
+      return early_votes_.push_back({node, tag, reply, guard_.lists_as_of(), std::string(text)});
   }
   std::string why;
   if (!reply.counted) text = why = guard_.why_uncounted(node, reply.cause);

@@ -105,6 +105,17 @@ class Session {
     return lease() ? lease()->extension() : acquisition()->extension();
   }
 
+  // Only while the lock is held: whether too few nodes have granted its latest extension in time.
+  [[nodiscard]] bool fails_to_extend() const {
+    const bool lacks_votes = extension().outcome() == Extend::Outcome::unknown || extension().is_stalled();
+    return lacks_votes && extension().round() > first_round();
+  }
+  // Whether the call's attempt or latest heartbeat has found no majority. last_error() says why.
+  [[nodiscard]] bool lacks_majority() const {
+    const bool asks = phase() == Phase::attempting || phase() == Phase::queued;
+    return asks && votes().tally().verdict() == Verdict::lost;
+  }
+
   // Visits every field that affects a decision. The state search (docs/internals/simulation.md) uses this to
   // hash states and to shift their times.
   template <class V>

@@ -71,6 +71,7 @@ class TokenService:
 
 class UnderLoad(support.ProgramTest):
     options = ADMIN
+    patient = True
 
     def use_agent(self, port: int, name: str, load: subprocess.Popen[str]) -> int:
         """Takes and releases a lock until `load` ends; returns how often."""

@@ -17,7 +17,6 @@ def cpu_seconds(node: support.Node) -> float:
 
 class ManyLocks(support.OwnNodesTest, AgentTest):
     count = 3
-    patient = False
 
     def start_agents(self) -> None:
         self.agents = [self.agent() for _ in range(3)]

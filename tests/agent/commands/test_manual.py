@@ -35,7 +35,7 @@ class Page(AgentTest):
     def test_the_agent_starts_on_new_nodes_and_gives_a_lock_to_the_shell(self) -> None:
         nodes = support.Cluster(3)
         self.addCleanup(nodes.close)
-        env = support.environment(PATH=PATH, REDLOCK_NODE_TIMEOUT="5s")
+        env = support.environment(PATH=PATH)
         port = self.type_agent(manual.with_nodes(manual.AGENT.block().code, nodes.urls()).splitlines(), env)
         (line,) = map(self.here, manual.inline(PAGE, "redis-cli"))
         self.assertIn(f"-s {self.directory}", line)
@@ -45,7 +45,7 @@ class Page(AgentTest):
 
     def test_for_development_it_needs_no_nodes(self) -> None:
         (line,) = manual.inline(PAGE, "redlock agent -")
-        env = support.environment(PATH=PATH, TMPDIR=self.directory, REDLOCK_NODE_TIMEOUT="5s")
+        env = support.environment(PATH=PATH, TMPDIR=self.directory)
         port = self.type_agent([f"{line} --listen 127.0.0.1:0"], env)
         self.assertEqual(self.connect(port).ask("SET", "report", "mine", "NX", "PX", "10000"), "OK")
 

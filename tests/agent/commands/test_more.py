@@ -178,7 +178,7 @@ class MoreTest(AgentTest):
 
     def agent_without_nodes(self) -> int:
         arguments = [support.PROGRAM, "agent", "--dev", "--listen", "127.0.0.1:0"]
-        env = support.environment(TMPDIR=self.directory, REDLOCK_NODE_TIMEOUT="5s")
+        env = support.environment(TMPDIR=self.directory)
         agent = subprocess.Popen(arguments, env=env, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
         self.addCleanup(self.end, agent)
         assert agent.stderr is not None

@@ -37,7 +37,7 @@ class Common:
 
         @classmethod
         def init(cls, nodes: str) -> None:
-            cls.settings = {"REDLOCK_NODES": nodes, "REDLOCK_MAX_TTL": MAX_TTL, "REDLOCK_NODE_TIMEOUT": "5s"}
+            cls.settings = {"REDLOCK_NODES": nodes, "REDLOCK_MAX_TTL": MAX_TTL}
             env = support.environment(**cls.settings)
             subprocess.run([support.PROGRAM, "init"], env=env, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, check=True)
 

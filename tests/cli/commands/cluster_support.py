@@ -45,7 +45,7 @@ class ClusterTest(ProgramTest):
         return ",".join(self.redis.url(tag, LOGIN) for tag in tags)
 
     def env(self, **changes: str) -> dict[str, str]:
-        return dict(environment(**{"REDLOCK_NODES": self.urls(*self.tags), "REDLOCK_NODE_TIMEOUT": "5s", **changes}))
+        return dict(environment(**{"REDLOCK_NODES": self.urls(*self.tags), **changes}))
 
     def new_deployment(self, *tags: str, **settings: str) -> dict[str, str]:
         env = self.env(REDLOCK_NODES=self.urls(*tags), **settings)

@@ -31,8 +31,8 @@ from shared.resp import encode, read_reply  # noqa: E402
 from shared.timed import TimedTest  # noqa: E402
 
 PROGRAM = os.environ["REDLOCK_PROGRAM"]
-# Long timeouts, for tests in which the first attempt must succeed even if the machine stalls.
-PATIENT = ("--node-timeout", "5s", "--connect-timeout", "20s")
+# For administrative commands, which report a node as unreachable after one attempt to connect, even if the machine stalls.
+PATIENT = ("--connect-timeout", "20s")
 
 # A shell's `&` and nohup start this process with ignored signals. The programs under test would inherit that, but not a handler.
 for ignored in (signal.SIGINT, signal.SIGQUIT, signal.SIGHUP):
@@ -209,9 +209,6 @@ class ProgramTest(MessageTest):
     cluster: Cluster
     count = 5
     options: tuple[str, ...] = ()
-    # With the default node timeout of 50 ms, a short stall turns a grant or a refusal into "no quorum". Classes that test
-    # the defaults, or nodes that hang, switch this off.
-    patient = True
 
     @classmethod
     def setUpClass(cls):
@@ -231,8 +228,7 @@ class ProgramTest(MessageTest):
         return os.path.join(self.directory, name)
 
     def env(self, **changes):
-        long_timeout = {"REDLOCK_NODE_TIMEOUT": "5s"} if self.patient else {}
-        return environment(**{"REDLOCK_NODES": self.cluster.urls(), **long_timeout, **changes})
+        return environment(**{"REDLOCK_NODES": self.cluster.urls(), **changes})
 
     def redlock(self, *arguments, **options):
         """Runs the CLI to its end."""
@@ -339,8 +335,6 @@ class OwnNodesTest(ProgramTest):
 
 class TimedProgramTest(TimedTest, OwnNodesTest):
     """For tests with a real deadline; see shared/timed.py."""
-
-    patient = False
 
 
 def main():

@@ -332,9 +332,8 @@ class NoQuorum(ProgramTest):
         for node in self.cluster.nodes[:3]:
             node.pause()
             self.addCleanup(node.resume)
-        self.patient = False
-        self.expect(self.redlock("acquire", "--try", self.name), 69, self.name)
-        self.expect(self.redlock("run", "--try", self.name, "--", "true"), 69, self.name)
+        self.expect(self.redlock("acquire", "--try", "--ttl", "2s", self.name), 69, self.name)
+        self.expect(self.redlock("run", "--try", "--ttl", "2s", self.name, "--", "true"), 69, self.name)
         self.expect(self.redlock("inspect", self.name), 69)
 
     def test_interrupted_while_nobody_answers(self):

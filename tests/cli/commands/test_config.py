@@ -12,7 +12,6 @@ PASSWORD = "pa55word"
 
 
 class Config(ProgramTest):
-    patient = False  # the variable would override the files
     count = 3
 
     def write(self, text, name="redlock.conf", mode=0o600):

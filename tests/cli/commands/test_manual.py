@@ -72,7 +72,6 @@ class FirstLock(unittest.TestCase):
 
 
 class Using(ProgramTest):
-    patient = False
     COMMANDS = "report.sh job.sh scheduler prepare.sh deploy.sh move-goods.sh export-prices import-prices import-feed".split()
 
     def write_programs(self, *names: str) -> None:
@@ -85,7 +84,7 @@ class Using(ProgramTest):
         self.addCleanup(nodes.close)
         self.write_programs("report.sh", "move.sh")
         command = ["sh", "-c", manual.strict(manual.with_nodes(manual.IN_A_SHELL.block().code, nodes.urls()).splitlines())]
-        env = environment(PATH=PATH, REDLOCK_NODE_TIMEOUT="5s")
+        env = environment(PATH=PATH)
         done = subprocess.run(command, cwd=self.directory, env=env, capture_output=True, text=True, timeout=LIMIT)
         self.assertEqual(self.expect(done, 0).stdout.splitlines()[-2:], ["report.sh", "move.sh"])
 

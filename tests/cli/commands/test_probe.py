@@ -134,7 +134,6 @@ class Probe(NewNodesTest):
 
 
 class ProbeTimed(TimedTest, NewNodesTest):
-    patient = False
     max_ttl = "2s"
 
     @with_margin(0.7)

@@ -149,7 +149,6 @@ class DiskNode(Node):
 class ReadinessTest(NewNodesTest):
     count = 0  # setUp() adds the nodes
     max_ttl = "30s"
-    patient = False
 
     def setUp(self) -> None:
         super().setUp()

@@ -55,7 +55,7 @@ class Secrets(ProgramTest):
     def test_the_command_gets_no_password(self):
         plain, secret = self.cluster.urls(), self.cluster.urls(f":{PASSWORD}@")
         seen = self.seen(REDLOCK_PASSWORD=PASSWORD)
-        self.assertEqual(set(seen) - {"REDLOCK_NODE_TIMEOUT"}, {"REDLOCK_NAME", "REDLOCK_TOKEN", "REDLOCK_NODES"})
+        self.assertEqual(set(seen), {"REDLOCK_NAME", "REDLOCK_TOKEN", "REDLOCK_NODES"})
         self.assertEqual(seen["REDLOCK_NODES"], plain)
         self.assertEqual(seen["REDLOCK_NAME"], self.name)
         self.assertRegex(seen["REDLOCK_TOKEN"], r"^[0-9a-f]{32}$")

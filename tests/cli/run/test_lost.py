@@ -76,8 +76,6 @@ class LostTest(ProgramTest):
 
 
 class Lost(LostTest):
-    patient = False
-
     def test_grandchildren_are_gone_too(self):
         inner, outer = self.path("inner"), self.path("outer")
         script = f"{sys.executable} {self.heart} {inner} ignore & exec {sys.executable} {self.heart} {outer} obey"

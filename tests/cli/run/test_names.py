@@ -47,8 +47,6 @@ def setUpModule() -> None:
 
 
 class NamesTest(ProgramTest):
-    patient = False
-
     def answer(self, *answers: str) -> None:
         """Sets the answers for the five nodes. Those that are left out are found."""
         for i, answer in enumerate([*answers, *[HOME] * 5][:5]):
@@ -208,7 +206,7 @@ class NamesTimed(TimedProgramTest, NamesTest):
         name_server().set("db.locks.test", HANG)
         for scheme in ("postgresql", "mariadb"):
             began = time.monotonic()
-            result = self.redlock("--nodes", f"{scheme}://u@db.locks.test:1/d", "run", "--try", "n", "--", "true")
+            result = self.redlock("--nodes", f"{scheme}://u@db.locks.test:1/d", "run", "--try", "--ttl", "1s", "n", "--", "true")
             self.assertIn(result.returncode, (64, 69), result.stderr)  # 64: built without this driver
             on_time(time.monotonic() - began < 0.6 * RESOLVER_GIVES_UP, f"{scheme} waited for the name server")
 

@@ -56,6 +56,7 @@ TEST_F(ClientGuardTest, AHeldKeyOnASettlingNodeIsNoContention) {
   for (const int node : {0, 1}) {
     auto settling = reading(node);
     settling.settling = true;
+    settling.settling_left = 3s;
     answer(node, kHeld, settling);
   }
   ASSERT_TRUE(a.error);

@@ -108,52 +108,46 @@ TEST_F(ClientListsTest, APausedClientReadsTheListAgainBeforeItCounts) {  // S11
   EXPECT_TRUE(a.lease);
 }
 
-// The lists get too old between a check and its answer, and the next verification fails.
-TEST_F(ClientListsTest, AFailedVerificationEndsTheWaitOfEarlyVotes) {  // L2
+TEST_F(ClientListsTest, ListsMayGetOldWhileTheRepliesAreOnTheirWay) {  // L9, L10
   for (int i = 0; i < 3; ++i) connect_with_list(i);
-  host.time = host.time + 1900ms;
+  host.time = host.time + 2s;
   Caller a(host);
   a.acquire("x", {.wait = 0ms});
   host.finish_iteration();
+  const core::Instant t0 = host.time;
   std::array<core::Reading, 2> checks{reading(0), reading(1)};
-  host.time = host.time + 200ms;
+  host.time = host.time + 3s;
   for (int i = 0; i < 2; ++i) {
     checks[i].received = host.time;
     answer(i, kGranted, checks[i]);
   }
-  host.answer(node_at(2), {core::ReplyKind::unknown, Cause::not_connected});
-  host.finish_iteration();
-  ASSERT_FALSE(a.error || a.lease) << "the votes wait";
-  host.event([](Client& client) { client.on_verified(node_at(1), nullptr); });
-  host.finish_iteration();
-  EXPECT_TRUE(core::is_cleanup(host.sent.back().request)) << "the attempt is over";
-  host.advance(1s);
-  EXPECT_TRUE(a.error);
+  ASSERT_TRUE(a.lease);
+  EXPECT_EQ(a.lease->valid_until, t0 + 9898ms);
 }
 
-// One node is down, and no verification of the others is under way.
-TEST_F(ClientListsTest, AnExtensionWhoseVotesWaitEndsInTime) {  // L2
-  for (int i = 0; i < 3; ++i) connect_with_list(i);
+TEST_F(ClientListsTest, AVoteWaitsForSlowLists) {  // L10
+  connect_with_list(0);
   Caller a(host);
-  a.acquire("x", {.watchdog = false});
+  a.acquire("x", {.wait = 0ms});
   host.finish_iteration();
-  for (int i = 0; i < 3; ++i) answer(i, kGranted, reading(i));
-  ASSERT_TRUE(a.lease);
-  host.time = host.time + 1950ms;
-  std::optional<bool> extended;
-  ASSERT_TRUE(host.client->extend(a.lease->call, 1s, [&](const auto& end) { extended = end.has_value(); }));
+  answer(0, kGranted, reading(0));
+  host.event([](Client& client) { client.on_verified(node_at(0), nullptr); });
+  host.advance(1500ms);
+  connect_with_list(1);
+  answer(1, kGranted, reading(1));
+  EXPECT_TRUE(a.lease);
+  EXPECT_EQ(host.tokens, 1U);
+}
+
+TEST_F(ClientListsTest, AVoteWaitsNoLongerThanItsRound) {  // L2
+  connect_with_list(0);
+  Caller a(host);
+  a.acquire("x", {.wait = 0ms});
   host.finish_iteration();
-  std::array<core::Reading, 2> checks{reading(0), reading(1)};
-  host.time = host.time + 100ms;
-  for (int i = 0; i < 2; ++i) {
-    checks[i].received = host.time;
-    answer(i, kGranted, checks[i]);
-  }
-  host.answer(node_at(2), {core::ReplyKind::unknown, Cause::not_connected});
-  host.finish_iteration();
-  ASSERT_FALSE(extended) << "the votes wait";
-  host.advance(151ms);  // a quarter of the ttl is over
-  EXPECT_EQ(extended, false);
+  answer(0, kGranted, reading(0));
+  host.advance(9898ms);
+  ASSERT_TRUE(a.error);
+  EXPECT_EQ(a.error->code, ErrorCode::too_slow);
 }
 
 TEST_F(ClientListsTest, AClosedClientEndsAlthoughVotesWaited) {

@@ -76,6 +76,7 @@ TEST_F(SilenceTest, WaitsLongerIfOneConnectionAfterTheOtherFallsSilent) {
     if (step != Step::replace) continue;
     ++replaced;
     silence_.connected(now);
+    silence_.heard(now);
     sent = now;
   }
   EXPECT_GE(replaced, 6);
@@ -83,6 +84,23 @@ TEST_F(SilenceTest, WaitsLongerIfOneConnectionAfterTheOtherFallsSilent) {
   // After a connection that lived long, the first probe comes early again.
   silence_.connected(kSent + 100s);
   EXPECT_EQ(silence_.due(kSent + 100s, kTimeout), kSent + 100s + 200ms);
+}
+
+TEST_F(SilenceTest, ASlowProbeGivesTheRepliesMoreTime) {  // L9
+  ASSERT_EQ(at(kSent + 200ms), Step::ask);
+  silence_.answered(kSent + 1200ms);
+  EXPECT_EQ(at(kSent + 1699ms), Step::wait);
+  EXPECT_EQ(at(kSent + 1700ms), Step::replace);
+}
+
+TEST_F(SilenceTest, AReplacementThatIsSilentFromTheStartIsTakenToBeSlow) {  // L9
+  ASSERT_EQ(at(kSent + 200ms), Step::ask);
+  silence_.answered(kSent + 200ms);
+  ASSERT_EQ(at(kSent + 250ms), Step::replace);
+  silence_.connected(kSent + 250ms);
+  EXPECT_EQ(silence_.due(kSent, kTimeout), kSent + 10250ms);
+  silence_.heard(kSent + 1s);
+  EXPECT_EQ(silence_.due(kSent, kTimeout), kSent + 1200ms);
 }
 
 TEST_F(SilenceTest, AllowsMoreTimeForANodeWithALongerTimeout) {

@@ -39,6 +39,16 @@ TEST(Reconnect, JitterSpreadsThePauses) {
             Reconnect::kFirstWait);
 }
 
+TEST(Reconnect, LongAndShortAttemptsTakeTurnsAfterTimeouts) {  // L10
+  Reconnect reconnect;
+  for (const int seconds : {1, 2, 4, 1}) {
+    EXPECT_EQ(reconnect.connect_timeout(Millis{1000}), Millis{seconds * 1000});
+    reconnect.timed_out();
+  }
+  reconnect.connected();
+  EXPECT_EQ(reconnect.connect_timeout(Millis{1000}), Millis{1000});
+}
+
 TEST(Reconnect, AGoodConnectionResetsThePause) {
   Reconnect reconnect;
   for (int i = 0; i < 10; ++i) reconnect.after_failure(0);

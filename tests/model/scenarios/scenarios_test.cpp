@@ -106,7 +106,8 @@ TEST_F(Runner, NamesTheLineOfEachError) {
            {head + "node 1 explodes\n", "txt:5: unknown word 'explodes'"},
            {head + "node 2 grants\n", "txt:5: there is no node 2"},
            {head + "node 1 grants\n", "txt:5"},  // the step leads to one line more than expected
-           {head + "node 1 times out\n -> a: too_slow\n", "remove"},  // the step leads to one line less
+           {head + "node 1 times out; wait 7500ms\n -> a: too_slow\n",
+            "remove"},  // the step leads to one line less
            {head + "node 1 grants\n -> a: granted t2, 9898ms left\n", "txt:5"},
            {head + "wait soon\n", "txt:5"},
            {head + "a: acquire y tll 5s\n", "txt:5: unknown word 'tll'"},

@@ -9,8 +9,8 @@ namespace redlock::scenarios {
 namespace {
 
 // The rules of docs/internals/protocol.md that a scenario may name.
-const std::set<std::string> kRules = {"S1", "S2",  "S3", "S4", "S5", "S6", "S7", "S8",
-                                      "S9", "S10", "L1", "L2", "L3", "L4", "L5", "L6"};
+const std::set<std::string> kRules = {"S1",  "S2", "S3", "S4", "S5", "S6", "S7", "S8", "S9",
+                                      "S10", "L1", "L2", "L3", "L4", "L5", "L6", "L9", "L10"};
 
 std::string trimmed(const std::string& text) {
   const auto first = text.find_first_not_of(" \t\r");

@@ -16,7 +16,7 @@ constexpr std::string_view kUsage =
                [--keep-going]                          runs many seeds; stops at the first fault, or lists all
                [--expect KIND | --expect-two-holders | --expect-fault]
                                                        fails unless a seed has such a fault
-       always: [--unguarded] [--turns] [--several | --ring] [--lists] [--agents | --libraries]
+       always: [--unguarded] [--turns] [--several | --ring | --slow] [--lists] [--agents | --libraries]
                [--cluster | --isolation] [--restarts] [--cohorts] [--settle-percent N] [--apart-percent N]
        to shorten a history: [--without A,B,...] [--only crash.0,cut.3,... | none] [--nodes N]
                [--processes N] [--actors N] [--names N] [--calls N] [--until MS]
@@ -54,7 +54,7 @@ constexpr Mode kModes[] = {
     {"--lists", &Arguments::lists},         {"--isolation", &Arguments::isolation},
     {"--cluster", &Arguments::cluster},     {"--restarts", &Arguments::restarts},
     {"--agents", &Arguments::agents},       {"--libraries", &Arguments::libraries},
-    {"--cohorts", &Arguments::cohorts},
+    {"--cohorts", &Arguments::cohorts},     {"--slow", &Arguments::slow},
 };
 
 void add_system_options(test::CommandLine& line, Arguments& args) {
@@ -89,7 +89,7 @@ void add_shrink_options(test::CommandLine& line, Smaller& smaller) {
 }  // namespace
 
 Swarm Arguments::drawn(std::uint64_t seed) const {
-  auto swarm = ring ? Swarm::draw_ring(seed) : Swarm::draw(seed);
+  auto swarm = ring ? Swarm::draw_ring(seed) : slow ? Swarm::draw_slow(seed) : Swarm::draw(seed);
   if (several) swarm.use_several_names(seed);
   if (lists) swarm.use_lists(seed);
   if (agents && !libraries) swarm.use_agents(seed);

@@ -31,6 +31,7 @@ struct Arguments {
   bool turns = false;
   bool several = false;  // some callers take several locks at once
   bool ring = false;     // ten callers in a ring: each takes two neighbouring locks
+  bool slow = false;     // a majority is slow but never fails
   bool restarts = false;
   bool cohorts = false;    // many callers of a process want the same lock
   bool cluster = false;    // the nodes are slots of a cluster

@@ -33,12 +33,14 @@ const Faults::Kind Faults::kKinds[] = {{"cut", &Swarm::cut_every, &Faults::cut},
                                        {"slow", &Swarm::slow_every, &Faults::slow},
                                        {"freeze", &Swarm::freeze_every, &Faults::freeze},
                                        {"hush", &Swarm::unsubscribe_every, &Faults::end_subscriptions},
-                                       {"silence", &Swarm::silence_every, &Faults::silence}};
+                                       {"silence", &Swarm::silence_every, &Faults::silence},
+                                       {"lag", &Swarm::lag_every, &Faults::lag}};
 
 void Faults::plan() {
   for (const auto& kind : kKinds)
     if (world_.swarm.*kind.every > 0us) repeat(kind, 0);
   creep();
+  lose_minority();
 }
 
 void Faults::repeat(const Kind& kind, std::uint64_t nth) {
@@ -192,6 +194,54 @@ void Faults::silence() {
   for (auto& server : servers_)
     for (const auto& connection : server->connections())
       if (connection->process() == chosen->process()) connection->fall_silent();
+}
+
+// The largest minority hangs or dies for the rest of the run, perhaps before any client has connected.
+void Faults::lose_minority() {
+  const Swarm& swarm = world_.swarm;
+  if (swarm.minority == Swarm::Minority::healthy) return;
+  const Micros from = dice_.skewed(swarm.faults_stop / 2);
+  world_.queue.at(from, [this, &swarm, left = swarm.faults_stop - from] {
+    for (std::size_t i = 0; i < (servers_.size() - 1) / 2; ++i)
+      swarm.minority == Swarm::Minority::hung ? servers_[i]->stop(left)
+                                              : servers_[i]->crash(left, Server::Memory::kept);
+  });
+}
+
+// One episode in which replies take up to `lag_max`. No request lives to see the next one.
+void Faults::lag() {
+  const Swarm& swarm = world_.swarm;
+  const Micros now = world_.queue.now();
+  if (now < next_lag_) return;
+  const Micros longest = swarm.lag_max - swarm.delay_max * 2 - swarm.reconnect_max - 5ms;
+  const Micros by = dice_.coin() ? longest : dice_.between(50ms, longest);
+  Micros lasts = std::min(dice_.between(by, Micros{swarm.max_ttl} * 3), swarm.faults_stop - now);
+  switch (dice_.below(4)) {
+    case 0:
+      world_.trace(now, "the network lags by us", by.count());
+      world_.lag = by / 2;
+      world_.queue.after(lasts, [this] { world_.lag = 0us; });
+      break;
+    case 1:
+      for (auto& server : servers_)
+        if (dice_.chance(700000)) server->slow_down(lasts, dice_.coin() ? by : dice_.between(1us, by));
+      break;
+    case 2:
+      lasts = std::min(lasts, by);
+      for (std::size_t i = swarm.minority == Swarm::Minority::healthy ? 0 : (servers_.size() - 1) / 2;
+           i < servers_.size(); ++i)
+        servers_[i]->stop(dice_.coin() ? lasts : dice_.between(1us, lasts));
+      break;
+    default:
+      // As in a serverless function: the process finds its connections closed when it runs again.
+      lasts = by / 4;
+      Process& frozen = any_process();
+      frozen.pause(lasts);
+      for (auto& server : servers_)
+        for (const auto& connection : server->connections())
+          if (connection->process() == frozen.id()) connection->sever(false);
+  }
+  next_lag_ = now + lasts + swarm.lag_max;
 }
 
 // Steps a node's clock, in a way that every process can detect. A process detects a step by its earlier

@@ -57,7 +57,10 @@ class Faults {
   void freeze();
   void end_subscriptions();
   void silence();
+  void lose_minority();
+  void lag();
 
+  core::Micros next_lag_{0};
   core::Micros next_restart_{0};
   World& world_;
   std::vector<std::unique_ptr<Server>>& servers_;

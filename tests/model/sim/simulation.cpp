@@ -62,6 +62,8 @@ class Simulation {
     world_.queue.run_until(world_.queue.now() + world_.swarm.delay_max * 2);
     observer_.check_leftovers(servers_);
     observer_.check_history();
+    for (auto& violation : observer_.liveness().violations(agent_history_.exemptions))
+      observer_.violation(std::move(violation));
     for (const std::string& violation : changes_.violations()) observer_.violation(violation);
     for (auto& violation : agent_history_.violations(world_.swarm, truth_, observer_.history()))
       observer_.violation(std::move(violation));

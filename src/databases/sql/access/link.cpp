@@ -61,7 +61,7 @@ void Link::time_attempt(bool awaits_credentials) {
   const core::Micros now = os::transport_clock();
   awaits_credentials_ = awaits_credentials;
   deadline_.reset();
-  if (!awaits_credentials) deadline_ = now + connections_.timeout();
+  if (!awaits_credentials) deadline_ = now + reconnect_.connect_timeout(connections_.timeout());
   events_.moved();
 }
 
@@ -139,6 +139,7 @@ void Link::expire(core::Micros now) {
   if (closed_ || !deadline_ || now < *deadline_) return;
   deadline_.reset();
   if (!connection_) return attempt();
+  reconnect_.timed_out();
   fail(Cause::connecting, "no response within the connect timeout");
 }
 
@@ -151,6 +152,7 @@ void Link::go_down(Cause cause, const std::string& text) {
   const std::string why = one_line(text);
   const bool was_up = std::exchange(up_, false);
   tried_ = true;
+  if (was_up) reconnect_.connected();
   drop_connection();
   events_.down(cause, why, was_up);
   const std::uint64_t jitter = shared_.random.bits();

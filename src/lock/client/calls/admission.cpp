@@ -129,10 +129,10 @@ void Admission::expire_in_queue(Entry& entry) {
   const Entry* first = head ? find(*head) : nullptr;
   // The first caller in the local queue may wait because nodes fail, not because another client has the lock.
   // Then report that failure, since it also kept this call waiting.
-  const bool failing =
-      first && first != &entry &&
-      (first->value.session.phase() == Phase::backing_off || first->value.awaits_hand_over) &&
-      first->value.session.last_error() != ErrorCode::contended;
+  const bool failing = first && first != &entry &&
+                       (first->value.session.phase() == Phase::backing_off || first->value.awaits_hand_over ||
+                        (first->value.session.lacks_majority() && !entry.value.session.setup().once)) &&
+                       first->value.session.last_error() != ErrorCode::contended;
   if (waits_on_in_queue(entry, failing)) return;
   if (failing)
     why = context_.reporter.error(first->value.session.last_error(), first->value.session.votes(),

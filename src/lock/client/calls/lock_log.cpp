@@ -43,9 +43,7 @@ void LockLog::check(const SessionSlot& slot, core::Instant now) {
 void LockLog::check_outage(const SessionSlot& slot, core::Instant now) {
   const core::Session& session = slot.session;
   const ErrorCode why = session.last_error();
-  const bool queued_in_vain =
-      session.phase() == Phase::queued && session.votes().tally().verdict() == core::Verdict::lost;
-  if (session.phase() != Phase::backing_off && !queued_in_vain) return;
+  if (session.phase() != Phase::backing_off && !session.lacks_majority()) return;
   if (why != ErrorCode::no_quorum && why != ErrorCode::settling) return;
   if (!outage_ || core::passed(outage_->seen + kOutageOver, now)) outage_ = {now, now + kMinOutage};
   outage_->seen = now;
@@ -71,7 +69,7 @@ void LockLog::check_danger(const SessionSlot& slot, core::Instant now) {
   const core::Session& session = slot.session;
   if (session.phase() != Phase::held || !session.setup().watchdog) return;
   const core::Extend& round = session.extension();
-  if (round.outcome() != core::Extend::Outcome::unknown || round.round() <= session.first_round()) return;
+  if (!session.fails_to_extend()) return;
   const core::Micros left = core::remaining(session.valid_until(), now);
   if (left > core::Micros{session.setup().ttl} / 2) return;
   if (silent_until_ && !core::passed(*silent_until_, now)) return;

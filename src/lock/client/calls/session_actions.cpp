@@ -56,7 +56,9 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
   SessionSlot& slot = entry.value;
   switch (action.kind) {
     case ActionKind::send:
-      if (std::holds_alternative<core::ExtendRequest>(action.request)) slot.messages.clear();
+      if (std::holds_alternative<core::ExtendRequest>(action.request) &&
+          action.nodes.count() == context_.nodes)
+        slot.messages.clear();
       if (std::holds_alternative<core::AcquireRequest>(action.request)) notes_.on_attempt(slot, now);
       send(context_, action, slot.key, {entry.slot, slot.tag_generation, {}, Machine::session},
            context_.subscriptions.waiter());
@@ -133,9 +135,7 @@ void Sessions::report_watchdog(SessionSlot& slot, core::Instant now, bool extend
   const core::Extend& extension = session.extension();
   std::optional<ErrorCode> failure;
   if (!extended) {
-    const bool failed =
-        extension.outcome() == core::Extend::Outcome::unknown && extension.round() > session.first_round();
-    if (!failed || slot.failed_extension == extension.round()) return;
+    if (!session.fails_to_extend() || slot.extended || slot.failed_extension == extension.round()) return;
     slot.failed_extension = extension.round();
     failure = extension.reason();
   }

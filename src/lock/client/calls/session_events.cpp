@@ -20,6 +20,12 @@ bool Sessions::holds(RequestTag tag) {
   return entry != nullptr && entry->value.session.phase() == Phase::held;
 }
 
+bool Sessions::awaits(RequestTag tag) {
+  const Entry* entry = find(tag);
+  return entry != nullptr && entry->value.session.concerned_by(tag.round) &&
+         entry->value.session.round() == tag.round;
+}
+
 void Sessions::on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text) {
   Entry* entry = find(tag);
   if (entry == nullptr || !entry->value.session.concerned_by(tag.round))

@@ -83,6 +83,8 @@ class Sessions final : private Admission::Owner {
   [[nodiscard]] const std::string* key_of(RequestTag tag);
   // Whether the session that sent the request holds its lock.
   [[nodiscard]] bool holds(RequestTag tag);
+  // Whether the request belongs to the latest round of a session that still needs votes.
+  [[nodiscard]] bool awaits(RequestTag tag);
   // Stores that the node's clock showed `node_time` at some moment between `sent` and `received`.
   // arrival_at() estimates the nodes' time from such samples.
   void on_node_time(core::Node node, core::Instant sent, core::Instant received, core::Micros node_time) {

@@ -7,13 +7,18 @@ namespace redlock::client {
 
 void TokenExtensions::start(const std::string& key, Token token, core::Millis ttl, TokenExtendCallback done) {
   Entry& entry = slots_.add();
+  entry.value.key = key;
   entry.value.done = std::move(done);
   entry.value.extend = core::Extend(context_.nodes, token, ttl, std::nullopt, core::Round{1},
                                     scheduler_.now(), actions_, {.share = core::Share::any});
+  send_actions(entry);
+  end_if_decided(entry);
+}
+
+void TokenExtensions::send_actions(Entry& entry) {
   for (const core::Action& action : actions_)
-    send(context_, action, key, {entry.slot, entry.generation, {}, Machine::extension});
+    send(context_, action, entry.value.key, {entry.slot, entry.generation, {}, Machine::extension});
   actions_.clear();
-  scheduler_.set_timer({Machine::extension, entry.slot}, entry.value.extend.deadline(scheduler_.now()));
 }
 
 void TokenExtensions::on_reply(core::Node node, RequestTag tag, const core::Reply& reply,
@@ -28,13 +33,21 @@ void TokenExtensions::on_reply(core::Node node, RequestTag tag, const core::Repl
 void TokenExtensions::on_timer(std::uint32_t slot) {
   slots_.each_at(slot, [&](Entry& entry) {
     entry.value.extend.on_wake(scheduler_.now());
+    entry.value.extend.ask_again(scheduler_.now(), actions_);
+    send_actions(entry);
     end_if_decided(entry);
   });
 }
 
 void TokenExtensions::end_if_decided(Entry& entry) {
   Slot& slot = entry.value;
-  if (slot.extend.outcome() == core::Extend::Outcome::pending) return;
+  if (slot.extend.outcome() == core::Extend::Outcome::pending) {
+    // Without a callback, the lease was detached. Its next holder may release it at any time, so nothing is
+    // repeated.
+    const core::Instant now = scheduler_.now();
+    return scheduler_.set_timer({Machine::extension, entry.slot},
+                                slot.done ? slot.extend.next_wake(now) : slot.extend.deadline(now));
+  }
   if (slot.done) {
     auto nodes = context_.reporter.reports(slot.extend.votes(), slot.messages);
     expected<core::Instant, Error> result = slot.extend.valid_until();

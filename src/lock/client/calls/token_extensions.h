@@ -1,5 +1,5 @@
 // Extends locks for callers that know only the token. Either another process holds the lock, or this client
-// has just detached the lease. Each extension sends one request to every node. It does not restore keys that
+// has just detached the lease. Each extension is a single round. It does not restore keys that
 // a node has lost, and does not create a lease.
 #pragma once
 
@@ -24,16 +24,19 @@ class TokenExtensions {
   void on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text);
   void on_timer(std::uint32_t slot);
 
+  [[nodiscard]] bool awaits(RequestTag tag) { return slots_.find(tag.slot, tag.generation) != nullptr; }
   [[nodiscard]] bool empty() const { return slots_.size() == 0; }
 
  private:
   struct Slot {
+    std::string key;
     core::Extend extend;
     TokenExtendCallback done;
     Messages messages;
   };
   using Entry = Slots<Slot>::Entry;
 
+  void send_actions(Entry& entry);
   void end_if_decided(Entry& entry);
 
   Context& context_;

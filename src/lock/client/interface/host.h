@@ -8,7 +8,8 @@
 //     `timeout_cap`);
 //   - exactly once with a final reply. This is the node's own reply, however late; or {unknown, disconnected}
 //     if the connection broke before it; or {unknown, not_connected | connecting | backlog} if nothing was
-//     sent.
+//     sent. `connecting` means that the node is not known to be unavailable: its connection has just ended,
+//     or the last attempt to connect has timed out.
 //
 // Order of requests: a node executes them in the order of the calls to send(). While a node is being
 // connected for the first time, the host stores requests until the node is ready or the connect timeout has
@@ -76,8 +77,9 @@ class NodeInterface {
   // `key` is the prefix and the lock's name. It is valid only during the call.
   virtual void send(const RequestTag& tag, const core::Request& request, std::string_view key,
                     core::Micros timeout_cap) = 0;
-  // Reads the facts about the node that the guard needs. The link answers once through Client::on_verified,
-  // and never from inside the call. The client uses this only if the guard is on.
+  // Reads the facts about the node that the guard needs. The link answers through Client::on_verified, and
+  // never from inside the call. After it has reported a timeout, it may still deliver the late answer. The
+  // client uses this only if the guard is on.
   virtual void verify() = 0;
   // Reads the node's clock. The link answers once through Client::on_clock_read, and never from inside the
   // call. If reading it costs as much as a verification, the link may verify the node instead.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "lock/core/api/lock_request.h"
+#include "lock/core/vote/stall.h"
 
 namespace redlock::client {
 
@@ -28,7 +29,8 @@ expected<CallId, Error> MultiCalls::acquire(const core::LockRequest& request, Ac
   setup.names = static_cast<int>(call.names.size());
   setup.once = options.wait && options.wait->count() == 0;
   if (options.wait && !setup.once) call.give_up_at = call.began + core::Micros{*options.wait};
-  setup.give_up_at = call.give_up_at;
+  setup.give_up_at =
+      setup.once ? call.began + core::stall_timeout(options.ttl, options.min_validity) : call.give_up_at;
   setup.has_queue = context_.config.waiter != core::kNobody;
   setup.jitter = context_.host.random().jitter;
   call.machine = core::MultiAcquisition(setup);

@@ -58,8 +58,8 @@ void NodeGuard::on_verified(core::Node node, const core::Verification* found) {
     }
     read_at_[static_cast<std::size_t>(core::index(node))] = reading.sent;
     found->voters == "" && reading.settling ? emptied_.add(node) : emptied_.remove(node);
-    expire_lists(now);
   }
+  age_lists(now);
   const bool listed = voters_.list() != nullptr && !voters_.undecided() && !voters_.unlisted().has(node);
   drop_order(node);
   guard_.verified(node, *found, now, commands_, listed);
@@ -96,7 +96,10 @@ void NodeGuard::on_voters(core::Node node, const std::string* stored) {
 }
 
 bool NodeGuard::undecided() const {
-  if (marks_.decide(voters_, false) == Decision::await_repair) return true;
+  return marks_.decide(voters_, false) == Decision::await_repair || lacks_lists();
+}
+
+bool NodeGuard::lacks_lists() const {
   if (emptied_.empty()) return voters_.undecided();
   return (voters_.fresh() - emptied_).count() < core::quorum_of(static_cast<int>(config_.node_labels.size()));
 }
@@ -123,7 +126,7 @@ void NodeGuard::on_repaired(core::Node node, core::RepairResult result) {
 
 void NodeGuard::on_check(core::Node node, const core::Reading& reading) {
   const core::Instant now = scheduler_.now();
-  expire_lists(now);
+  age_lists(reading.sent);
   const core::NodeVerdict verdict = guard_.checked(node, reading, now, commands_);
   verdicts_[static_cast<std::size_t>(core::index(node))] = verdict;
   // A renewed vote outlasts the settling, so it needs a list of nodes that was read behind it.
@@ -148,13 +151,15 @@ void NodeGuard::on_timer(core::Instant now, bool in_use) {
   guard_.on_wake(now, in_use || config_.observer != nullptr || !marks_.conflicts().empty(), commands_);
 }
 
-// Expires the copies of the list of voting nodes that were read too long ago, as after the client was idle or
-// paused. The verification that is sent with the next requests for votes reads them again.
-void NodeGuard::expire_lists(core::Instant now) {
-  all_nodes().each([&](core::Node node) {
+// A vote is valid from before it was requested, so what matters is how old the lists were at that time. A
+// late reply only shortens the lease. After the client was idle or paused, the verification that is sent with
+// the next requests for votes reads the lists again.
+void NodeGuard::age_lists(core::Instant as_of) {
+  lists_as_of_ = as_of;
+  voters_.set_outdated(all_nodes().where([&](core::Node node) {
     const core::Instant read_at = read_at_[static_cast<std::size_t>(core::index(node))];
-    if (core::elapsed(read_at, now) > core::Guard::kVerifiedFor) voters_.expire(node);
-  });
+    return core::elapsed(read_at, as_of) > core::Guard::kVerifiedFor;
+  }));
 }
 
 // ---- which votes count -----------------------------------------------------------------------------------
@@ -230,7 +235,7 @@ core::Reply NodeGuard::check_hand_over(core::Node node, const core::HandOverMess
   if (config_.guard.on) {
     verdict.cause = Cause::unverified;
     const core::Instant now = scheduler_.now();
-    expire_lists(now);
+    age_lists(now);
     // If it is not known yet which nodes vote, this vote does not count. The reply to the next heartbeat
     // brings a new one.
     if (reading != nullptr && t0 && !undecided()) {

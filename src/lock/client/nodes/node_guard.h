@@ -71,6 +71,11 @@ class NodeGuard {
     return !closed_ && reply.counted && is_vote(reply) && undecided();
   }
   [[nodiscard]] bool undecided() const;
+  [[nodiscard]] bool lacks_lists() const;  // the first of those two reasons
+  // Prepares the verdicts on votes that were requested at `as_of`. on_check() does this for the votes that
+  // follow it. To judge them again later, pass what lists_as_of() returned then.
+  void age_lists(core::Instant as_of);
+  [[nodiscard]] core::Instant lists_as_of() const { return lists_as_of_; }
   // Returns `reply`. If it is a vote and the latest check of the node failed, the reply is marked as not
   // counted (rule S7 in docs/internals/protocol.md).
   [[nodiscard]] core::Reply check_vote(core::Node node, const core::Reply& reply,
@@ -112,7 +117,6 @@ class NodeGuard {
   [[nodiscard]] core::NodeSet all_nodes() const {
     return core::NodeSet::first(static_cast<int>(config_.node_labels.size()));
   }
-  void expire_lists(core::Instant now);
   void write_lists();
   void log_unlisted();
   void run(const core::GuardCommand& command);
@@ -141,6 +145,7 @@ class NodeGuard {
   // For each node, the list that was sent to it and is not confirmed yet.
   std::array<std::optional<std::string>, core::kMaxNodes> writing_;
   std::array<core::Instant, core::kMaxNodes> read_at_{};  // when each node's list was asked for
+  core::Instant lists_as_of_;
   core::NodeSet emptied_;   // settling nodes without a list; another client may still restore it
   core::NodeSet rereads_;   // those of them whose settling is over, and whose list is being read again
   core::NodeSet reported_;  // nodes that were already logged as not being on the list

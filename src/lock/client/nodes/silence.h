@@ -33,12 +33,16 @@ class Silence {
   // the limit for that growth. But a silence of kTimeouts node timeouts is always allowed, even if it is
   // longer.
   static constexpr core::Millis kMaxSilenceTimeout{3000};
+  // If a replacement is silent from its first request on, the requests are probably slow, and replacing it
+  // again would only discard their replies. This is a third of the default max_ttl; it doubles twice.
+  static constexpr core::Millis kSlowReply{10000};
   // If a connection has lasted this long, the count of replaced connections starts again at zero.
   static constexpr core::Millis kGoodTtl{30000};
   // The pause after a probe without an answer. It is random, between half of this and all of it.
   static constexpr core::Millis kAskAgain{1000};
 
   void connected(core::Micros now) {
+    is_on_trial_ = std::exchange(was_replaced_, false);
     if (now - connected_ >= kGoodTtl) replaced_ = 0;
     connected_ = heard_ = now;
     asking_ = false;
@@ -48,6 +52,7 @@ class Silence {
   // Call this when any data arrives on the connection itself, not on that of the probe.
   void heard(core::Micros now) {
     heard_ = now;
+    is_on_trial_ = false;
     answered_.reset();
   }
   void answered(core::Micros now) {
@@ -70,14 +75,15 @@ class Silence {
   [[nodiscard]] core::Micros due(core::Micros since, core::Micros timeout) const {
     if (asking_) return core::Micros::max();
     // The node has answered the probe. If it was just busy, the replies to the requests may follow, so give
-    // the connection one more timeout.
-    if (answered_) return *answered_ + timeout;
+    // the connection one more timeout. On a slow network, the probe may also have overtaken them.
+    if (answered_) return *answered_ + std::max(timeout, (*answered_ - asked_) / 2);
     return std::max(std::max(heard_, since) + silence_timeout(timeout), ask_again_);
   }
   Step next(core::Micros now, core::Micros since, core::Micros timeout) {
     if (now < due(since, timeout)) return Step::wait;
     if (answered_) {
       ++replaced_;
+      was_replaced_ = true;
       return Step::replace;
     }
     asking_ = true;
@@ -87,6 +93,8 @@ class Silence {
 
  private:
   [[nodiscard]] core::Micros silence_timeout(core::Micros timeout) const {
+    if (is_on_trial_)
+      return std::max<core::Micros>(timeout * kTimeouts, kSlowReply * (1 << std::clamp(replaced_ - 1, 0, 2)));
     const core::Micros first = timeout * kTimeouts;
     return std::max(first,
                     std::min(first * (1 << std::min(replaced_, 10)), core::Micros{kMaxSilenceTimeout}));
@@ -94,6 +102,8 @@ class Silence {
 
   core::Micros connected_{0};
   core::Micros heard_{0};
+  bool was_replaced_ = false;
+  bool is_on_trial_ = false;  // the connection is a replacement, and has not replied yet
   bool asking_ = false;
   core::Micros asked_{0};
   std::optional<core::Micros> answered_;

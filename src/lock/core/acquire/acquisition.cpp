@@ -1,6 +1,6 @@
 // The events and deadlines of an acquisition, adoption, and how it ends. It is specified in
-// docs/internals/protocol.md ("Acquire", steps 4 to 6; "Hold", detach and adopt; rules S1, S2, L2, L3 and
-// L5).
+// docs/internals/protocol.md ("Acquire", steps 4 to 6; "Hold", detach and adopt; rules S1, S2, L2, L3, L5
+// and L10).
 #include "lock/core/acquire/acquisition.h"
 
 #include <algorithm>
@@ -83,7 +83,7 @@ void Acquisition::on_wake(Instant now, Actions& out) {
     if (running<Attempt>().verdict() != Verdict::pending) return after_attempt(now, out);
   }
   if (state_ == State::adopting) {
-    running<Extend>().on_wake(now);
+    wake_extension(now, out);
     return after_adoption(now, out);
   }
   if (gives_up(now)) return on_deadline(now, out);
@@ -92,10 +92,16 @@ void Acquisition::on_wake(Instant now, Actions& out) {
     return after_queue(now, out);
   }
   if (state_ == State::confirming) {
-    running<Extend>().on_wake(now);
+    wake_extension(now, out);
     return after_confirming(now, out);
   }
+  if (state_ == State::attempting) return on_stall(now, out);
   if (state_ == State::backing_off && passed(retry_at_, now)) await_token(out);
+}
+
+void Acquisition::wake_extension(Instant now, Actions& out) {
+  running<Extend>().on_wake(now);
+  claim_.sent_again(running<Extend>().ask_again(now, out), setup_.ttl, now);
 }
 
 // Returns true if the call must end because its deadline has passed. With `outage_timeout`, the call waits
@@ -126,6 +132,8 @@ void Acquisition::on_deadline(Instant now, Actions& out) {
 
 // A call that started in the queue has had no failed attempt, so its heartbeats must show why it waits.
 ErrorCode Acquisition::last_error() const {
+  if (state_ == State::attempting && votes().tally().verdict() == Verdict::lost)
+    return running<Attempt>().reason();
   if (state_ != State::queued || retrying_ || last_error_ != ErrorCode::no_quorum) return last_error_;
   const Votes& votes = claim_.wait->votes();
   return votes.tally().verdict() == Verdict::lost ? votes.reason() : ErrorCode::contended;
@@ -213,11 +221,12 @@ std::optional<Instant> Acquisition::deadline(Instant now) const {
   std::optional<Instant> at;
   const auto also = [&](Instant instant) { at = at ? sooner(*at, instant, now) : instant; };
   if (state_ == State::idle || state_ == State::won || state_ == State::failed) return at;
-  if (state_ == State::adopting) return running<Extend>().deadline(now);
+  if (state_ == State::adopting) return running<Extend>().next_wake(now);
   if (setup_.give_up_at) also(*setup_.give_up_at);
   if (state_ == State::attempting) also(answers_until_ ? *answers_until_ : running<Attempt>().deadline());
+  if (const auto repeat = latest<Attempt>().repeat_at(); repeat && state_ == State::attempting) also(*repeat);
   if (state_ == State::queued) also(claim_.wait->deadline(now));
-  if (state_ == State::confirming) also(running<Extend>().deadline(now));
+  if (state_ == State::confirming) also(running<Extend>().next_wake(now));
   if (state_ == State::backing_off) also(retry_at_);
   return at;
 }

@@ -9,6 +9,7 @@
 //   awaiting token   | attempt                      | attempting     | begin_attempt: asks every node
 //   awaiting token   | attempt, if others wait      | queued         | join_queue, on every node
 //   attempting       | another client has the lock  | awaiting token | fail_attempt: the queue comes next
+//   attempting       | nodes are late               | attempting     | on_stall: asks failed nodes again
 //   attempting       | nodes fail or are too slow   | backing off    | fail_attempt: pauses first
 //   queued           | our keys may block others    | awaiting token | queue_again, at the same position
 //   queued           | no permit has a majority     | backing off    | queue_after_a_pause
@@ -121,11 +122,14 @@ class Acquisition {
   void after_attempt(Instant now, Actions& out);
   void begin_adoption(const Event& event, Instant now, Actions& out);
   void after_adoption(Instant now, Actions& out);
+  void wake_extension(Instant now, Actions& out);
   [[nodiscard]] bool win(Instant valid_until, Instant extend_at, Instant t0, Instant now, Actions& out);
   void fail(ErrorCode why, Instant now, Actions& out);
   void pause(ErrorCode why, Millis time_left, Instant now);
 
   [[nodiscard]] bool waits_for_more_answers(Instant now);
+  void on_stall(Instant now, Actions& out);
+  [[nodiscard]] bool has_tries_left() const;
   void fail_attempt(ErrorCode why, Instant now, Actions& out);
   [[nodiscard]] HandOver removal() const;
 

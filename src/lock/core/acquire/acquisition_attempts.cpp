@@ -15,14 +15,18 @@ constexpr Micros kMaxWait{50000};
 // clients with the other votes may have died. Then nobody gets the lock until their keys expire.
 constexpr Micros kUndecided{1000000};
 
-// When two nodes' clocks disagree, the guard discards the votes in flight while it finds out which one is
-// wrong. One bad node must not fail a call (rule I3), so even a single try repeats such an attempt. The bad
+// Some votes are spoiled although their nodes work. A connection may have been closed while it was idle. And
+// when two nodes' clocks disagree, the guard discards the votes in flight while it finds out which one is
+// wrong. Neither must fail a call (rules L10 and I3), so even a single try repeats such an attempt. The bad
 // node may be disputed with each of the others in turn.
 constexpr Round kMaxTryRounds{4};
-bool was_discarded(const Votes& votes) {
-  const int possible = (votes.tally().granted() | votes.tally().pending()).count();
-  const bool lacks_votes = votes.reason() == ErrorCode::no_quorum || votes.reason() == ErrorCode::settling;
-  return lacks_votes && possible + votes.count(Cause::unverified) >= votes.tally().quorum();
+
+// Whether a new attempt may get the majority that `votes` lack, if the nodes in `more` grant it.
+bool may_win_anew(const Votes& votes, NodeSet more, Instant now) {
+  if (votes.tally().verdict() != Verdict::lost || votes.reason() == ErrorCode::contended) return false;
+  const bool have_settled = votes.settles_in() >= Millis{0} && passed(votes.t0() + votes.settles_in(), now);
+  return have_settled ||
+         votes.may_win_with(more | votes.with(Cause::unverified) | votes.with(Cause::disconnected));
 }
 
 }  // namespace
@@ -77,15 +81,33 @@ bool Acquisition::waits_for_more_answers(Instant now) {
   return !passed(*answers_until_, now);
 }
 
+// While an attempt waits for late nodes, the failed ones may recover. Those without our key are asked again.
+// The others need a new attempt, which begins only if they make the late nodes unnecessary.
+void Acquisition::on_stall(Instant now, Actions& out) {
+  Attempt& attempt = running<Attempt>();
+  if (const auto at = attempt.repeat_at(); !at || !passed(*at, now)) return;
+  const bool goes_on = !setup_.once || setup_.attempt_only || has_tries_left();
+  if (goes_on && may_win_anew(attempt.votes(), {}, now)) return fail_attempt(attempt.reason(), now, out);
+  const NodeSet failed = NodeSet::first(setup_.nodes) - claim_.write_set.touched();
+  attempt.ask_again(failed, now, out);
+  if (!failed.empty()) claim_.write_set.sent(failed, setup_.ttl, now);
+}
+
+bool Acquisition::has_tries_left() const {
+  return !setup_.attempt_only && claim_.last < kMaxTryRounds;
+}
+
 void Acquisition::fail_attempt(ErrorCode why, Instant now, Actions& out) {
   last_error_ = why;
   const bool votes_shared = setup_.queue && !setup_.attempt_only && why == ErrorCode::contended &&
                             !claim_.write_set.touched().empty();
-  const bool is_repeated =
-      !setup_.attempt_only && claim_.last < kMaxTryRounds && was_discarded(running<Attempt>().votes());
-  const bool tries_again = votes_shared || is_repeated;
-  if (setup_.once && tries_again && !retrying_)
-    setup_.give_up_at = sooner(now + kUndecided, running<Attempt>().deadline(), now);
+  const Votes& votes = running<Attempt>().last_votes();
+  const bool tries_again = votes_shared || (has_tries_left() && may_win_anew(votes, votes.late(), now));
+  if (setup_.once && tries_again) {
+    const Instant limit = votes_shared ? sooner(now + kUndecided, vote_end(votes.t0(), setup_.ttl), now)
+                                       : votes.t0() + stall_timeout(setup_.ttl, setup_.min_validity);
+    setup_.give_up_at = sooner(setup_.give_up_at.value_or(limit), limit, now);
+  }
   const bool too_late = gives_up(now);
   if ((setup_.once && !tries_again) || is_hopeless(why) || too_late) return fail(why, now, out);
   claim_.clean(removal(), setup_.ttl, out);

@@ -13,18 +13,33 @@ Attempt::Attempt(const Setup& setup, Token token, Round round, Instant t0, Actio
   REDLOCK_ASSERT(setup.nodes >= 1 && setup.nodes <= kMaxNodes);
   REDLOCK_ASSERT(Micros{setup.ttl} > drift(setup.ttl));
   REDLOCK_ASSERT(!fenced() || (usable(setup.fencing) && setup.max_ttl > Millis{0}));
-  Request request;
-  const Millis max_ttl = fenced() || has_permits(setup.sharing) ? setup.max_ttl : Millis{0};
-  if (setup.sharing == Sharing::exclusive) {
-    request = AcquireRequest{token, setup.ttl, setup.want_time_left, setup.fencing, max_ttl};
-  } else {
-    request = JoinRequest{token, setup.ttl, setup.sharing, setup.fencing, max_ttl};
-  }
-  out.push_back(send_action(NodeSet::first(setup.nodes), round, request, setup.ttl));
+  out.push_back(send_action(NodeSet::first(setup.nodes), round, request(), setup.ttl));
+}
+
+Request Attempt::request() const {
+  const Millis max_ttl = fenced() || has_permits(setup_.sharing) ? setup_.max_ttl : Millis{0};
+  if (setup_.sharing == Sharing::exclusive)
+    return AcquireRequest{token_, setup_.ttl, setup_.want_time_left, setup_.fencing, max_ttl};
+  return JoinRequest{token_, setup_.ttl, setup_.sharing, setup_.fencing, max_ttl};
 }
 
 Instant Attempt::deadline() const {
-  return vote_end(votes_.t0(), setup_.ttl);
+  return is_stalled() ? t0() + stall_timeout(setup_.ttl, setup_.min_validity) : vote_end(t0(), setup_.ttl);
+}
+
+void Attempt::ask_again(NodeSet nodes, Instant now, Actions& out) {
+  repeat_after_ = next_repeat(elapsed(t0(), now), setup_.ttl);
+  if (!nodes.empty()) out.push_back(send_action(nodes, votes_.round(), request(), setup_.ttl));
+}
+
+// Late nodes may grant the lock, or show that it is held. Once a majority has answered, the others are not
+// worth waiting for: some client has keys, and the wait queue finds out who. So a hung minority delays
+// nobody.
+bool Attempt::awaits_late_nodes() const {
+  const NodeSet held = votes_.with(Cause::held);
+  const NodeSet late = votes_.late();
+  const bool majority_answered = (votes_.tally().granted() | held).count() >= quorum_of(setup_.nodes);
+  return !majority_answered && !late.empty() && votes_.may_win_with(late | held);
 }
 
 void Attempt::on_reply(Node node, Round round, const Reply& reply, Instant now, Actions& out) {
@@ -66,7 +81,7 @@ void Attempt::record_raise(Node node, Reply reply, Instant now) {
 
 void Attempt::on_wake(Instant now) {
   if (verdict_ == Verdict::pending && passed(deadline(), now)) {
-    too_late_ = true;
+    too_late_ = !is_stalled();
     verdict_ = Verdict::lost;
   }
 }
@@ -83,17 +98,15 @@ void Attempt::confirm(NodeSet stored, Instant now) {
 // have it, because the others would refuse.
 void Attempt::begin_raise(Actions& out) {
   const Tally& tally = votes_.tally();
-  NodeSet asked = (tally.granted() - counters_.reached(fencing_)) | tally.pending();
-  tally.unknown().each([&](Node node) {
-    if (votes_.answer(node).cause == Cause::timed_out) asked.add(node);
-  });
+  const NodeSet asked =
+      (tally.granted() - counters_.reached(fencing_)) | tally.pending() | votes_.with(Cause::timed_out);
   raise_ = votes_.again(asked, next(votes_.round()));
   const RaiseRequest request{token_, fencing_, setup_.max_ttl};
   out.push_back(send_action(asked, raise_->round(), request, setup_.ttl));
 }
 
 void Attempt::decide(Instant now, Actions& out) {
-  const Instant end = deadline();  // all votes of an attempt end at the same time
+  const Instant end = vote_end(t0(), setup_.ttl);  // all votes of an attempt end at the same time
   const Counters* counters = fenced() ? &counters_ : nullptr;
   const Tally& tally = votes_.tally();
   Shares::Group counted{tally.granted()};
@@ -103,7 +116,8 @@ void Attempt::decide(Instant now, Actions& out) {
   if (grant.state == Grant::State::too_few_votes) {
     permits_split_ =
         tally.verdict() == Verdict::won && counted.nodes.count() + tally.pending().count() < tally.quorum();
-    if (tally.verdict() == Verdict::lost || permits_split_) verdict_ = Verdict::lost;
+    if ((tally.verdict() == Verdict::lost && !awaits_late_nodes()) || permits_split_)
+      verdict_ = Verdict::lost;
     return;
   }
   share_ = kept_share(setup_.sharing, counted.share);
@@ -113,7 +127,7 @@ void Attempt::decide(Instant now, Actions& out) {
     case Grant::State::not_stored:
       if (!raising()) {
         begin_raise(out);
-      } else if (raise_->tally().verdict() == Verdict::lost) {
+      } else if (raise_->verdict() == Verdict::lost) {
         verdict_ = Verdict::lost;
       }
       return;

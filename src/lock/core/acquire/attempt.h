@@ -1,6 +1,7 @@
 // One attempt to take a free lock. It asks every node once and collects the votes. After each vote,
 // check_grant() (grant.h) decides whether the lock is won. The attempt is lost as soon as a majority is out
-// of reach, or when its votes expire. It does not retry; acquisition.h does.
+// of reach, or at its deadline. Nodes that are merely late stall it (stall.h). It does not start over under
+// a new token; acquisition.h does.
 //
 // An attempt with a fencing token (fencing.h) also needs a majority of nodes that have stored this token.
 // Usually the first replies already prove that. If they do not, the client sends a *second round* of
@@ -10,10 +11,12 @@
 // docs/internals/protocol.md has the rules, such as S2.
 #pragma once
 
+#include <optional>
+
 #include "lock/core/base/indirect.h"
 #include "lock/core/messages/action.h"
 #include "lock/core/vote/fencing.h"
-#include "lock/core/vote/validity.h"
+#include "lock/core/vote/stall.h"
 #include "lock/core/vote/votes.h"
 
 namespace redlock::core {
@@ -40,10 +43,18 @@ class Attempt {
   void on_reply(Node node, Round round, const Reply& reply, Instant now, Actions& out);
   // Ends the attempt as lost once its deadline has passed.
   void on_wake(Instant now);
+  // Call this at repeat_at(). `nodes` must not have the key, or they would refuse it as another client's.
+  void ask_again(NodeSet nodes, Instant now, Actions& out);
 
   [[nodiscard]] Verdict verdict() const { return verdict_; }
-  // When the votes of this attempt expire. A grant that arrives later is useless.
+  // When the votes of this attempt expire, or when a stalled attempt stops waiting.
   [[nodiscard]] Instant deadline() const;
+  [[nodiscard]] bool is_stalled() const {
+    return verdict_ == Verdict::pending && last_votes().tally().verdict() == Verdict::lost;
+  }
+  [[nodiscard]] std::optional<Instant> repeat_at() const {
+    return is_stalled() && !raising() ? std::optional(t0() + repeat_after_) : std::nullopt;
+  }
   [[nodiscard]] Instant valid_until() const { return valid_until_; }  // only if won
   [[nodiscard]] Fencing fencing() const { return fencing_; }  // only if won, and a fencing token was proposed
   [[nodiscard]] Share share() const { return share_; }        // only if won
@@ -68,6 +79,7 @@ class Attempt {
     votes_.visit(v);
     v(verdict_);
     v(too_late_);
+    if (repeat_at()) v(repeat_after_);
     if (verdict_ == Verdict::won) v(valid_until_);
     if (verdict_ == Verdict::won) v(share_);
     if (!fenced()) return;
@@ -81,6 +93,8 @@ class Attempt {
  private:
   [[nodiscard]] bool fenced() const { return setup_.fencing != kNoFencing; }
   [[nodiscard]] bool raising() const { return static_cast<bool>(raise_); }
+  [[nodiscard]] Request request() const;
+  [[nodiscard]] bool awaits_late_nodes() const;
   void record_vote(Node node, Reply reply, Instant now);
   void record_raise(Node node, Reply reply, Instant now);
   void confirm(NodeSet stored, Instant now);
@@ -97,6 +111,7 @@ class Attempt {
   bool permits_split_ = false;
   Share share_ = Share::whole;
   Instant valid_until_;
+  Micros repeat_after_ = kFirstRetry;
   Counters counters_;
   Indirect<Votes> raise_;  // the votes of the second round, if there is one
   Fencing fencing_ = kNoFencing;

@@ -35,6 +35,10 @@ void Voters::expire(Node node) {
   if (std::exchange(copies_[static_cast<std::size_t>(index(node))].fresh, false)) count_fresh();
 }
 
+void Voters::set_outdated(NodeSet nodes) {
+  if (std::exchange(outdated_, nodes) != nodes) count_fresh();
+}
+
 void Voters::forget(Node node) {
   copies_[static_cast<std::size_t>(index(node))] = {};
   count_fresh();

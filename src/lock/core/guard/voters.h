@@ -43,8 +43,11 @@ class Voters {
   // Call this with the answer to a write.
   void written(Node node, const std::string& text) { read(node, at(node).server, text, at(node).writable); }
 
-  // Marks the node's copy as expired: it was read so long ago that it may have changed.
+  // Marks the node's copy as expired until it is read again.
   void expire(Node node);
+  // Says which copies were read too long ago for the decision at hand. They count as expired until the next
+  // call.
+  void set_outdated(NodeSet nodes);
   // Forgets what was read at this address, because it has turned out to lead to another node's server.
   void forget(Node node);
 
@@ -53,7 +56,7 @@ class Voters {
   [[nodiscard]] bool undecided() const { return undecided_; }
   // The nodes whose copies have not expired.
   [[nodiscard]] NodeSet fresh() const {
-    return where([](const Copy& copy) { return copy.fresh; });
+    return where([](const Copy& copy) { return copy.fresh; }) - outdated_;
   }
   // The nodes of this client that are not on the list. Their votes do not count.
   [[nodiscard]] NodeSet unlisted() const { return unlisted_; }
@@ -109,6 +112,7 @@ class Voters {
   std::array<Copy, kMaxNodes> copies_;
   std::optional<VoterList> list_;
   NodeSet unlisted_;
+  NodeSet outdated_;
   bool undecided_ = false;
   bool had_another_list_ = false;
   std::optional<std::uint64_t> established_;  // the id of the list that was last seen on a majority

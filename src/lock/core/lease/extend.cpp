@@ -1,6 +1,8 @@
 // Extends a lease by one request to every node, a *round*. It is specified in docs/internals/protocol.md:
-// "Hold", extend; rules S2 and S3.
+// "Hold", extend; rules S2, S3 and L9.
 #include "lock/core/lease/extend.h"
+
+#include <algorithm>
 
 namespace redlock::core {
 
@@ -11,6 +13,7 @@ Extend::Extend(int nodes, Token token, Millis ttl, std::optional<Instant> old_en
   ExtendRequest request{token, ttl, old_end.has_value(), kept.fencing};
   if (kept.fencing != kNoFencing) request.max_ttl = kept.max_ttl;
   request.share = kept.share;
+  request_ = request;
   out.push_back(send_action(NodeSet::first(nodes), round, request, ttl));
 }
 
@@ -18,7 +21,9 @@ bool Extend::too_late(Instant now) const {
   return (old_end_ && passed(*old_end_, now)) || passed(vote_end(votes_.t0(), ttl_), now);
 }
 
+// A client that knows only the token stops waiting for late nodes while there is still time to try again.
 Instant Extend::deadline(Instant now) const {
+  if (!old_end_ && is_stalled()) return t0() + Micros{ttl_} / 2;
   const Instant own = vote_end(votes_.t0(), ttl_);
   return old_end_ ? sooner(*old_end_, own, now) : own;
 }
@@ -29,25 +34,41 @@ void Extend::on_reply(Node node, Round round, const Reply& reply, Instant now) {
   if (outcome_ == Outcome::extended || outcome_ == Outcome::lost) return;
   const bool grant = reply.kind == ReplyKind::granted && reply.counted;
   if (grant && too_late(now)) return;
+  asked_again_.remove(node);
   votes_.record(node, reply, grant, now);
   decide(now);
 }
 
 void Extend::on_wake(Instant now) {
-  if (outcome_ == Outcome::pending && too_late(now)) {
-    too_late_ = true;
+  if (outcome_ == Outcome::pending && passed(deadline(now), now)) {
+    too_late_ = !is_stalled();
     outcome_ = Outcome::unknown;
   }
 }
 
-std::optional<Instant> Extend::give_up_at() const {
-  const Tally& tally = votes_.tally();
-  if (outcome_ != Outcome::pending || (tally.unknown() | tally.refused()).empty()) return std::nullopt;
-  return votes_.t0() + longest_node_timeout(ttl_);
+NodeSet Extend::failed() const {
+  return (votes_.tally().unknown() | votes_.tally().refused()) - votes_.with(Cause::timed_out) - asked_again_;
 }
 
-void Extend::give_up_if_due(Instant now) {
-  if (const auto at = give_up_at(); at && passed(*at, now)) outcome_ = Outcome::unknown;
+// Requests to a node that is being connected for the first time have no node timeout. So a round that has
+// taken the longest such timeout repeats its request, too.
+std::optional<Instant> Extend::repeat_at() const {
+  if (is_stalled()) return t0() + repeat_after_;
+  if (outcome_ != Outcome::pending || failed().empty()) return std::nullopt;
+  return t0() + std::max(repeat_after_, longest_node_timeout(ttl_));
+}
+
+Instant Extend::next_wake(Instant now) const {
+  return sooner(deadline(now), repeat_at().value_or(deadline(now)), now);
+}
+
+NodeSet Extend::ask_again(Instant now, Actions& out) {
+  if (const auto at = repeat_at(); !at || !passed(*at, now)) return {};
+  repeat_after_ = next_repeat(elapsed(t0(), now), ttl_);
+  const NodeSet nodes = failed();
+  asked_again_ = asked_again_ | nodes;
+  if (!nodes.empty()) out.push_back(send_action(nodes, round(), request_, ttl_));
+  return nodes;
 }
 
 // True if other tokens have the key on so many nodes that ours can no longer get a majority. Counts `more`
@@ -65,6 +86,7 @@ void Extend::decide(Instant now) {
     case Verdict::pending:
       return;
     case Verdict::lost:
+      if (votes_.may_win_with(votes_.late() | votes_.with(Cause::disconnected))) return;
       // This round can no longer get a majority. A client that adopts a lease must also learn whether the
       // lease is over. The nodes that have not answered yet may show that, so wait for them.
       if (!old_end_ && !taken() && taken(tally.pending().count())) return;

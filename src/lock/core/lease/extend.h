@@ -1,13 +1,14 @@
 // Extends a lease by a *round*: one request to every node. It succeeds if a majority grants it before the
 // current lease ends. The new end is the later of the current end and the end of this round's votes. So an
 // extension never shortens a lease, and never revives an expired one (rule S3 in docs/internals/protocol.md).
-// If too few nodes answer, the lease is not lost: the holder may try again while the lease is valid.
+// Nodes that are late, or whose connection has just broken, only stall the round (stall.h). If too many nodes
+// fail, the lease is not lost either: the holder may try again while the lease is valid.
 #pragma once
 
 #include <optional>
 
 #include "lock/core/messages/action.h"
-#include "lock/core/vote/validity.h"
+#include "lock/core/vote/stall.h"
 #include "lock/core/vote/votes.h"
 
 namespace redlock::core {
@@ -38,16 +39,16 @@ class Extend {
   // Sets the outcome `unknown` once the votes of this round, or the lease itself, have expired. HeldLease
   // notices by itself that the lease is over.
   void on_wake(Instant now);
-  // Sets the outcome `unknown` if the time of give_up_at() has come.
-  void give_up_if_due(Instant now);
+  // Call this after on_wake(). If a repeat is due, asks the failed nodes again, and returns them.
+  NodeSet ask_again(Instant now, Actions& out);
 
   [[nodiscard]] Outcome outcome() const { return outcome_; }
   [[nodiscard]] Instant deadline(Instant now) const;
-  // When the holder should stop waiting for this round and begin a new one, which asks the failed nodes
-  // again. Without this limit the round could be pending until the lease is over, because requests to a node
-  // that is being connected for the first time have no node timeout. None if no node has failed, since a new
-  // round would wait for the same nodes.
-  [[nodiscard]] std::optional<Instant> give_up_at() const;
+  // The deadline, or the next repeat if that is earlier.
+  [[nodiscard]] Instant next_wake(Instant now) const;
+  [[nodiscard]] bool is_stalled() const {
+    return outcome_ == Outcome::pending && votes_.tally().verdict() == Verdict::lost;
+  }
   [[nodiscard]] Instant valid_until() const { return valid_until_; }  // only if extended
   [[nodiscard]] ErrorCode reason() const;                             // only if unknown or lost
   // The share of the lock that the token has. Only if extended.
@@ -62,6 +63,8 @@ class Extend {
     votes_.visit(v);
     v(ttl_);
     v(outcome_);
+    if (repeat_at()) v(repeat_after_);
+    if (!asked_again_.empty()) v(asked_again_);
     if (share_ != Share::whole) v(share_);
     if (old_end_) v(*old_end_);
     if (outcome_ == Outcome::extended) v(valid_until_);
@@ -71,6 +74,8 @@ class Extend {
 
  private:
   void decide(Instant now);
+  [[nodiscard]] NodeSet failed() const;
+  [[nodiscard]] std::optional<Instant> repeat_at() const;
   [[nodiscard]] bool taken(int more = 0) const;
   [[nodiscard]] bool too_late(Instant now) const;
 
@@ -80,6 +85,9 @@ class Extend {
   Votes votes_;
   Outcome outcome_ = Outcome::pending;
   bool too_late_ = false;
+  NodeSet asked_again_;  // they have not answered the repeated request yet
+  Micros repeat_after_ = kFirstRetry;
+  ExtendRequest request_;
   Instant valid_until_;
 };
 

@@ -1,5 +1,5 @@
 // Extends, ends and releases a lease. It is specified in docs/internals/protocol.md: "Hold"; rules S2, S3,
-// S8, S12, S14 and L4.
+// S8, S12, S14, L4 and L9.
 #include "lock/core/lease/held_lease.h"
 
 #include <algorithm>
@@ -8,15 +8,6 @@
 #include "lock/core/vote/grant.h"
 
 namespace redlock::core {
-namespace {
-
-// The pause after an extension that too few nodes answered. It is short, so that the client soon tries again.
-// With an even shorter pause, nodes that hang would get hundreds of requests.
-Micros retry_after(Millis ttl) {
-  return std::clamp(Micros{ttl} / 20, Micros{5000}, Micros{500000});
-}
-
-}  // namespace
 
 HeldLease::HeldLease(const SessionSetup& setup, Claim claim, const LeaseTerm& term, const Votes& votes,
                      const Extend& extension, Instant now, const LiveVotes& live_votes)
@@ -133,7 +124,7 @@ void HeldLease::on_reply(const Event& event, Instant now, Actions& out) {
   if (event.round <= claim_.first) return;
   const Extend::Outcome before = extension_.outcome();
   extension_.on_reply(event.node, event.round, reply, now);
-  // An extension has no result if too few nodes answer in time. Late replies may still decide it, which
+  // An extension has no result if too many nodes fail. Late replies may still decide it, which
   // spares the nodes another request.
   if (extension_.outcome() != before) after_extension(now, out);
 }
@@ -141,14 +132,17 @@ void HeldLease::on_reply(const Event& event, Instant now, Actions& out) {
 void HeldLease::on_wake(Instant now, Actions& out) {
   if (is_extending()) {
     extension_.on_wake(now);
-    extension_.give_up_if_due(now);
+    claim_.sent_again(extension_.ask_again(now, out), extension_.ttl(), now);
     after_extension(now, out);
   }
+  if (caller_waits() && passed(answer_by_, now)) dismiss_caller(extension_.reason(), out);
   if (state_ == State::holding && watches() && passed(term_.extend_at, now))
     begin_extension(setup_.ttl, State::renewing, now, out);
 }
 
+// The caller learns of slow nodes while it can still finish its work. Their replies extend the lease anyway.
 void HeldLease::on_extend(Millis ttl, Instant now, Actions& out) {
+  answer_by_ = now + Micros{std::max(ttl, setup_.ttl)} / 2;
   if (state_ == State::holding) return begin_extension(ttl, State::extending, now, out);
   REDLOCK_ASSERT(state_ == State::renewing && !waiting_extension_);
   waiting_extension_ = ttl;
@@ -189,6 +183,12 @@ void HeldLease::after_extension(Instant now, Actions& out) {
     begin_extension(*ttl, State::extending, now, out);
 }
 
+void HeldLease::dismiss_caller(ErrorCode why, Actions& out) {
+  out.push_back({.kind = ActionKind::extend_failed, .error = why});
+  waiting_extension_.reset();
+  state_ = State::renewing;
+}
+
 void HeldLease::lose(Actions& out) {
   end(out);
   out.push_back({.kind = ActionKind::lost, .error = ErrorCode::lost});
@@ -209,9 +209,7 @@ bool HeldLease::must_keep(Instant now) const {
 // Ends the lease, and with it any extension in progress. The keys are removed next, so no extension may
 // prolong them.
 void HeldLease::end(Actions& out) {
-  if (state_ == State::extending || waiting_extension_)
-    out.push_back({.kind = ActionKind::extend_failed, .error = ErrorCode::lost});
-  waiting_extension_.reset();
+  if (caller_waits()) dismiss_caller(ErrorCode::lost, out);
   state_ = State::ended;
 }
 
@@ -237,8 +235,9 @@ Micros HeldLease::suspended(Instant now) const {
 
 std::optional<Instant> HeldLease::deadline(Instant now) const {
   if (state_ == State::ended) return std::nullopt;
-  const Instant end = term_.valid_until - kSignalMargin;
-  if (is_extending()) return sooner(end, extension_.give_up_at().value_or(extension_.deadline(now)), now);
+  Instant end = term_.valid_until - kSignalMargin;
+  if (caller_waits()) end = sooner(end, answer_by_, now);
+  if (is_extending()) return sooner(end, extension_.next_wake(now), now);
   return watches() ? sooner(end, term_.extend_at, now) : end;
 }
 

@@ -7,7 +7,8 @@
 //   holding             | extend                         | extending  | begin_extension, for the caller
 //   renewing            | extend                         | renewing   | on_extend: begins it afterwards
 //   renewing, extending | a majority has extended it     | holding    | after_extension: moves the end
-//   renewing, extending | too few nodes answer           | holding    | after_extension: soon tries again
+//   renewing, extending | too many nodes fail            | holding    | after_extension: soon tries again
+//   renewing, extending | the caller has waited too long | renewing   | dismiss_caller: the round goes on
 //   any                 | others have too many keys      | ended      | lose: has the keys removed
 //   any                 | validity is nearly over        | ended      | lose, whatever event came
 //   any                 | invalidate (session_input.h)   | ended      | lose
@@ -88,6 +89,7 @@ class HeldLease {
     if (setup_.watchdog) live_votes_.visit(v);
     cohort_.visit(v);
     if (waiting_extension_) v(*waiting_extension_);
+    if (caller_waits()) v(answer_by_);
     if (extension_.round() > claim_.first) extension_.visit(v);
   }
   friend bool operator==(const HeldLease&, const HeldLease&) = default;
@@ -100,6 +102,7 @@ class HeldLease {
   void on_extend(Millis ttl, Instant now, Actions& out);
   void begin_extension(Millis ttl, State state, Instant now, Actions& out);
   void after_extension(Instant now, Actions& out);
+  void dismiss_caller(ErrorCode why, Actions& out);
   void lose(Actions& out);
   void release(Instant now, Actions& out);
   void end(Actions& out);
@@ -107,6 +110,7 @@ class HeldLease {
   [[nodiscard]] bool is_fresh_for(const SessionSetup& next, Instant now) const;
   [[nodiscard]] bool is_over(Instant now) const;
   [[nodiscard]] bool is_extending() const { return state_ == State::renewing || state_ == State::extending; }
+  [[nodiscard]] bool caller_waits() const { return state_ == State::extending || waiting_extension_; }
   [[nodiscard]] bool watches() const;
 
   SessionSetup setup_;
@@ -118,6 +122,7 @@ class HeldLease {
   LiveVotes live_votes_;
   // The ttl of the caller's extension, while it waits until the watchdog's extension has finished.
   std::optional<Millis> waiting_extension_;
+  Instant answer_by_;   // for the caller's extension
   Instant keep_until_;  // the end of min_hold, if that is set
   Cohort cohort_;
 };

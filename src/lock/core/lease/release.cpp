@@ -156,7 +156,7 @@ void Release::on_wake(Instant now, Actions& out) {
 // Decides the result of the release. If a majority has answered, no majority can still have the key, so the
 // lock is free. The answers also show whether the lease still had a key.
 void Release::decide(bool timed_out, Actions& out) {
-  const Verdict verdict = votes_.tally().verdict();
+  const Verdict verdict = votes_.verdict();
   if (verdict == Verdict::pending && !timed_out) return;
   decided_ = true;
   Action action{.kind = ActionKind::released};

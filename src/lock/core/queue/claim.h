@@ -37,6 +37,9 @@ struct Claim {
 
   // Records that a request went to all nodes and may leave a key there for `ttl`.
   void sent(int nodes, Millis ttl, Instant now) { write_set.sent(NodeSet::first(nodes), ttl, now); }
+  void sent_again(NodeSet nodes, Millis ttl, Instant now) {
+    if (!nodes.empty()) write_set.sent_again(nodes, ttl, now);
+  }
   void answered(Node node, Round round, const Reply& reply);
   // Adds the action that removes the token's keys. `hand_over` says whether the next client in the queue gets
   // the lock. `ttl` is the ttl of the lease. If a node does not confirm the removal, the client repeats it

@@ -29,7 +29,7 @@ class CounterRaise {
     votes_.record(node, reply, confirmed, now);
   }
 
-  [[nodiscard]] Verdict verdict() const { return votes_.tally().verdict(); }
+  [[nodiscard]] Verdict verdict() const { return votes_.verdict(); }
   [[nodiscard]] ErrorCode reason() const { return votes_.reason(); }  // only if lost
   [[nodiscard]] Round round() const { return votes_.round(); }
 

@@ -1,7 +1,6 @@
-// Computes the smoothed round trip time of one node, and from it the node timeout: how long the client waits
-// for a reply. The timeout must be long enough that a slow network does not look like a dead node, and short
-// enough that a dead node costs little time. The smoothing follows RFC 6298 without the variance term.
-// Instead, the timeout is four round trips, and a vote that arrives after it still counts.
+// Computes the smoothed round trip time of one node, and from it the node timeout: when a reply is late. A
+// round that a majority has answered then ends without that node; any other keeps waiting (stall.h). The
+// smoothing follows RFC 6298 without the variance term. Instead, the timeout is four round trips.
 #pragma once
 
 #include <algorithm>

@@ -35,10 +35,17 @@ Votes Votes::again(NodeSet nodes, Round round) const {
   return second;
 }
 
-int Votes::count(Cause cause) const {
-  int n = 0;
-  (tally_.refused() | tally_.unknown()).each([&](Node node) { n += answer(node).cause == cause ? 1 : 0; });
-  return n;
+NodeSet Votes::with(Cause cause) const {
+  return (tally_.refused() | tally_.unknown()).where([&](Node node) { return causes_[at(node)] == cause; });
+}
+
+NodeSet Votes::late() const {
+  return with(Cause::timed_out) | with(Cause::connecting) | with(Cause::backlog);
+}
+
+Verdict Votes::verdict() const {
+  const Verdict verdict = tally_.verdict();
+  return verdict == Verdict::lost && may_win_with(with(Cause::timed_out)) ? Verdict::pending : verdict;
 }
 
 Millis Votes::time_left() const {

@@ -42,8 +42,17 @@ class Votes {
   // other nodes keep their answers.
   [[nodiscard]] Votes again(NodeSet nodes, Round round) const;
 
-  // The number of nodes that answered with this cause.
-  [[nodiscard]] int count(Cause cause) const;
+  // The nodes that answered with this cause.
+  [[nodiscard]] NodeSet with(Cause cause) const;
+  [[nodiscard]] int count(Cause cause) const { return with(cause).count(); }
+  // The nodes that have not answered in time, but are not known to be unavailable either.
+  [[nodiscard]] NodeSet late() const;
+  // Whether a majority is possible if the nodes in `more` and all pending ones grant the request.
+  [[nodiscard]] bool may_win_with(NodeSet more) const {
+    return (tally_.granted() | tally_.pending() | more).count() >= tally_.quorum();
+  }
+  // The tally's verdict, except that nodes that have only timed out keep the round pending.
+  [[nodiscard]] Verdict verdict() const;
   // The shortest remaining TTL of another client's key, among the nodes that refused. kNoTimeLeft if none
   // reported it.
   [[nodiscard]] Millis time_left() const;

@@ -1,6 +1,7 @@
 // The result of commands that a caller has encoded itself, for instance for administration.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -17,5 +18,8 @@ struct RawAnswer {
   std::vector<redis::Value> values;
   core::Micros elapsed{0};
 };
+
+// Whether a caller that was told of a timeout also gets the final answer.
+enum class LateAnswer : std::uint8_t { dropped, delivered };
 
 }  // namespace redlock::net

@@ -19,15 +19,24 @@ class Reconnect {
   // connections and closes them at once would cause a busy loop.
   static constexpr core::Millis kStableAfter{1000};
 
-  // Returns how long the next handshake may take, once the server has accepted the connection. No call waits
-  // for it. After a failure of the network, the server may be busy for seconds with the TLS handshakes of
+  // Returns how long the next attempt may take to reach the server. After timeouts, the limit cycles through
+  // one, two and four times the usual one. Long attempts get through a slow network. Short ones notice sooner
+  // that an outage is over, because the kernel retransmits at growing intervals.
+  [[nodiscard]] core::Millis connect_timeout(core::Millis usual) const { return usual * (1 << timeouts_); }
+  void timed_out() { timeouts_ = (timeouts_ + 1) % 3; }
+
+  // Returns how long the next handshake may take, once the server has accepted the connection.
+  // After a failure of the network, the server may be busy for seconds with the TLS handshakes of
   // many clients. To give up and to begin again would only add to that.
   [[nodiscard]] core::Millis handshake_timeout(core::Millis usual) const {
     return usual * (unanswered_ ? 8 : 4);
   }
   // Call this if a server accepted the connection, but did not answer the handshake in time.
   void handshake_unanswered() { unanswered_ = true; }
-  void connected() { unanswered_ = false; }
+  void connected() {
+    unanswered_ = false;
+    timeouts_ = 0;
+  }
 
   // Returns the shorter wait that applies if a call needs the node: half a second at most. So after a network
   // failure, clients with waiting calls reconnect first.
@@ -55,6 +64,7 @@ class Reconnect {
   }
 
   int failures_ = 0;
+  int timeouts_ = 0;
   bool unanswered_ = false;  // the last handshake got no answer in time
 };
 

@@ -82,11 +82,12 @@ void Connection::send(const client::RequestTag& tag, const core::Request& reques
   if (state_ == State::up) shared_.iteration_end->request();
 }
 
-void Connection::raw(std::string_view resp, int replies, Micros timeout,
-                     std::function<void(RawAnswer)> done) {
+void Connection::raw(std::string_view resp, int replies, Micros timeout, std::function<void(RawAnswer)> done,
+                     LateAnswer late) {
   if (state_ == State::closed) return;
-  auto call = std::make_unique<RawCall>(RawCall{{}, std::move(done)});
-  if (!keeps_requests()) return answer_later({{}, down_reply_, down_text_, std::move(call)});
+  auto call = std::make_unique<RawCall>(RawCall{{}, std::move(done), late});
+  const Reply down = down_reply_.cause == Cause::connecting ? unknown(Cause::not_connected) : down_reply_;
+  if (!keeps_requests()) return answer_later({{}, down, down_text_, std::move(call)});
   if (!pipeline_.has_room_for_raw()) return answer_later({{}, unknown(Cause::backlog), {}, std::move(call)});
   pipeline_.push_raw(resp, replies, timeout, std::move(call));
   if (state_ == State::up) shared_.iteration_end->request();
@@ -215,8 +216,9 @@ std::string Connection::delay() const {
 void Connection::connect(std::optional<Failure> failure) {
   if (failure) return go_down(std::move(*failure));
   state_ = State::connecting;
-  // Calls wait for the first attempt, so it keeps the connect timeout. Later handshakes may take longer.
-  stream_.open(locator_.address(), os::transport_clock() + shared_.connect_timeout,
+  // Administration waits only for the first attempt, so it keeps the connect timeout.
+  stream_.open(locator_.address(),
+               os::transport_clock() + reconnect_.connect_timeout(shared_.connect_timeout),
                tried_ ? reconnect_.handshake_timeout(shared_.connect_timeout) : core::Millis{0});
 }
 
@@ -304,6 +306,7 @@ void Connection::on_stream_error(const StreamError& error) {
   const auto fail = [&](const char* step, const std::string& why) {
     go_down({unknown(error.cause), why, step + why});
   };
+  if (error.cause == Cause::connecting) reconnect_.timed_out();
   if (error.kind == Kind::unreachable) return fail("cannot connect: ", error.text);
   if (error.kind == Kind::tls_setup) return fail("TLS: ", error.text);
   if (error.kind == Kind::timeout || error.kind == Kind::tls_timeout) {
@@ -357,14 +360,16 @@ void Connection::go_down(Failure failure) {
   write_failed_.reset();
   up_event_due_ = false;
 
-  Reply when_not_sent = was_up ? unknown(Cause::not_connected) : failure.reply;
+  // The end of a connection does not show that its node is unavailable; the next attempt will.
+  if (was_up && failure.reply.cause == Cause::not_connected) failure.reply.cause = Cause::connecting;
+  const bool is_refused = was_up && failure.reply.cause != Cause::connecting;
+  Reply when_not_sent = is_refused ? unknown(Cause::not_connected) : failure.reply;
   when_not_sent.nothing_sent = true;
   const auto front = failure.protocol_error ? std::optional(unknown(Cause::protocol)) : std::nullopt;
   pipeline_.fail_all(unknown(Cause::disconnected), when_not_sent, front, failure.text, answers_);
   shared_.iteration_end->request();
   down_reply_ = failure.reply;
   down_reply_.nothing_sent = true;
-  if (down_reply_.cause == Cause::connecting) down_reply_.cause = Cause::not_connected;
   down_text_ = std::move(failure.text);
 
   const bool lost = was_up && !failure.protocol_error;

@@ -67,7 +67,8 @@ class Connection {
   }
   void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
             core::Micros timeout_cap);
-  void raw(std::string_view resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done);
+  void raw(std::string_view resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done,
+           LateAnswer late = LateAnswer::dropped);
   // Call this when a verification is sent by raw(), so that the next checks need not repeat it.
   void verified_at(core::Instant sent) { pipeline_.verified_at(sent); }
   // Call this when the server reports that it is a replica. If Sentinels name the master, the client then

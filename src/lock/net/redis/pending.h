@@ -19,7 +19,8 @@ namespace redlock::net {
 
 struct RawCall {
   RawAnswer answer;
-  std::function<void(RawAnswer)> done;  // empty after it was called
+  std::function<void(RawAnswer)> done;  // empty after its last call
+  LateAnswer late = LateAnswer::dropped;
 };
 
 struct Pending {

@@ -237,7 +237,8 @@ void Pipeline::expire(Micros now) {
     if (pending.kind == Pending::Kind::check) {
       expire_votes();
     } else if (pending.kind == Pending::Kind::raw) {
-      auto done = std::exchange(pending.raw->done, nullptr);
+      const auto done = pending.raw->done;
+      if (pending.raw->late == LateAnswer::dropped) pending.raw->done = nullptr;
       done({Cause::timed_out, {}, {}, now - pending.sent});
     } else {
       // Copy the tag. The callback may add a request, and `pending` may then refer to freed memory.

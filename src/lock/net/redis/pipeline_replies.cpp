@@ -127,7 +127,7 @@ void Pipeline::finish_raw(Micros now) {
   call->answer.values.assign(std::make_move_iterator(values_.begin()),
                              std::make_move_iterator(values_.begin() + static_cast<std::ptrdiff_t>(have_)));
   pop();
-  // If the request has timed out, `done` is empty, since expire() has already called it.
+  // If the request has timed out, `done` may be empty, since expire() has already called it.
   if (const auto done = std::exchange(call->done, nullptr)) done(std::move(call->answer));
 }
 

@@ -146,19 +146,20 @@ void RedisNode::send(const client::RequestTag& tag, const core::Request& request
 void RedisNode::verify() {
   const core::Instant sent = os::read_clocks();
   if (!receipt_) connection_.verified_at(sent);
-  raw(redis::verification_commands(tag()), redis::kVerificationReplies, core::Guard::kVerifyEvery,
-      [this, sent](const RawAnswer& answer) {
-        auto found =
-            answer.cause == Cause::none ? redis::read_verification(answer.values.data()) : std::nullopt;
-        if (!found) {
-          connection_.verified_at({});
-          return client().on_verified(node_, nullptr);
-        }
-        if (found->reading.failed == Cause::none && !found->reading.master) connection_.on_replica();
-        found->reading.sent = sent;
-        found->reading.received = os::read_clocks();
-        on_verified(*found);
-      });
+  const auto done = [this, sent](const RawAnswer& answer) {
+    auto found = answer.cause == Cause::none ? redis::read_verification(answer.values.data()) : std::nullopt;
+    if (!found) {
+      connection_.verified_at({});
+      return client().on_verified(node_, nullptr);
+    }
+    if (found->reading.failed == Cause::none && !found->reading.master) connection_.on_replica();
+    found->reading.sent = sent;
+    found->reading.received = os::read_clocks();
+    on_verified(*found);
+  };
+  // The checks that are sent meanwhile rely on this answer, so it is needed even if it is late.
+  connection_.raw(redis::verification_commands(tag()), redis::kVerificationReplies, core::Guard::kVerifyEvery,
+                  done, LateAnswer::delivered);
 }
 
 void RedisNode::read_clock() {

@@ -279,6 +279,20 @@ TEST_F(NodeGuardVotes, OneNodeThatGainsTimeEndsLeasesButIsNoReasonToBlameTheClie
   for (const std::string& line : logged) EXPECT_FALSE(mentions(line, {"slower"}));
 }
 
+TEST_F(NodeGuardVotes, AListCountsByItsAgeWhenTheVoteWasRequested) {  // S11
+  connect();
+  const core::Instant read = host.time;
+  host.time = read + 2s + 1us;
+  verify(kA);
+  EXPECT_TRUE(guard->must_wait(vote(kA)));
+  EXPECT_EQ(guard->lists_as_of(), host.time);
+  host.time = read + 5s;
+  guard->age_lists(read + 2s);
+  EXPECT_FALSE(guard->undecided());
+  guard->age_lists(read + 2s + 1us);
+  EXPECT_TRUE(guard->lacks_lists());
+}
+
 TEST_F(NodeGuardVotes, AnErrorSaysWhyAVoteDoesNotCount) {
   store(abx);
   connect();

@@ -32,10 +32,12 @@ TEST(Attempt, AsksEveryNodeAtOnce) {
 
 // The answers so far, and the verdict that must follow from them. Counted without the code under test.
 struct Known {
-  int grants = 0, refusals = 0, unknown = 0, waiting_late = 0, fresh = 0;
+  int grants = 0, refusals = 0, unknown = 0, late = 0, held = 0;
   [[nodiscard]] Verdict verdict(int n) const {
     const int q = n / 2 + 1;
-    return grants >= q ? Verdict::won : refusals + unknown >= n - q + 1 ? Verdict::lost : Verdict::pending;
+    if (grants >= q) return Verdict::won;
+    const bool awaits_majority = late > 0 && grants + held < q && n - (refusals + unknown - held - late) >= q;
+    return refusals + unknown >= n - q + 1 && !awaits_majority ? Verdict::lost : Verdict::pending;
   }
 };
 
@@ -64,6 +66,8 @@ class EveryOrder {
         }
         auto waiting = late;
         if (reply == test::timed_out()) waiting.push_back(next);
+        then.late = static_cast<int>(waiting.size());
+        if (reply.kind == ReplyKind::held) ++then.held;
         go(machine, next, reply, then, next + 1, std::move(waiting), time);
       }
     }
@@ -75,6 +79,8 @@ class EveryOrder {
         if (reply.kind != ReplyKind::unknown) --then.unknown;
         if (reply.kind == ReplyKind::granted) ++then.grants;
         if (reply.kind == ReplyKind::held) ++then.refusals;
+        if (reply.kind == ReplyKind::held) ++then.held;
+        --then.late;
         go(machine, node, reply, then, next, late, time);
       }
     }
@@ -119,6 +125,23 @@ TEST(Attempt, DecidesAsEarlyAsTheVotesAllowInEveryOrder) {
     EXPECT_GT(orders.decisions(), 5) << n;
     EXPECT_GT(orders.decisions(), n == 5 ? 1000 : 0);
   }
+}
+
+TEST(Attempt, AStalledAttemptRepeatsItsRequestUnderTheSameRound) {  // L10
+  Actions out;
+  Attempt stalled = attempt(3, 10s, out);
+  const Request request = out.front().request;
+  out.clear();
+  stalled.on_reply(node_at(0), kAttemptRound, test::not_connected(), at(1ms), out);
+  EXPECT_EQ(stalled.repeat_at(), std::nullopt);
+  stalled.on_reply(node_at(1), kAttemptRound, test::timed_out(), at(2ms), out);
+  EXPECT_EQ(stalled.repeat_at(), at(5ms));
+  stalled.ask_again({}, at(40ms), out);
+  EXPECT_EQ(stalled.repeat_at(), at(50ms));
+  stalled.ask_again(NodeSet::of(node_at(0)), at(4s), out);
+  EXPECT_EQ(stalled.repeat_at(), at(4500ms));
+  EXPECT_EQ(out, Actions{send_action(NodeSet::of(node_at(0)), kAttemptRound, request, 10s)});
+  EXPECT_EQ(stalled.deadline(), at(7500ms));
 }
 
 TEST(Attempt, AHungNodeDelaysNothing) {  // L1

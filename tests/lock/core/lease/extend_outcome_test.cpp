@@ -29,23 +29,52 @@ TEST_F(ExtendOutcome, TheRequestHasNoMaxTtlWithoutAFencingToken) {
   EXPECT_EQ(out, Actions{send_action(nodes({0, 1, 2}), Round{1}, ExtendRequest{token(1), 10s, true}, 10s)});
 }
 
-TEST_F(ExtendOutcome, OnlyAPendingRoundWithAFailureIsGivenUp) {
-  EXPECT_EQ(after({granted()}).give_up_at(), std::nullopt);
-  EXPECT_EQ(after({failed(), granted(), granted()}).give_up_at(), std::nullopt);
-  for (const Reply& failure : {held(), timed_out()}) {
+TEST_F(ExtendOutcome, AFailedNodeIsAskedAgainAfterAQuarterOfTheTtl) {
+  EXPECT_EQ(after({granted()}).next_wake(at(1ms)), at(5s));
+  EXPECT_EQ(after({timed_out()}).next_wake(at(1ms)), at(5s));
+  EXPECT_EQ(after({failed(), granted(), granted()}).next_wake(at(1ms)), at(5s));
+  for (const Reply& failure : {held(), not_connected()}) {
     Extend extend = after({failure});
-    EXPECT_EQ(extend.give_up_at(), at(2500ms));
-    extend.give_up_if_due(at(2500ms - 1us));
-    EXPECT_EQ(extend.outcome(), Outcome::pending);
-    extend.give_up_if_due(at(2500ms));
-    EXPECT_EQ(extend.outcome(), Outcome::unknown);
+    out.clear();
+    EXPECT_EQ(extend.next_wake(at(1ms)), at(2500ms));
+    EXPECT_EQ(extend.ask_again(at(2500ms - 1us), out), NodeSet{});
+    EXPECT_EQ(extend.ask_again(at(2500ms), out), nodes({0}));
+    EXPECT_EQ(out, Actions{send_action(nodes({0}), Round{1}, ExtendRequest{token(1), 10s, true}, 10s)});
+    EXPECT_EQ(extend.next_wake(at(2500ms)), at(5s)) << "one request at a time";
+    extend.on_reply(kA, Round{1}, failure, at(2501ms));
+    EXPECT_EQ(extend.next_wake(at(2501ms)), at(3s));
   }
+}
+
+TEST_F(ExtendOutcome, AStalledRoundAsksAgainSoonAndKeepsItsStart) {  // L9, S2
+  Extend extend = after({timed_out(), disconnected()});
+  ASSERT_TRUE(extend.is_stalled());
+  EXPECT_EQ(extend.next_wake(at(1ms)), at(5ms));
+  EXPECT_EQ(extend.ask_again(at(5ms), out), nodes({1}));
+  out.clear();
+  EXPECT_EQ(extend.next_wake(at(5ms)), at(10ms));
+  EXPECT_EQ(extend.ask_again(at(100ms), out), NodeSet{});
+  EXPECT_EQ(out, Actions{});
+  EXPECT_EQ(extend.next_wake(at(100ms)), at(125ms));
+  for (const Node node : {kA, kB}) extend.on_reply(node, Round{1}, granted(), at(4s));
+  EXPECT_EQ(extend.valid_until(), at(9898ms));
+  EXPECT_FALSE(extend.is_stalled());
+}
+
+TEST_F(ExtendOutcome, AStalledRoundEndsWithTheErrorOfItsNodes) {
+  Extend extend = after({unknown(Cause::connecting), unknown(Cause::backlog)});
+  ASSERT_EQ(extend.outcome(), Outcome::pending);
+  extend.on_wake(at(5s));
+  EXPECT_EQ(extend.reason(), ErrorCode::no_quorum);
+  EXPECT_FALSE(extend.is_stalled());
 }
 
 TEST_F(ExtendOutcome, TheDeadlineIsTheEarlierOfBothEnds) {
   EXPECT_EQ(after({}).deadline(at(0us)), at(5s));
   EXPECT_EQ(after({}, at(20s)).deadline(at(0us)), at(9898ms));
   EXPECT_EQ(after({}, std::nullopt).deadline(at(0us)), at(9898ms));
+  EXPECT_EQ(after({timed_out(), timed_out()}, at(20s)).deadline(at(0us)), at(9898ms));
+  EXPECT_EQ(after({timed_out(), timed_out()}, std::nullopt).deadline(at(0us)), at(5s));
 }
 
 TEST_F(ExtendOutcome, AGrantThatDoesNotCountExtendsNothing) {  // S7

@@ -106,7 +106,7 @@ TEST(Extend, VotesOfOtherRoundsDoNotCount) {  // S3
 
 // How many nodes have given each answer so far. `others` counts the nodes where another token has the key.
 struct Answers {
-  int grants = 0, others = 0, unknown = 0, missing = 0, failed = 0;
+  int grants = 0, others = 0, unknown = 0, missing = 0, failed = 0, late = 0;
 };
 
 // Tries every sequence of answers. Without `knows_end`, the client is adopting a lease and does not know its
@@ -124,7 +124,7 @@ void every_order(const Extend& round, bool knows_end, int n, int next, const Ans
   } else if (no_grant >= blocking && !knows_end && against + n - next >= blocking) {
     ASSERT_EQ(round.outcome(), Extend::Outcome::pending)
         << "those who know only the token want to know if it is over";
-  } else if (no_grant >= blocking) {
+  } else if (no_grant - known.late >= blocking) {
     ASSERT_EQ(round.outcome(), Extend::Outcome::unknown);
     ASSERT_NE(round.reason(), ErrorCode::lost);
     ASSERT_NE(round.reason(), ErrorCode::contended);
@@ -157,6 +157,7 @@ void every_order(const Extend& round, bool knows_end, int n, int next, const Ans
         ++then.unknown;
         break;
     }
+    if (reply == test::timed_out() || reply == test::disconnected()) ++then.late;
     Extend copy = round;
     copy.on_reply(node_at(next), kExtensionRound, reply, at(Micros{1000 * (next + 1)}));
     every_order(copy, knows_end, n, next + 1, then, decisions);
@@ -191,7 +192,7 @@ TEST(Extend, LateGrantsStillExtendTheLeaseUntilItsOldEnd) {
     Extend round = round_of(3, out, at(5s));
     round.on_reply(node_at(0), kExtensionRound, test::timed_out(), at(50ms));
     round.on_reply(node_at(1), kExtensionRound, test::timed_out(), at(50ms));
-    EXPECT_EQ(round.outcome(), Extend::Outcome::unknown);
+    EXPECT_EQ(round.outcome(), Extend::Outcome::pending);
     round.on_reply(node_at(0), kExtensionRound, test::granted(), at(60ms));
     round.on_reply(node_at(1), kExtensionRound, test::granted(), in_time ? at(70ms) : at(5s));
     EXPECT_EQ(round.outcome(), in_time ? Extend::Outcome::extended : Extend::Outcome::unknown);

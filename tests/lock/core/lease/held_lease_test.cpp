@@ -181,7 +181,7 @@ TEST_F(HeldLeaseTest, AnUnansweredExtensionIsRepeatedAfterATwentiethOfTheTtlWith
     setup.ttl = ttl;
     hold();
     wake_at(ttl / 2);
-    for (const Node node : {kA, kB}) EXPECT_EQ(reply(3, node, timed_out()), kNothing);
+    for (const Node node : {kA, kB}) EXPECT_EQ(reply(3, node, not_connected()), kNothing);
     EXPECT_EQ(deadline(), at(ttl / 2 + pause));
     now += 1ms;
     reply(3, kC, timed_out());
@@ -191,7 +191,7 @@ TEST_F(HeldLeaseTest, AnUnansweredExtensionIsRepeatedAfterATwentiethOfTheTtlWith
   }
 }
 
-TEST_F(HeldLeaseTest, AfterAFailureAnExtensionWaitsForAQuarterOfItsTtl) {
+TEST_F(HeldLeaseTest, AfterAFailureAnExtensionAsksAgainAfterAQuarterOfItsTtl) {
   hold();
   wake_at(4s);
   EXPECT_EQ(deadline(), at(kVote - 2ms));
@@ -199,8 +199,23 @@ TEST_F(HeldLeaseTest, AfterAFailureAnExtensionWaitsForAQuarterOfItsTtl) {
   EXPECT_EQ(deadline(), at(6500ms));
   EXPECT_EQ(wake_at(6500ms - 1us), kNothing);
   EXPECT_EQ(lease->state(), HeldLease::State::renewing);
-  EXPECT_EQ(wake_at(6500ms), kNothing);
-  EXPECT_EQ(deadline(), at(7s));
+  EXPECT_EQ(wake_at(6500ms), Lines{"send {0} round=3 extend token=7 ttl=10000ms heal"});
+  EXPECT_EQ(lease->claim().write_set.last_send(), at(6500ms));
+}
+
+TEST_F(HeldLeaseTest, ACallerWaitsForHalfOfTheTtlAndTheRoundGoesOn) {  // L2, L9
+  for (const bool behind_watchdog : {false, true}) {
+    hold();
+    behind_watchdog ? static_cast<void>(wake_at(4s)) : static_cast<void>(now = 4s);
+    extend(10s);
+    EXPECT_EQ(deadline(), at(9s));
+    EXPECT_EQ(wake_at(9s - 1us), kNothing);
+    EXPECT_EQ(wake_at(9s), Lines{"extend_failed too_slow"});
+    EXPECT_EQ(deadline(), at(kVote - 2ms));
+    for (const Node node : {kA, kB}) reply(3, node, granted());
+    ASSERT_EQ(out.size(), 1U);
+    EXPECT_EQ(out.front().kind, ActionKind::renewed);
+  }
 }
 
 TEST_F(HeldLeaseTest, AShortExtensionFailsWhenItsOwnVotesExpire) {

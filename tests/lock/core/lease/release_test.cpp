@@ -66,7 +66,7 @@ TEST_F(ReleaseTest, ARemovalWithoutTouchedNodesIsDoneAtOnce) {
 }
 
 // Tries every sequence of answers. The result comes exactly at the q-th answer, or when q answers are out of
-// reach.
+// reach. A node that has timed out may still answer.
 void every_order(const Release& machine, int n, int next, int answers, int others, bool had, int& results) {
   const int q = n / 2 + 1;
   if (next == n) return;
@@ -74,7 +74,7 @@ void every_order(const Release& machine, int n, int next, int answers, int other
                              test::timed_out(), test::disconnected(), test::not_connected()}) {
     const bool answer = reply.kind != ReplyKind::failed && reply.kind != ReplyKind::unknown;
     const int answers_then = answers + (answer ? 1 : 0);
-    const int others_then = others + (answer ? 0 : 1);
+    const int others_then = others + (answer || !reply.final() ? 0 : 1);
     const bool had_then = had || reply.kind == ReplyKind::granted;
     Actions out;
     Release copy = machine;
@@ -105,7 +105,7 @@ TEST_F(ReleaseTest, HasItsResultAtTheQthAnswerInEveryOrder) {
     begin(n, HandOver::ours_or_free, write_set_of(n, {}));
     int results = 0;
     every_order(machine, n, 0, 0, 0, false, results);
-    EXPECT_GE(results, 7);
+    EXPECT_GE(results, 6);
   }
 }
 

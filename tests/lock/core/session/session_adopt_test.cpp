@@ -65,7 +65,7 @@ TEST(Adopt, RemovesNothingIfTooFewNodesAnswer) {
   Adopter lease(nodes(3));
   lease.reply(0, test::granted());
   lease.reply(1, test::not_connected());
-  EXPECT_EQ(lease.reply(2, test::disconnected()), (Lines{"failed no_quorum"}));
+  EXPECT_EQ(lease.reply(2, test::not_connected()), (Lines{"failed no_quorum"}));
 }
 
 TEST(Adopt, EndsByItselfAndByCancelling) {

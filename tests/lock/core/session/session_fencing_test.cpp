@@ -65,7 +65,7 @@ TEST(SessionFencing, AFailedSecondRoundRemovesKeysWhereTheyMayBe) {
   driver.reply_of(Round{1}, 0, counted(500));
   driver.reply_of(Round{1}, 1, counted(600));
   driver.reply_of(Round{1}, 2, test::failed());
-  EXPECT_EQ(driver.reply_of(Round{2}, 0, test::disconnected()),
+  EXPECT_EQ(driver.reply_of(Round{2}, 0, test::not_connected()),
             (Lines{"clean remove token=1 touched={0,1} broken={}", "failed no_quorum"}));
 }
 

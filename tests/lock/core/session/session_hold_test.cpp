@@ -58,7 +58,7 @@ TEST(Watchdog, RetriesUnansweredExtensionsUntilTheLeaseEnds) {
     if (!lines.empty() && lines[0].starts_with("send")) {
       ++rounds;
       lease.now += 50ms;
-      for (const int node : {0, 1, 2}) lease.reply(node, test::timed_out());
+      for (const int node : {0, 1, 2}) lease.reply(node, test::not_connected());
     }
     ASSERT_LT(rounds, 100);
   }
@@ -89,7 +89,7 @@ TEST(Watchdog, VotesOfTheRoundBeforeDoNotCount) {  // S3
   SessionDriver lease(nodes(3));
   lease.hold();
   lease.wake_at(lease.deadline());
-  for (const int node : {0, 1}) lease.reply(node, test::timed_out());
+  for (const int node : {0, 1}) lease.reply(node, test::not_connected());
   lease.wake_at(lease.deadline());
   ASSERT_EQ(lease.session.round(), Round{3});
   lease.reply(2, test::granted());
@@ -247,7 +247,7 @@ TEST(ByHand, TheWatchdogExtendsInTimeAfterAShortExtension) {
   lease.hold();
   while (lease.now < 9500ms) {
     lease.wake_at(lease.deadline());
-    for (const int node : {0, 1}) lease.reply(node, test::timed_out());
+    for (const int node : {0, 1}) lease.reply(node, test::not_connected());
   }
   ASSERT_EQ(lease.session.phase(), Phase::held);
   lease.extend(1s);
@@ -278,7 +278,8 @@ TEST(ByHand, AnUnansweredExtensionLeavesTheEndAsItWas) {
   lease.hold();
   lease.extend(10s);
   lease.reply(0, test::timed_out());
-  EXPECT_EQ(lease.reply(1, test::timed_out()), (Lines{"extend_failed too_slow"}));
+  EXPECT_EQ(lease.reply(1, test::timed_out()), Lines{});
+  EXPECT_EQ(lease.wake_at(5001ms), (Lines{"extend_failed too_slow"}));
   EXPECT_EQ(lease.session.valid_until(), at(kEnd));
   EXPECT_EQ(lease.session.phase(), Phase::held);
 }

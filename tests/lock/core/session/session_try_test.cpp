@@ -58,6 +58,63 @@ TEST(SessionTry, RepeatsAFewTimesIfTheGuardDiscardsTheVotes) {  // I3
   EXPECT_EQ(call.reply(2, discarded).back(), "failed no_quorum");
 }
 
+TEST(SessionTry, WaitsForALateMajorityForThreeQuartersOfTheTtl) {  // L10
+  for (const bool in_time : {true, false}) {
+    Try call;
+    for (int node = 0; node < 5; ++node) EXPECT_EQ(call.reply(node, test::timed_out()), Lines{});
+    while (call.deadline() < 7500ms) ASSERT_EQ(call.wake_at(call.deadline()), Lines{});
+    EXPECT_EQ(call.deadline(), 7500ms);
+    if (!in_time) {
+      EXPECT_EQ(call.wake_at(7500ms).back(), "failed too_slow");
+      continue;
+    }
+    for (int node = 0; node < 3; ++node) call.reply(node, test::granted());
+    EXPECT_EQ(call.session.valid_until(), test::at(test::kEnd));
+  }
+}
+
+TEST(SessionTry, WaitsForLateNodesOnlyWhileEnoughValidityIsLeft) {
+  SessionDriver call({.nodes = 1, .ttl = 10s, .min_validity = 9s, .once = true});
+  call.begin();
+  call.attempt();
+  call.reply(0, test::unknown(Cause::connecting));
+  call.wake_at(897ms);
+  call.reply(0, test::unknown(Cause::connecting));
+  EXPECT_EQ(call.deadline(), 898ms);
+  EXPECT_EQ(call.wake_at(898ms), Lines{"failed no_quorum"});
+}
+
+TEST(SessionTry, AsksANodeAgainUntilItIsConnectedOrKnownToBeDown) {  // L10
+  Try call;
+  for (int node = 0; node < 2; ++node) call.reply(node, test::granted());
+  for (int node = 2; node < 5; ++node) call.reply(node, test::unknown(Cause::connecting));
+  EXPECT_EQ(call.deadline(), 5ms);
+  EXPECT_EQ(call.wake_at(4ms), Lines{});
+  EXPECT_EQ(call.wake_at(5ms), Lines{"send {2,3,4} round=1 acquire token=1 ttl=10000ms"});
+  EXPECT_EQ(call.wake_at(10ms), Lines{}) << "a second request would be refused because of the first";
+  for (int node = 2; node < 4; ++node) EXPECT_EQ(call.reply(node, test::not_connected()), Lines{});
+  EXPECT_EQ(call.reply(4, test::not_connected()).back(), "failed no_quorum");
+}
+
+TEST(SessionTry, StartsOverIfItsConnectionsWereClosed) {  // L10
+  Try call;
+  for (int node = 0; node < 3; ++node) call.reply(node, test::disconnected());
+  ASSERT_EQ(call.wake_at(call.deadline()), Lines{"want_attempt"});
+  call.attempt();
+  for (int node = 0; node < 3; ++node) call.reply(node, test::granted());
+  EXPECT_EQ(call.session.phase(), Phase::held);
+}
+
+TEST(SessionTry, StopsWaitingForHungNodesOnceAnotherHasSettled) {  // L10
+  Try call;
+  for (int node = 0; node < 2; ++node) call.reply(node, test::granted());
+  call.reply(2, {.kind = ReplyKind::granted, .cause = Cause::settling, .time_left = 1s, .counted = false});
+  for (int node = 3; node < 5; ++node) call.reply(node, test::timed_out());
+  EXPECT_EQ(call.wake_at(500ms), Lines{});
+  call.wake_at(1s);
+  EXPECT_EQ(call.session.phase(), Phase::backing_off);
+}
+
 TEST(SessionTry, WithoutAQueueAMajorityOfRefusalsIsEnough) {
   Try call(false);
   call.reply(0, held());

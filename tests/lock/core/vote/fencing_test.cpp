@@ -213,7 +213,8 @@ TEST(FencedAcquire, TheSecondRoundIsLostWithoutAMajority) {
                          Row{uncounted, ErrorCode::settling, Cause::settling}}) {
     SecondRound round(5, 8);
     EXPECT_EQ(round.reply(0, row.reply), Verdict::pending);
-    EXPECT_EQ(round.reply(2, test::disconnected()), Verdict::lost) << to_string(row.cause);
+    const Verdict verdict = row.cause == Cause::timed_out ? Verdict::pending : Verdict::lost;  // L10
+    EXPECT_EQ(round.reply(2, test::disconnected()), verdict) << to_string(row.cause);
     EXPECT_EQ(round.machine.reason(), row.why) << to_string(row.cause);
     EXPECT_EQ(round.machine.last_votes().answer(node_at(0)).cause, row.cause);
   }

@@ -243,7 +243,7 @@ TEST(ConnectionFaults, AHungHandshakeEndsWithTheConnectTimeout) {
   EXPECT_TRUE(transport.reply_to(kept).reply.never_sent());
   const auto later = transport.acquire("k");
   ASSERT_TRUE(transport.run_for_replies(2));
-  EXPECT_EQ(transport.reply_to(later).reply.cause, Cause::not_connected);
+  EXPECT_EQ(transport.reply_to(later).reply.cause, Cause::connecting);
   EXPECT_EQ(silent.count("SET"), 0);
   ASSERT_TRUE(transport.run_until([&] { return silent.accepted() >= 3; })) << "it goes on trying";
 }

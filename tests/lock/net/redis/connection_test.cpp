@@ -307,7 +307,8 @@ TEST(Connection, ReconnectsAfterEachRestart) {
     const auto slot = transport.acquire("down");
     ASSERT_TRUE(transport.run_for_replies(1));
     EXPECT_EQ(transport.reply_to(slot).reply.kind, ReplyKind::unknown);
-    EXPECT_EQ(transport.reply_to(slot).reply.cause, Cause::not_connected);
+    const Cause cause = transport.reply_to(slot).reply.cause;
+    EXPECT_TRUE(cause == Cause::connecting || cause == Cause::not_connected) << "the first until a refusal";
     server.start();
     ASSERT_TRUE(transport.run_until([&] { return transport.ups == ttl; }));
     EXPECT_EQ(transport.replies_at_last_up, 1U);

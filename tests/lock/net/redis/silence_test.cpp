@@ -77,10 +77,17 @@ TEST_F(SilenceTest, AnIdleClientReconnectsWhenItNeedsTheNodes) {
   auto locks = manager(through());
   ASSERT_TRUE(locks.acquire("a"));
   fall_silent();
-  ASSERT_TRUE(eventually([&] {
-    const auto lease = locks.try_acquire("b");
-    return lease.has_value();
-  }));
+  const auto lease = locks.try_acquire("b");
+  EXPECT_TRUE(lease) << lease.error().message();
+}
+
+TEST_F(SilenceTest, ATryReconnectsIfItsConnectionsWereClosed) {  // L10
+  auto locks = manager(through());
+  for (const char* name : {"a", "b", "c"}) {
+    const auto lease = locks.try_acquire(name);
+    EXPECT_TRUE(lease) << lease.error().message();
+    for (const auto& relay : relays_) relay->cut();
+  }
 }
 
 // ---- a single connection

@@ -12,12 +12,6 @@ namespace redlock::sim {
 using core::Micros;
 using core::ReplyKind;
 
-namespace {
-
-constexpr Micros kMinTimeout{50000};  // the default of ClientOptions::min_node_timeout
-
-}  // namespace
-
 void Process::send(core::Node node, client::RequestTag tag, const core::Request& request,
                    std::string_view key, Micros timeout_cap) {
   preempt();
@@ -62,7 +56,7 @@ void Process::ask(core::Node node, Outstanding&& what) {
     event.why = why;
     readable_.push_back(event);
   };
-  if (link.state == LinkState::down) return unsent(Cause::not_connected);
+  if (link.state == LinkState::down) return unsent(link.why_down);
   if (static_cast<int>(link.outstanding.size()) >= world_.backlog()) return unsent(Cause::backlog);
   enqueue(link, std::move(what));
 }
@@ -174,8 +168,7 @@ void Process::handle(const Readable& event) {
       on_connected(event.node, event);
       break;
     case Readable::Kind::refused:
-      if (link.state == LinkState::first_connect && world_.swarm.refused_fails_fast)
-        drop(event.node, Cause::not_connected);
+      if (link.state != LinkState::up && event.why == Cause::not_connected) drop(event.node, event.why);
       break;
     case Readable::Kind::answers:
       if (link.connection == nullptr || link.connection->id() != event.connection) break;
@@ -215,8 +208,7 @@ void Process::on_reply(int node, const Readable& event) {
     case Ask::check:
       return on_check(node, o, *event.answer);
     case Ask::verify:
-      if (!o.timed_out) on_verification(node, event.answer->found, o.asked);
-      return;
+      return on_verification(node, event.answer->found, o.asked);
     case Ask::clock:
       if (!o.timed_out) on_clock(node, event.answer->found.reading, o.asked);
       return;
@@ -237,16 +229,16 @@ void Process::on_reply(int node, const Readable& event) {
 void Process::drop(int node, Cause why) {
   auto& link = links_[static_cast<std::size_t>(node)];
   const bool was_up = std::exchange(link.state, LinkState::down) == LinkState::up;
+  link.why_down = why == Cause::disconnected ? Cause::connecting : why;
+  if (was_up) links_changed_at_ = truth();
   auto gone = std::exchange(link.outstanding, {});
   link.unsent = 0;
   link.next_due = Micros::max();
   auto votes = std::exchange(link.votes, {});
   if (was_up) client_->on_node_down(core::node_at(node));
   for (const auto& vote : votes) answer(node, vote.tag, {ReplyKind::unknown, why});
-  for (const auto& o : gone) {
-    const bool left = o.sent_yet || why != Cause::disconnected;
-    unanswered(node, o.ask, o.tag, {ReplyKind::unknown, left ? why : Cause::not_connected});
-  }
+  for (const auto& o : gone)
+    unanswered(node, o.ask, o.tag, {ReplyKind::unknown, o.sent_yet ? why : link.why_down});
 }
 
 void Process::on_connected(int node, const Readable& made) {
@@ -264,6 +256,7 @@ void Process::on_connected(int node, const Readable& made) {
                event.withheld.value_or(core::Reply{ReplyKind::unknown, event.why}));
   }
   link.state = LinkState::up;
+  links_changed_at_ = truth();
   link.silence.connected(truth());
   const auto took = truth() - link.attempt_began;
   if (link.rtt.smoothed() == Micros{0}) link.rtt.sample(took);
@@ -302,11 +295,15 @@ void Process::try_connect(int node) {
   world_.queue.at(there, [this, node, &server] {
     if (!alive()) return;
     auto& link = links_[static_cast<std::size_t>(node)];
-    const bool late = world_.queue.now() - link.attempt_began > world_.swarm.connect_timeout;
+    const auto limit = world_.swarm.connect_timeout * (link.state == LinkState::first_connect ? 1 : 4);
+    const bool late = world_.queue.now() - link.attempt_began > limit;
     Readable event;
     event.node = node;
     if (server.state() != Server::State::up || late) {
       event.kind = Readable::Kind::refused;
+      const bool is_silent =
+          late || server.state() == Server::State::stopped || !world_.swarm.refused_fails_fast;
+      event.why = is_silent ? Cause::connecting : Cause::not_connected;
       readable_.push_back(event);
       connect(node, until_next_attempt(server));
       run();
@@ -329,65 +326,6 @@ void Process::try_connect(int node) {
                       readable_.push_back(std::move(*event));
                       run();
                     });
-  });
-}
-
-// ---- connections that fall silent: no reply arrives, but the connection does not end
-
-Micros Process::silence_due(const Link& link) const {
-  if (link.state != LinkState::up || link.outstanding.size() == link.unsent) return Micros::max();
-  return link.silence.due(link.outstanding.front().sent, link.rtt.timeout(kMinTimeout, Micros::max()));
-}
-
-void Process::check_silence(int node) {
-  auto& link = links_[static_cast<std::size_t>(node)];
-  if (silence_due(link) > truth()) return;
-  const auto since = link.outstanding.front().sent;
-  switch (link.silence.next(truth(), since, link.rtt.timeout(kMinTimeout, Micros::max()))) {
-    case client::Silence::Step::wait:
-      return;
-    case client::Silence::Step::ask:
-      return ask_elsewhere(node);
-    case client::Silence::Step::replace:
-      reconnect(node);
-  }
-}
-
-void Process::reconnect(int node) {
-  auto& link = links_[static_cast<std::size_t>(node)];
-  world_.trace(truth(), name_, "gives up connection", link.connection->id(), "to node", node);
-  link.connection->detach_listener();
-  link.connection->sever(false);
-  link.connection.reset();
-  drop(node, Cause::disconnected);
-  connect(node, Micros{0});
-}
-
-// Opens a second connection, only to find out whether the server answers. No requests are sent on it.
-void Process::ask_elsewhere(int node) {
-  const auto& link = links_[static_cast<std::size_t>(node)];
-  const auto until = world_.queue.now() + world_.swarm.connect_timeout;
-  const auto id = link.connection->id();
-  const auto report = [this, node, id](Micros at, Cause why) {
-    world_.queue.at(at, [this, node, id, why] {
-      if (!alive()) return;
-      Readable event;
-      event.kind = Readable::Kind::answers;
-      event.node = node;
-      event.connection = id;
-      event.why = why;
-      readable_.push_back(std::move(event));
-      run();
-    });
-  };
-  const auto there = std::max(world_.queue.now(), link.way.blocked_out) + world_.network_delay(dice_);
-  if (there >= until) return report(until, Cause::connecting);
-  world_.queue.at(there, [this, node, until, report] {
-    if (!alive()) return;
-    const auto& link = links_[static_cast<std::size_t>(node)];
-    const auto back = std::max(world_.queue.now(), link.way.blocked_back) + world_.network_delay(dice_);
-    const bool answers = server(node).state() == Server::State::up && back < until;
-    report(answers ? back : until, answers ? Cause::none : Cause::connecting);
   });
 }
 

@@ -18,6 +18,7 @@
 #include "lock/client/client.h"
 #include "lock/client/interface/host.h"
 #include "tests/model/sim/clients/cohort_checker.h"
+#include "tests/model/sim/clients/liveness_checker.h"
 #include "tests/model/sim/world/clock.h"
 #include "tests/model/sim/world/world.h"
 #include "tests/support/verify/calls.h"
@@ -81,6 +82,7 @@ class Observer {
   verify::Turns& turns() { return turns_; }
   verify::Crossings& crossings() { return crossings_; }
   CohortChecker& cohorts() { return cohorts_; }
+  LivenessChecker& liveness() { return liveness_; }
   void violation(std::string text);
 
   // ---- at the end of a run
@@ -135,6 +137,7 @@ class Observer {
   verify::Turns turns_;
   verify::Crossings crossings_;
   CohortChecker cohorts_{[this](std::string text) { violation(std::move(text)); }};
+  LivenessChecker liveness_{world_};
   std::map<Token, Lease> leases_;
   std::vector<std::string> violations_;
   bool two_holders_ = false;

@@ -63,6 +63,8 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
     return std::find(list_.begin(), list_.end(), server) != list_.end();
   }
   [[nodiscard]] bool alive() const { return client_ != nullptr; }
+  // When a connection last began or ended.
+  [[nodiscard]] core::Micros links_changed_at() const { return links_changed_at_; }
   [[nodiscard]] int id() const { return id_; }
   // Whether the process runs an older released version of the library, which knows no shared locks.
   [[nodiscard]] bool is_old() const { return is_old_; }
@@ -108,6 +110,8 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   [[nodiscard]] std::vector<std::shared_ptr<Subscription>> subscriptions() const;
 
  private:
+  static constexpr core::Micros kMinTimeout{50000};  // the default of ClientOptions::min_node_timeout
+
   struct Outstanding {
     std::uint64_t order = 0;
     Ask ask = Ask::request;
@@ -139,6 +143,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   enum class LinkState : std::uint8_t { first_connect, up, down };
   struct Link {
     LinkState state = LinkState::first_connect;
+    Cause why_down = Cause::connecting;
     std::shared_ptr<Connection> connection;
     std::deque<Outstanding> outstanding;  // requests without a final reply, in the order of sending
     core::RttEstimator rtt;
@@ -178,7 +183,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
     AnswerPtr answer;  // for `reply`; for `connected`: the verification with which a connection begins
     client::RequestTag tag;
     Ask ask = Ask::request;
-    Cause why = Cause::none;              // for `unsent`; for `answers`: `none` if the server answered
+    Cause why = Cause::none;              // for `unsent` and `refused`; for `answers`: `none` if it did
     std::optional<core::Reply> withheld;  // for `unsent`
     HeardPtr heard;                       // for `hand_over`
   };
@@ -271,6 +276,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   core::Micros stopped_until_{0};  // until when the process is paused, or busy with the last loop iteration
   core::Micros lag_{0};            // how long the current loop iteration has run
   core::Micros stolen_{0};         // for how long the process has not run, in total
+  core::Micros links_changed_at_{0};
   std::optional<core::Instant> wake_wanted_;
   std::optional<core::Micros> wake_;
   core::Micros armed_ = core::Micros::max();  // when the next loop iteration is scheduled

@@ -63,7 +63,7 @@ AcquireOptions Workload::draw_options() {
   if (dice_.chance(s.try_per_million)) {
     options.wait = Millis{0};
   } else if (dice_.chance(700000)) {
-    options.wait = Millis{dice_.between(1, 3000)};
+    options.wait = Millis{dice_.between(1, s.is_slow() ? s.max_ttl.count() * 2 : 3000)};
   }
   if (dice_.chance(200000)) options.min_validity = options.ttl / 2;
   if (dice_.chance(s.max_hold_per_million))
@@ -104,11 +104,13 @@ client::LeaseEvents Workload::events_for(std::size_t who) {
   client::LeaseEvents events;
   events.extended = [this, who, call](core::Instant end) {
     observer_.cohorts().told(call, "extension");
+    observer_.liveness().extended(actors_[who].watched);
     observer_.extended(process_, actors_[who].token, end);
   };
   events.lost = [this, who, call](const Error&) {
     if (in_call_) observer_.violation("L2: lost was called from inside a call");
     observer_.cohorts().told(call, "loss");
+    observer_.liveness().ended(actors_[who].watched, process_, true);
     observer_.lost(process_, actors_[who].token);
     actors_[who].holds = false;
     if (actors_[who].sections > 0) return next_section(who);
@@ -130,6 +132,7 @@ void Workload::call(std::size_t who, const std::string& name, const AcquireOptio
                options.ttl.count(), "wait", options.wait ? options.wait->count() : -1, "watchdog",
                options.watchdog);
   actor.asked = {observer_.cohorts().began(), options, sharing};
+  actor.watched = observer_.liveness().began(process_, name, options);
   auto done = [this, who, id, probe, adopted](expected<client::Granted, Error> result) {
     answered(id);
     if (actors_[who].cancel) answered(*std::exchange(actors_[who].cancel, {}));
@@ -140,6 +143,7 @@ void Workload::call(std::size_t who, const std::string& name, const AcquireOptio
     }
     world_.trace(process_.truth(), process_.name(), "FAILED", actors_[who].name,
                  to_string(result.error().code));
+    observer_.liveness().failed(actors_[who].watched, process_, result.error().code);
     think(who);
   };
   in_call_ = true;
@@ -168,6 +172,7 @@ void Workload::on_granted(std::size_t who, const client::Granted& grant, bool is
   actor.fencing = grant.fencing;
   actor.holds = true;
   observer_.granted(process_, actor.name, grant, actor.asked.options.min_validity, actor.asked.sharing);
+  observer_.liveness().granted(actor.watched, process_, grant.valid_until);
   const ClockPair& clocks = process_.clocks();
   if (!is_adopted)
     observer_.cohorts().granted(actor.asked, grant,
@@ -219,8 +224,10 @@ void Workload::extend(std::size_t who) {
   const auto id = begin("extend " + actor.name, longest / 2 + Micros{world_.swarm.connect_timeout});
   in_call_ = true;
   const auto result = process_.client().extend(
-      actor.call, ttl, [this, id, token = actor.token](expected<core::Instant, Error> end) {
+      actor.call, ttl,
+      [this, id, token = actor.token, watched = actor.watched](expected<core::Instant, Error> end) {
         answered(id);
+        if (end) observer_.liveness().extended(watched);
         if (end) observer_.extended(process_, token, *end);
       });
   in_call_ = false;
@@ -233,6 +240,7 @@ void Workload::release(std::size_t who) {
   if (!actor.holds) return;
   actor.holds = false;
   observer_.release_called(process_, actor.token);
+  observer_.liveness().ended(actor.watched, process_, false);
   const auto id = begin("release " + actor.name, std::max(Micros{actor.ttl} / 4, Micros{50000}));
   const auto secrecy = cohorts_.chance(100000) ? client::TokenIs::revealed : client::TokenIs::secret;
   observer_.cohorts().releases(actor.token, secrecy, winding_down_, process_.clocks().read(process_.truth()));

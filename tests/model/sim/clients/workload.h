@@ -45,6 +45,7 @@ class Workload {
     int sections = 0;  // how often it still has to take the lock for which queue() waits
     int calls = 0;
     CohortChecker::Call asked;
+    LivenessChecker::Id watched = 0;
     // Grows with each call. Actions that were planned for the previous call then see another number, and do
     // nothing.
     std::uint64_t turn = 0;

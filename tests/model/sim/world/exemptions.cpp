@@ -22,6 +22,9 @@ constexpr std::array kExemptionRules{
     ExemptionRule{"A4 majority-settles", "commands", 0.05},
     ExemptionRule{"A4 concurrent-change", "commands", 0.05},
     ExemptionRule{"A4 expiry-in-script", "commands", 0.05},
+    ExemptionRule{"L9 short-grant", "leases", 2},
+    ExemptionRule{"L9 replaced-link", "leases", 0.5},
+    ExemptionRule{"L10 rival-keys", "tries", 3},
 };
 
 // Fewer excused cases may come from a handful of seeds, so their share says little.

@@ -1,4 +1,4 @@
-// The cases in which the checker does not hold agents to a rule. Each is counted, and a sweep fails if one
+// The cases in which the checker does not hold clients to a rule. Each is counted, and a sweep fails if one
 // excuses more than its bound: an exemption that covers everything checks nothing.
 // docs/internals/simulation.md explains them.
 #pragma once
@@ -19,7 +19,10 @@ enum class Exemption : std::uint8_t {
   bare_majority,
   majority_settles,
   concurrent_change,
-  expiry_in_script
+  expiry_in_script,
+  short_grant,
+  replaced_connection,
+  rival_keys
 };
 
 class Exemptions {
@@ -32,7 +35,7 @@ class Exemptions {
   [[nodiscard]] bool exceed_a_bound() const;
 
  private:
-  static constexpr std::size_t kKinds = static_cast<std::size_t>(Exemption::expiry_in_script) + 1;
+  static constexpr std::size_t kKinds = static_cast<std::size_t>(Exemption::rival_keys) + 1;
   [[nodiscard]] double percent(std::size_t kind) const;
   [[nodiscard]] bool exceeds(std::size_t kind) const;
 

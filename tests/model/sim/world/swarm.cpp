@@ -310,6 +310,9 @@ std::string Swarm::describe() const {
   if (masters > 0)
     out << " masters=" << masters << " named_for_ms=" << named_for.count()
         << " move_us=" << move_every.count();
+  if (is_slow())
+    out << " lag_us=" << us(lag_every) << " lag_max_us=" << us(lag_max)
+        << " minority=" << static_cast<int>(minority);
   if (has_bursts()) out << " burst_us=" << us(burst_every) << " usual_ttl_ms=" << usual_ttl.count();
   if (several > 0) out << " several=" << several << " ring_sections=" << ring_sections;
   return out.str();

@@ -139,6 +139,14 @@ struct Swarm {
   bool is_volatile = false;   // the nodes have a `volatile-*` policy, and their statistics are reset at times
   void use_restarts(std::uint64_t seed);
 
+  // ---- nodes that are slow but never fail as a majority: see liveness_checker.h
+  core::Micros lag_every{0};
+  core::Micros lag_max{0};  // the longest round trip
+  enum class Minority : std::uint8_t { healthy, hung, dead };
+  Minority minority = Minority::healthy;
+  static Swarm draw_slow(std::uint64_t seed);
+  [[nodiscard]] bool is_slow() const { return lag_max > core::Micros{0}; }
+
   // ---- many callers of a process that want the same lock: see cohort_checker.h
   core::Micros burst_every{0};  // half of the calls begin together, at multiples of this time
   core::Millis usual_ttl{0};    // of most calls

@@ -49,6 +49,7 @@ struct World {
   std::uint64_t connections = 0;
   std::uint64_t server_ids = 0;
   int lost_leases = 0;
+  core::Micros lag{0};  // slows down the whole network, in each direction; jitter takes up to a third off
   // Tokens that may still have a key or a queue entry on a node, although their clients have removed it. That
   // is no fault: the key or entry expires by itself. So the check for leftovers (verify/rest.h) ignores these
   // tokens. The causes are:
@@ -68,7 +69,8 @@ struct World {
   core::Micros network_delay(Dice& dice) const {
     const auto least = calm() ? std::min(swarm.delay_min, kCalmDelay) : swarm.delay_min;
     const auto spread = (calm() ? std::min(swarm.delay_max, kCalmDelay) : swarm.delay_max) - least;
-    return least + (spread > core::Micros{0} ? dice.skewed(spread) : core::Micros{0});
+    const auto slowness = lag > core::Micros{0} ? dice.between(lag * 2 / 3, lag) : lag;
+    return least + slowness + (spread > core::Micros{0} ? dice.skewed(spread) : core::Micros{0});
   }
   [[nodiscard]] int backlog() const { return calm() ? 1000 : swarm.backlog; }
 

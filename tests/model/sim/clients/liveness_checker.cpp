@@ -1,0 +1,97 @@
+#include "tests/model/sim/clients/liveness_checker.h"
+
+#include <algorithm>
+
+#include "tests/model/sim/clients/process.h"
+
+namespace redlock::sim {
+
+using namespace std::chrono_literals;
+using core::Micros;
+
+LivenessChecker::Id LivenessChecker::began(const Process& process, const std::string& name,
+                                           const AcquireOptions& options) {
+  calls_.push_back({process.name(), name, options, process.truth(), process.truth() - process.own_time()});
+  return calls_.size() - 1;
+}
+
+void LivenessChecker::failed(Id id, const Process& process, ErrorCode why) {
+  Call& call = calls_[id];
+  call.ended = process.truth();
+  call.paused = process.truth() - process.own_time() - call.paused;
+  call.error = why;
+  call.connected = process.links_changed_at() >= call.began;
+}
+
+void LivenessChecker::granted(Id id, const Process& process, core::Instant valid_until) {
+  Call& call = calls_[id];
+  call.granted = process.truth();
+  call.is_short = process.clocks().when(valid_until) - process.truth() < Micros{call.options.ttl} / 2;
+}
+
+void LivenessChecker::extended(Id id) {
+  calls_[id].is_short = false;
+  calls_[id].replacements = 0;
+}
+
+void LivenessChecker::replaced_connection(const Process& process) {
+  for (Call& call : calls_)
+    if (call.granted && call.ended == Micros::max() && call.who == process.name()) ++call.replacements;
+}
+
+void LivenessChecker::ended(Id id, const Process& process, bool is_lost) {
+  calls_[id].ended = process.truth();
+  calls_[id].is_lost = is_lost;
+}
+
+bool LivenessChecker::is_excused(const Call& call, Exemptions& exemptions) const {
+  const Micros trip = world_.swarm.lag_max;
+  bool is_held = false;
+  bool has_rival = false;
+  bool has_local_rival = false;
+  for (const Call& other : calls_) {
+    // Its keys remain until their removal arrives.
+    const bool overlaps = other.began <= call.ended && other.ended >= call.began - trip;
+    if (&other == &call || other.name != call.name || !overlaps) continue;
+    is_held = is_held || (other.granted && *other.granted <= call.ended + trip);
+    has_rival = true;
+    has_local_rival = has_local_rival || other.who == call.who;
+  }
+  const bool tries = call.options.wait == 0ms;
+  const Micros took = call.ended - call.began;
+  // A try that finds keys of others spends up to a second in the wait queue.
+  // Behind another caller of its process, it fails at once, perhaps with that caller's error.
+  if (tries && has_rival && (call.error == ErrorCode::contended || took >= 1s || has_local_rival)) {
+    exemptions.count(Exemption::rival_keys, is_held ? 0 : 1, 0);
+    return true;
+  }
+  if (!call.options.wait) return false;
+  const Micros ttl = call.options.ttl;
+  const Micros usable = ttl - ttl / 100 - 2ms - call.options.min_validity;
+  const Micros deadline = tries ? std::min(ttl * 3 / 4, usable) : Micros{*call.options.wait};
+  // A new connection may take one attempt that times out, and one that succeeds. The second round for a
+  // fencing token does not ask every node, so its votes may have to wait for the node lists of the others.
+  const int trips = 1 + (call.options.fencing ? 2 : 0) + (call.connected ? 2 : 0);
+  return took >= deadline - 1ms && (has_rival || std::min(deadline, usable) <= trip * trips + call.paused);
+}
+
+std::vector<std::string> LivenessChecker::violations(Exemptions& exemptions) const {
+  std::vector<std::string> found;
+  if (!world_.swarm.is_slow()) return found;
+  for (const Call& call : calls_) {
+    const auto report = [&](const std::string& rule, const std::string& what) {
+      found.push_back(rule + ": " + call.who + ", which asked for " + call.name + " at " +
+                      verify::seconds(call.began) + ", " + what + " at " + verify::seconds(call.ended));
+    };
+    if (call.granted) exemptions.count(Exemption::short_grant, call.is_lost && call.is_short ? 1 : 0);
+    const bool was_cut = call.replacements > 0 && call.replacements <= world_.swarm.nodes;
+    if (call.granted) exemptions.count(Exemption::replaced_connection, call.is_lost && was_cut ? 1 : 0);
+    if (call.is_lost && !call.is_short && !was_cut) report("L9", "lost its lease");
+    if (call.options.wait == 0ms) exemptions.count(Exemption::rival_keys, 0);
+    if (call.error && !is_excused(call, exemptions))
+      report("L10", "failed with " + std::string(to_string(*call.error)));
+  }
+  return found;
+}
+
+}  // namespace redlock::sim
