@@ -227,7 +227,7 @@ class RedisAdmin final : public NodeAdmin {
          [guarded, &link = link_, slot = slot_, database = database_,
           done = std::move(done)](const net::RawAnswer& answer) {
            NodeProbe found = read_probe(answer, guarded);
-           found.found.receipt.space = database;
+           found.found.set_lock_space(database);
            found.certificate_expiry = link.certificate_expiry();
            if (slot != nullptr) found.master = master_of(*slot);
            if (slot != nullptr && found.known()) add_slot_facts(*slot, found);

@@ -3,6 +3,7 @@
 // loss, the finding says so.
 #include "admin/doctor/doctor_checks.h"
 
+#include "lock/core/guard/eviction_advice.h"
 #include "lock/redis/info.h"
 
 namespace redlock::admin {
@@ -75,6 +76,26 @@ void report_unmarked(const NodeFacts& node, Findings& out) {
           "quarantine to end");
 }
 
+void report_evicting(const NodeFacts& node, Findings& out) {
+  const core::EvictionAdvice& advice = core::why_evicting(node.probe.found);
+  out.add(Severity::error, "evicting", node, std::string(advice.problem) + "; its vote does not count",
+          std::string(advice.remedy) + "; then wait for the node's quarantine to end");
+}
+
+void report_quarantine(const NodeFacts& node, Findings& out) {
+  const auto add = [&](Severity severity, const char* id, const std::string& what, const char* remedy) {
+    if (!core::has_evicted(node.probe.found)) return out.add(severity, id, node, what, remedy);
+    out.add(severity, id, node, what + "; " + std::string(core::kEvicted.problem),
+            std::string(core::kEvicted.remedy));
+  };
+  if (node.probe.state == GuardState::settling)
+    return add(Severity::note, "settling", "the node is settling (quarantined) and cannot vote yet",
+               "no action needed; 'redlock status' shows the remaining time");
+  add(Severity::warning, "guard-changed",
+      "the node was restarted or promoted, or may have evicted keys; it will be quarantined on next use",
+      "no action needed; the node will vote again after its quarantine");
+}
+
 const char* consequence(const NodeProbe& probe) {
   return probe.stops_clients ? "; no client can acquire locks" : "; its vote does not count";
 }
@@ -141,21 +162,12 @@ void check_state(const NodeFacts& node, Findings& out) {
           "all clients. If most nodes have this client's settings, run redlock init --heal NODE. To change "
           "the settings on all nodes, run redlock init --reconfigure");
     case GuardState::evicting:
-      return out.add(Severity::error, "evicting", node,
-                     "the node may silently evict locks (maxmemory-policy is allkeys-*, or volatile-* on a "
-                     "server older than Redis 7), so its vote does not count",
-                     "set maxmemory-policy to noeviction and wait for the node's quarantine to end");
+      return report_evicting(node, out);
     case GuardState::unmarked:
       return report_unmarked(node, out);
     case GuardState::changed:
-      return out.add(
-          Severity::warning, "guard-changed", node,
-          "the node was restarted or promoted, or may have evicted keys; it will be quarantined on next use",
-          "no action needed; the node will vote again after its quarantine");
     case GuardState::settling:
-      return out.add(Severity::note, "settling", node,
-                     "the node is settling (quarantined) and cannot vote yet",
-                     "no action needed; 'redlock status' shows the remaining time");
+      return report_quarantine(node, out);
     case GuardState::not_listed:  // reported above
     case GuardState::ready:
     case GuardState::off:

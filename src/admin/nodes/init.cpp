@@ -15,6 +15,7 @@
 #include "admin/locks/long_locks.h"
 #include "admin/rules/settings_change.h"
 #include "lock/core/base/duration_text.h"
+#include "lock/core/guard/eviction_advice.h"
 #include "lock/core/guard/marks.h"
 #include "lock/core/guard/voter_list.h"
 #include "redlock/guard_admin.h"
@@ -101,8 +102,7 @@ std::string InitCall::refusal(std::size_t i) const {
                : "the node is a replica; only masters vote (to promote this node, run REPLICAOF NO ONE)";
   if (probe.write_error.cause == Cause::out_of_memory)
     return probe.write_error.text + "; raise maxmemory first";
-  if (probe.found.evicts)
-    return "the node may silently evict locks; set maxmemory-policy to noeviction first";
+  if (probe.found.evicts) return core::why_evicting(probe.found).text();
   return call_.reconfigure ? std::string() : refusal_of_mark(probe);
 }
 

@@ -13,6 +13,7 @@
 #include "admin/access/one_shot.h"
 #include "admin/locks/long_locks.h"
 #include "admin/nodes/repair_watch.h"
+#include "lock/core/guard/eviction_advice.h"
 #include "lock/core/guard/voter_list.h"
 #include "lock/net/link/node_link.h"
 #include "redlock/node_url.h"
@@ -113,7 +114,7 @@ class NodeWatch {
     const bool current = latest_ && approved_ == latest_->found.server;
     const core::NodeVerdict verdict = current ? latest_->verdict : core::NodeVerdict{};
     if (result.state == GuardState::evicting) {
-      result.why = "the node may silently evict locks; set maxmemory-policy noeviction";
+      result.why = (current ? core::why_evicting(latest_->found) : core::kUnsafePolicy).text();
     } else if (result.state == GuardState::unmarked || result.state == GuardState::changed) {
       result.why =
           "the client could not write to the node to start the quarantine; check the "
@@ -122,6 +123,8 @@ class NodeWatch {
       result.votes_in = verdict.time_left;
       result.why =
           verdict.cause == Cause::settling ? "the node is settling" : "this machine's clock was paused";
+      if (verdict.cause == Cause::settling && core::has_evicted(latest_->found))
+        result.why += ": " + core::kEvicted.text();
     } else if (verdict.cause != Cause::none) {
       result.why = message_of(verdict.cause, "");
     } else {

@@ -13,6 +13,7 @@
 #include "admin/nodes/repair_wait.h"
 #include "admin/rules/replacement.h"
 #include "lock/config/text/setting_name.h"
+#include "lock/core/guard/eviction_advice.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
 
@@ -150,8 +151,7 @@ class ReplaceCall {
       if (i != new_ && seen_[i].answers && seen_[new_].answers && seen_[i].server == seen_[new_].server)
         return who + "this address points to the same server as " + label(i);
     if (joins.known() && !joins.found.reading.master) return who + "the node is a replica; only masters vote";
-    if (joins.known() && joins.found.evicts)
-      return who + "the node may silently evict locks; set maxmemory-policy to noeviction first";
+    if (joins.known() && joins.found.evicts) return who + core::why_evicting(joins.found).text();
     return std::nullopt;
   }
 

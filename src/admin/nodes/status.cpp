@@ -7,6 +7,7 @@
 #include "admin/access/node_probe.h"
 #include "admin/access/scan.h"
 #include "admin/locks/long_locks.h"
+#include "lock/core/guard/eviction_advice.h"
 #include "redlock/guard_admin.h"
 #include "redlock/slots.h"
 
@@ -28,6 +29,9 @@ NodeStatus status_of(const NodeProbe& probe, const ClientOptions& options) {
   node.run_id = probe.run_id;
   node.uptime = probe.uptime;
   if (probe.state == GuardState::settling) node.settling_left = probe.found.reading.settling_left;
+  if (probe.state == GuardState::evicting) node.text = core::why_evicting(probe.found).text();
+  const bool settles = probe.state == GuardState::settling || probe.state == GuardState::changed;
+  if (settles && core::has_evicted(probe.found)) node.text = core::kEvicted.text();
   if (probe.state == GuardState::mismatched) node.text = mismatch_text(probe, settings_of(options));
   if (probe.state == GuardState::mismatched && probe.stranger) node.cause = Cause::not_listed;
   if (probe.state == GuardState::refused) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "admin/admin.h"
+#include "lock/core/guard/eviction_advice.h"
 #include "lock/core/vote/quorum.h"
 #include "redlock/node_url.h"
 
@@ -28,6 +29,8 @@ std::string explain_verdict(Cause verdict, const core::Verification& found, cons
   if (found.reading.mark_state == core::MarkState::present && found.reading.mark.settings != ours)
     return "initialized with " + text_of(found.reading.mark.settings) + ", but this agent uses " +
            text_of(ours);
+  if (verdict == Cause::settling && core::has_evicted(found)) return "settling: " + core::kEvicted.text();
+  if (verdict == Cause::evicting && found.at_error_limit) return core::kErrorLimit.text();
   switch (verdict) {
     case Cause::mismatch:
       return "another node has different settings";

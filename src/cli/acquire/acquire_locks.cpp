@@ -48,15 +48,22 @@ std::string holder_of(const admin::Inspection& lock, bool alone) {
                      format_duration(std::chrono::ceil<std::chrono::seconds>(*lock.time_left)));
 }
 
+// A settling node has a text only if it has evicted keys, which may keep it from ever becoming ready.
+std::string why_not_ready(const admin::Status& status) {
+  if (!status.ready_in) return "the nodes are not ready; see 'redlock status'";
+  const bool evicts = std::ranges::any_of(
+      status.nodes, [](const admin::NodeStatus& node) { return node.settling_left && !node.text.empty(); });
+  return fmt::format("the nodes will be ready in {}{}",
+                     format_duration(std::chrono::ceil<std::chrono::seconds>(*status.ready_in)),
+                     evicts ? ", unless they evict more keys; see 'redlock status'" : "");
+}
+
 // Asks the nodes why the lock is not granted yet. This takes seconds if some of them are silent. With
 // `advice`, the text also says which command tells more.
 std::string reason_to_wait(ClientOptions client, const std::vector<LockName>& locks, bool advice) {
   client.log = nullptr;  // the manager already logs the errors of these nodes
   const auto status = admin::status(client, {.count_locks = false});
-  if (status && !status->ready && status->ready_in)
-    return fmt::format("the nodes will be ready in {}",
-                       format_duration(std::chrono::ceil<std::chrono::seconds>(*status->ready_in)));
-  if (status && !status->ready) return "the nodes are not ready; see 'redlock status'";
+  if (status && !status->ready) return why_not_ready(*status);
   std::string names;
   for (const LockName& lock : locks) names += " " + lock.str();
   const std::string who = fmt::format("'redlock inspect{}' shows who", names);

@@ -103,16 +103,20 @@ bool text_or_nil(const Value& value) {
   return value.type == Value::Type::bulk || value.type == Value::Type::nil;
 }
 
-// For a server with a `volatile-*` policy. Before version 7, the errors of scripts are not counted; nor are
-// they on a server that has seen too many kinds of errors.
+// For a server with a `volatile-*` policy. Before version 7, the errors of scripts are not counted. Later
+// versions stop at 128 error codes: Redis then forgets them all, while Valkey keeps those that it has.
 void read_receipts(std::string_view server, std::string_view errors, core::Verification& found) {
-  const bool keeps_receipts = version_numbers(info_field(server, "redis_version"))[0] >= 7 &&
-                              errors.starts_with("# Errorstats") &&
-                              errors.find("errorstat_ERRORSTATS_") == std::string_view::npos;
-  if (!keeps_receipts && found.reading.history != core::kHiddenHistory) return;
-  found.evicts = false;
-  found.eviction = keeps_receipts ? core::Eviction::watched : core::Eviction::counted;
+  const bool keeps_receipts =
+      version_numbers(info_field(server, "redis_version"))[0] >= 7 && errors.starts_with("# Errorstats");
+  const bool at_limit = errors.find("errorstat_ERRORSTATS_") != std::string_view::npos;
   found.receipted_spaces = receipted_spaces(errors);
+  if (found.reading.history == core::kHiddenHistory && (!keeps_receipts || at_limit)) {
+    found.eviction = core::Eviction::counted;
+    found.evicts = false;
+  } else if (keeps_receipts) {
+    found.eviction = core::Eviction::watched;
+    found.evicts = found.at_error_limit = at_limit;
+  }
 }
 
 std::string format_receipt(const std::optional<core::Receipt>& receipt) {

@@ -81,7 +81,7 @@ inline constexpr int kVerificationReplies = kCheckReplies + 5;
 std::string verification_commands(const Tag& tag);
 // Returns the lock spaces whose receipts appear in this INFO text.
 std::vector<std::uint32_t> receipted_spaces(std::string_view errors);
-// The caller must set `receipt.space` in the result.
+// The caller must call set_lock_space() on the result.
 std::optional<core::Verification> read_verification(const Value* values);
 
 // ---- repairing -------------------------------------------------------------------------------------------

@@ -186,6 +186,47 @@ class Evictions(ServiceTest):
             for self.url in urls:
                 self.assert_settles()
 
+    def assert_all_mention(self, severity: str, finding: str, *facts: str) -> None:
+        self.assert_mentions(self.expect(self.redlock("acquire", "--try", "job"), 69).stderr, *facts)
+        (node,) = json.loads(self.expect(self.redlock("--json", "status"), 69).stdout)["nodes"]
+        self.assert_mentions(node["error"] or "", *facts)
+        self.assert_mentions(self.findings(severity)[finding], *facts)
+        self.assert_mentions(self.expect(self.redlock("probe", self.url), 69).stderr, *facts)
+
+    def test_a_quarantine_after_an_eviction_names_it(self) -> None:
+        skip_without(Feature.VOLATILE_LRU)
+        self.use(services.ELASTICACHE)
+        self.init_and_take()
+        self.node.command("provider-config", "RESETSTAT")
+        self.assertNotIn("evict", self.expect(self.redlock("acquire", "--try", "job"), 69).stderr)
+        self.evict()
+        self.assert_mentions(self.findings("warning")["guard-changed"], "raise maxmemory")
+        self.assert_all_mention("note", "settling", "evicted", "raise maxmemory")
+
+    def overflow_error_codes(self) -> str:
+        """Returns INFO errorstats."""
+        for number in range(130):
+            self.node.call("EVAL", f"return redis.error_reply('E{number} x')", 0, convert=str)
+        errors = str(self.node.command("INFO", "errorstats"))
+        if "ERRORSTATS_" not in errors:
+            self.skipTest("the limit on error codes needs Redis 7.2.5 or Valkey")
+        return errors
+
+    def test_too_many_error_codes_stop_votes_only_without_the_receipt(self) -> None:
+        skip_without(Feature.VOLATILE_LRU)
+        self.use(services.ELASTICACHE)
+        self.init_and_take()
+        if "REDLOCK_WATCH_0" in self.overflow_error_codes():  # Valkey
+            self.take("other")
+            self.expect(self.redlock("status"), 0)
+        # Only the missing receipt reveals this eviction.
+        self.evict()
+        self.node.command("provider-config", "RESETSTAT")
+        self.overflow_error_codes()
+        self.assert_all_mention("error", "evicting", "errorstats", "CONFIG RESETSTAT")
+        self.node.command("provider-config", "RESETSTAT")
+        self.assert_settles()
+
     def test_a_probed_node_votes_again_after_an_eviction(self) -> None:
         skip_without(Feature.VOLATILE_LRU)
         self.use(services.ELASTICACHE)

@@ -67,6 +67,31 @@ TEST(GuardWire, ReadsASettlingReplicaThatMayEvict) {
   EXPECT_TRUE(found->evicts);
 }
 
+TEST(GuardWire, AServerAtItsErrorLimitIsWatchedOnlyWhileItListsTheReceipt) {  // S13
+  const std::string receipt = "errorstat_REDLOCK_WATCH_3:count=1\r\n";
+  const std::string valkey = "errorstat_ERRORSTATS_OVERFLOW:count=2\r\n";
+  const struct {
+    std::string errors;
+    bool at_limit;
+    bool evicts;
+  } rows[] = {{"", false, false},
+              {"errorstat_ERRORSTATS_DISABLED:count=1\r\n", true, true},
+              {valkey, true, true},
+              {valkey + "errorstat_REDLOCK_WATCH_30:count=1\r\n", true, true},
+              {valkey + receipt, true, false}};
+  for (const auto& row : rows) {
+    auto answers = healthy();
+    answers[4] = bulk("# Server\r\nredis_version:7.2.4\r\nrun_id:" + kRun + "\r\n");
+    answers[5] = bulk("maxmemory:100\r\nmaxmemory_policy:volatile-lru\r\n");
+    answers[kVotersReply + 1] = bulk("# Errorstats\r\n" + row.errors);
+    core::Verification found = read_verification(answers.data()).value();
+    found.set_lock_space(3);
+    EXPECT_EQ(found.eviction, core::Eviction::watched) << row.errors;
+    EXPECT_EQ(found.at_error_limit, row.at_limit) << row.errors;
+    EXPECT_EQ(found.evicts, row.evicts) << row.errors;
+  }
+}
+
 TEST(GuardWire, ANodeWithASettlingKeyOfAnyValueSettles) {
   for (const char* value : {"", "x", "1", "99999999999999999999999"}) {
     auto answers = healthy();

@@ -3,6 +3,7 @@
 #include <string_view>
 #include <utility>
 
+#include "lock/core/guard/eviction_advice.h"
 #include "lock/core/vote/quorum.h"
 
 namespace redlock::client {
@@ -58,6 +59,8 @@ void NodeGuard::on_verified(core::Node node, const core::Verification* found) {
     }
     read_at_[static_cast<std::size_t>(core::index(node))] = reading.sent;
     found->voters == "" && reading.settling ? emptied_.add(node) : emptied_.remove(node);
+    evicted_.set(node, core::has_evicted(*found));
+    at_error_limit_.set(node, found->at_error_limit);
   }
   age_lists(now);
   const bool listed = voters_.list() != nullptr && !voters_.undecided() && !voters_.unlisted().has(node);
@@ -257,6 +260,8 @@ std::optional<core::NodeVerdict> NodeGuard::reject_duplicate_vote(core::Node nod
 
 std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
   if (cause == Cause::permission) return "the guard requires MGET, TIME and INFO";
+  if (cause == Cause::settling && evicted_.has(node)) return core::kEvicted.text();
+  if (cause == Cause::evicting && at_error_limit_.has(node)) return core::kErrorLimit.text();
   if (cause == Cause::no_owner) return "too few cluster masters confirm the owner; see 'redlock status'";
   if (cause == Cause::other)
     return "the guard requires MGET, TIME and INFO to detect data loss, but this server lacks at least one "

@@ -149,6 +149,8 @@ class NodeGuard {
   core::NodeSet emptied_;   // settling nodes without a list; another client may still restore it
   core::NodeSet rereads_;   // those of them whose settling is over, and whose list is being read again
   core::NodeSet reported_;  // nodes that were already logged as not being on the list
+  core::NodeSet evicted_;   // this and the next only explain errors
+  core::NodeSet at_error_limit_;
   bool closed_ = false;
 };
 

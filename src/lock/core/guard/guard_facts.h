@@ -167,7 +167,13 @@ struct Verification {
   Eviction eviction = Eviction::none;
   Receipt receipt{};                              // the one that this node needs, if it is watched
   std::vector<std::uint32_t> receipted_spaces{};  // those that the server has
+  bool at_error_limit = false;  // the server lists no further error codes, so it issues no new receipts
 
+  // A receipt that is still listed proves that there was no reset, however many other codes were dropped.
+  void set_lock_space(std::uint32_t space) {
+    receipt.space = space;
+    if (at_error_limit) evicts = lacks_receipt();
+  }
   [[nodiscard]] std::optional<Receipt> needed_receipt() const {
     return eviction == Eviction::watched ? std::optional(receipt) : std::nullopt;
   }

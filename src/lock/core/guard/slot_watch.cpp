@@ -62,7 +62,7 @@ void SlotWatch::complete(Verification& found) {
   if (reading.failed == Cause::none && reading.migrations.calls < 0) reading.failed = Cause::unverified;
   if (reading.failed == Cause::none) verified_ = reading.migrations;
   found.server = node_id(found.server);
-  found.receipt.space = slot_;
+  found.set_lock_space(slot_);
   complete(reading);
 }
 

@@ -77,7 +77,7 @@ Connection::Events RedisNode::connection_events() {
 
 // Adds to a verification what only the connection knows.
 core::Verification RedisNode::completed(core::Verification found) {
-  found.receipt.space = connection_.url().database;
+  found.set_lock_space(connection_.url().database);
   settles_ = found.reading.settling;
   if (slot_) {
     slot_->watch.complete(found);

@@ -293,6 +293,18 @@ TEST_F(NodeGuardVotes, AListCountsByItsAgeWhenTheVoteWasRequested) {  // S11
   EXPECT_TRUE(guard->lacks_lists());
 }
 
+TEST_F(NodeGuardVotes, AnErrorNamesEvictionsAndTheLimitOfErrorCodes) {
+  report(kA).eviction = report(kB).eviction = core::Eviction::counted;
+  report(kA).receipt.evicted = report(kC).receipt.evicted = 1;
+  report(kB).at_error_limit = true;
+  connect();
+  EXPECT_TRUE(mentions(guard->why_uncounted(kA, Cause::settling), {"evicted", "maxmemory"}));
+  EXPECT_TRUE(mentions(guard->why_uncounted(kB, Cause::evicting), {"128", "CONFIG RESETSTAT"}));
+  EXPECT_EQ(guard->why_uncounted(kA, Cause::evicting), "");
+  EXPECT_EQ(guard->why_uncounted(kB, Cause::settling), "");
+  EXPECT_EQ(guard->why_uncounted(kC, Cause::settling), "") << "its policy has been corrected";
+}
+
 TEST_F(NodeGuardVotes, AnErrorSaysWhyAVoteDoesNotCount) {
   store(abx);
   connect();

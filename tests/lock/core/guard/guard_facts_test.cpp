@@ -72,6 +72,20 @@ TEST(Evictions, TheReceiptOfAnotherDatabaseProvesNothing) {
   EXPECT_FALSE(found.may_have_lost_keys());
 }
 
+TEST(Evictions, AtTheErrorLimitOnlyANodeWithItsOwnReceiptVotes) {  // S13
+  for (const bool at_limit : {false, true}) {
+    Verification found;
+    found.eviction = Eviction::watched;
+    found.receipted_spaces = {1};
+    found.evicts = found.at_error_limit = at_limit;
+    found.set_lock_space(1);
+    EXPECT_FALSE(found.evicts || found.lacks_receipt());
+    found.set_lock_space(2);
+    EXPECT_TRUE(found.lacks_receipt());
+    EXPECT_EQ(found.evicts, at_limit) << "below the limit, settling issues the receipt";
+  }
+}
+
 TEST(Evictions, OnlyAWatchedNodeNeedsAReceipt) {  // S13
   Verification found;
   found.receipt = {3, 4};
