@@ -110,7 +110,7 @@ KeyPage read_page(const net::RawAnswer& answer, bool is_slot) {
 std::string master_of(const net::Slot& slot) {
   const auto owner = slot.watch.owner(os::read_clocks());
   const auto address = owner ? slot.survey.address_of(*owner, core::Micros{0}) : std::nullopt;
-  return address ? printable(address->label()) : "";
+  return address ? printable(slot.survey.name_of(*address).label()) : "";
 }
 
 void add_slot_facts(net::Slot& slot, NodeProbe& probe) {

@@ -12,6 +12,7 @@ void cluster_view(const std::uint8_t* data, std::size_t size) {
   for (const auto& master : view->masters) {
     FUZZ_CHECK(master.id.known() && !master.slots.empty());
     FUZZ_CHECK(master.address.host.find_first_of(" \r\n") == std::string::npos);
+    FUZZ_CHECK(master.ip_address.host.find_first_of(" \r\n") == std::string::npos);
   }
   core::SlotWatch watch(0);
   watch.heard(view->about(0, {}), {});

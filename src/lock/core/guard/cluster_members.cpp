@@ -32,7 +32,7 @@ void ClusterMembers::answered(const Address& address, Roster roster) {
   if (contact == contacts_.end()) return;
   // A server that restarts with a new IP address keeps reporting the old one for itself.
   for (Roster::Master& master : roster.masters)
-    if (master.id == roster.self) master.address = address;
+    if (master.id == roster.self) master = {master.id, address, master.is_down};
   contact->roster = std::move(roster);
   contact->status = Status::unformed;
   classify(*contact);
@@ -52,10 +52,10 @@ void ClusterMembers::classify(Contact& contact) {
   if (belongs) latest_ = contact;
 }
 
-void ClusterMembers::update() {
+void ClusterMembers::update(bool is_overdue) {
   if (!latest_) return;
   choose_cluster();
-  choose_contacts();
+  choose_contacts(is_overdue);
 }
 
 void ClusterMembers::choose_cluster() {
@@ -80,11 +80,21 @@ void ClusterMembers::choose_cluster() {
     conflict_ = {member != contacts_.end() ? member->address : latest_->address, stranger->address};
 }
 
-void ClusterMembers::choose_contacts() {
+// Once the master has answered at one of its two addresses, the other is left alone.
+void ClusterMembers::add_addresses(const Roster::Master& master, bool is_overdue,
+                                   std::vector<Address>& wanted) const {
+  if (!answers_at(master.fallback, master.id)) wanted.push_back(master.address);
+  if (answers_at(master.address, master.id) || master.fallback.host.empty()) return;
+  const Contact* preferred = find(master.address);
+  const bool has_failed = preferred != nullptr && (is_overdue || preferred->status != Status::pending);
+  if (has_failed || find(master.fallback) != nullptr) wanted.push_back(master.fallback);
+}
+
+void ClusterMembers::choose_contacts(bool is_overdue) {
   std::vector<Address> wanted;
-  const auto add_masters = [&wanted](const Roster& roster) {
+  const auto add_masters = [&](const Roster& roster) {
     for (const Roster::Master& master : roster.masters)
-      if (!master.is_down && !master.address.host.empty()) wanted.push_back(master.address);
+      if (!master.is_down && !master.address.host.empty()) add_addresses(master, is_overdue, wanted);
   };
   add_masters(latest_->roster);  // outlasts a time in which no member answers
   for (const Contact& contact : contacts_)
@@ -131,10 +141,11 @@ std::optional<ClusterMembers::Address> ClusterMembers::address_of(ServerId membe
   for (const Contact& other : contacts_) {
     if (other.status != Status::member || is_it(other)) continue;
     for (const Roster::Master& listed : other.roster.masters) {
-      const Contact* there = listed.id == member ? find(listed.address) : nullptr;
-      if (there == nullptr) continue;
-      if (is_it(*there)) return there->address;
-      is_pending = is_pending || there->status == Status::pending;
+      if (listed.id != member) continue;
+      for (const Address* address : {&listed.address, &listed.fallback}) {
+        if (answers_at(*address, member)) return *address;
+        is_pending = is_pending || status(*address) == Status::pending;
+      }
     }
   }
   const auto any = std::ranges::find_if(contacts_, is_it);
@@ -149,6 +160,11 @@ bool ClusterMembers::is_denied() const {
 const ClusterMembers::Contact* ClusterMembers::find(const Address& address) const {
   const auto contact = std::ranges::find(contacts_, address, &Contact::address);
   return contact != contacts_.end() ? &*contact : nullptr;
+}
+
+bool ClusterMembers::answers_at(const Address& address, ServerId member) const {
+  const Contact* contact = find(address);
+  return contact != nullptr && contact->status == Status::member && contact->roster.self == member;
 }
 
 bool ClusterMembers::has_majority_of_seeds(const Roster& roster) const {

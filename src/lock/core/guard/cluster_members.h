@@ -17,8 +17,9 @@ namespace redlock::core {
 struct Roster {
   struct Master {
     ServerId id;
-    NodeUrl::Endpoint address;  // without a host if it is unknown
-    bool is_down = false;       // the cluster has declared it failed, and it still does not answer
+    NodeUrl::Endpoint address;     // without a host if it is unknown
+    bool is_down = false;          // the cluster has declared it failed, and it still does not answer
+    NodeUrl::Endpoint fallback{};  // asked if the master does not answer at `address`; usually without a host
   };
   ServerId self;
   std::vector<Master> masters;    // those with slots
@@ -47,7 +48,8 @@ class ClusterMembers {
   // These record the latest result from one of addresses(). Call update() after a batch of them.
   void answered(const Address& address, Roster roster);
   void failed(const Address& address, bool is_denied);
-  void update();
+  // `is_overdue` stops waiting for addresses that have no result yet, and also asks their fallbacks.
+  void update(bool is_overdue = false);
 
   // The addresses to ask. No other address is sent the credentials.
   [[nodiscard]] std::vector<Address> addresses() const;
@@ -72,7 +74,9 @@ class ClusterMembers {
 
   void classify(Contact& contact);
   void choose_cluster();
-  void choose_contacts();
+  void choose_contacts(bool is_overdue);
+  void add_addresses(const Roster::Master& master, bool is_overdue, std::vector<Address>& wanted) const;
+  [[nodiscard]] bool answers_at(const Address& address, ServerId member) const;
   [[nodiscard]] const Contact* find(const Address& address) const;
   [[nodiscard]] bool has_majority_of_seeds(const Roster& roster) const;
   [[nodiscard]] std::size_t count_seeds(Status status) const;

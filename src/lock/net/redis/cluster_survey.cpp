@@ -23,6 +23,7 @@ struct ClusterSurvey::Witness {
   NodeUrl::Endpoint address;
   std::unique_ptr<Connection> connection{};
   bool is_asked = false;
+  std::optional<bool> prefers_ip{};  // read once on each connection, if it knows a master with a hostname
   std::optional<redis::ClusterView> view{};
   core::Micros heard_at{0};  // of the view; for a dismissed witness, when that was
   std::optional<Failure> failure{};
@@ -47,7 +48,10 @@ void ClusterSurvey::hurry() {
 }
 
 void ClusterSurvey::expire(core::Micros now) {
-  if (first_until_ && now >= *first_until_) first_until_.reset();
+  if (first_until_ && now >= *first_until_) {
+    first_until_.reset();
+    if (!closed_) choose_witnesses(true);
+  }
   if (closed_ || now < due_) return;
   if (witnesses_.empty()) first_until_ = now + shared_.connect_timeout / 4;
   asked_at_ = now;
@@ -56,8 +60,8 @@ void ClusterSurvey::expire(core::Micros now) {
   for (const auto& witness : witnesses_) ask(*witness);
 }
 
-void ClusterSurvey::choose_witnesses() {
-  members_.update();
+void ClusterSurvey::choose_witnesses(bool is_overdue) {
+  members_.update(is_overdue);
   std::vector<NodeUrl::Endpoint> wanted = members_.addresses();
   const core::Micros now = os::transport_clock();
   std::erase_if(dismissed_, [now](const auto& old) { return old->heard_at + kKeepDismissed < now; });
@@ -74,7 +78,10 @@ void ClusterSurvey::choose_witnesses() {
     url.host = address.host;
     url.port = address.port;
     Connection::Events events;
-    events.up = [this, &witness](core::ServerId, const core::Verification*) { ask(witness); };
+    events.up = [this, &witness](core::ServerId, const core::Verification*) {
+      witness.prefers_ip.reset();
+      ask(witness);
+    };
     witness.connection = std::make_unique<Connection>(shared_, url, std::move(events));
     witness.connection->start();
     ask(witness);
@@ -91,22 +98,52 @@ void ClusterSurvey::ask(Witness& witness) {
                           });
 }
 
-void ClusterSurvey::on_answer(Witness& witness, core::Instant asked, const RawAnswer& answer) {
+// Returns false if the witness did not reply.
+bool ClusterSurvey::take_answer(Witness& witness, const RawAnswer& answer) {
   witness.is_asked = false;
   shared_.iteration_end->request();
   has_news_ = true;
   if (answer.cause != Cause::none)
-    return on_failure(witness, answer.cause, answer.text.empty() ? "no response" : answer.text);
+    on_failure(witness, answer.cause, answer.text.empty() ? "no response" : answer.text);
+  return answer.cause == Cause::none;
+}
+
+void ClusterSurvey::on_answer(Witness& witness, core::Instant asked, const RawAnswer& answer) {
+  if (!take_answer(witness, answer)) return;
   const redis::Value& value = answer.values.front();
   if (value.type == redis::Value::Type::error)
     return on_failure(witness, redis::cause_of_error(value.text),
                       "CLUSTER NODES: " + redis::clean_text(value.text));
-  witness.view = redis::read_cluster_view(value.text);
-  if (!witness.view) return on_failure(witness, Cause::protocol, "unexpected reply to CLUSTER NODES");
+  auto view = redis::read_cluster_view(value.text);
+  if (!view) return on_failure(witness, Cause::protocol, "unexpected reply to CLUSTER NODES");
+  const std::string key = witness.prefers_ip.has_value() ? std::string() : view->redirected_key();
+  if (key.empty()) return on_view(witness, asked, std::move(*view));
+  ask_for_endpoint_type(witness, asked, std::move(*view), key);
+}
+
+// The view has to wait, or the password would go to hostnames that are not meant for clients.
+void ClusterSurvey::ask_for_endpoint_type(Witness& witness, core::Instant asked, redis::ClusterView view,
+                                          const std::string& key) {
+  witness.is_asked = true;
+  std::string resp;
+  redis::append_command(resp, {"GET", key});
+  auto done = [this, &witness, asked, view = std::move(view)](const RawAnswer& answer) mutable {
+    if (!take_answer(witness, answer)) return;
+    const redis::Value& value = answer.values.front();
+    // Any other reply, such as CLUSTERDOWN, says nothing, so the next survey asks again.
+    if (value.text.starts_with("MOVED ") || value.text.starts_with("NOPERM "))
+      witness.prefers_ip = view.redirects_to_ip(value.text);
+    on_view(witness, asked, std::move(view));
+  };
+  witness.connection->raw(resp, 1, std::max(shared_.connect_timeout, kSurveyEvery), std::move(done));
+}
+
+void ClusterSurvey::on_view(Witness& witness, core::Instant asked, redis::ClusterView view) {
+  witness.view = std::move(view);
   witness.failure.reset();
   witness.heard_at = os::transport_clock();
   witness.unpublished = asked;
-  members_.answered(witness.address, witness.view->roster());
+  members_.answered(witness.address, witness.view->roster(witness.prefers_ip.value_or(false)));
 }
 
 void ClusterSurvey::on_failure(Witness& witness, Cause cause, const std::string& text) {
@@ -128,6 +165,15 @@ std::optional<NodeUrl::Endpoint> ClusterSurvey::address_of(core::ServerId member
   for (const auto& witness : witnesses_)
     if (witness->address == address && witness->heard_at >= since) return witness->address;
   return std::nullopt;
+}
+
+NodeUrl::Endpoint ClusterSurvey::name_of(const NodeUrl::Endpoint& address) const {
+  for (const auto& witness : witnesses_) {
+    if (!witness->view || !members_.counts(witness->address)) continue;
+    for (const redis::ClusterView::Master& master : witness->view->masters)
+      if (master.ip_address == address) return master.address;
+  }
+  return address;
 }
 
 bool ClusterSurvey::is_usable() const {

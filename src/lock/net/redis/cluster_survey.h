@@ -40,6 +40,8 @@ class ClusterSurvey {
 
   // Where this member is, if it has answered there at `since` or later.
   [[nodiscard]] std::optional<NodeUrl::Endpoint> address_of(core::ServerId member, core::Micros since) const;
+  // The same address with the hostname that its master announces, if any.
+  [[nodiscard]] NodeUrl::Endpoint name_of(const NodeUrl::Endpoint& address) const;
   // Whether every witness has answered or failed, since it was asked last.
   [[nodiscard]] bool is_complete() const;
   // See NodeLink::delay(). Counts only witnesses that have not answered or failed yet.
@@ -60,10 +62,14 @@ class ClusterSurvey {
  private:
   struct Witness;
 
-  void choose_witnesses();
+  void choose_witnesses(bool is_overdue = false);
   void publish();
   void ask(Witness& witness);
+  bool take_answer(Witness& witness, const RawAnswer& answer);
   void on_answer(Witness& witness, core::Instant asked, const RawAnswer& answer);
+  void ask_for_endpoint_type(Witness& witness, core::Instant asked, redis::ClusterView view,
+                             const std::string& key);
+  void on_view(Witness& witness, core::Instant asked, redis::ClusterView view);
   void on_failure(Witness& witness, Cause cause, const std::string& text);
 
   HostContext& shared_;

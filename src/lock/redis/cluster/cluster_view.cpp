@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "lock/redis/cluster/tag.h"
 #include "lock/redis/guard_wire.h"
 #include "lock/redis/info.h"
 
@@ -11,10 +12,8 @@ namespace {
 
 constexpr std::size_t kMaxMasters = 1000;  // the most that Redis recommends
 
-NodeUrl::Endpoint read_member_address(std::string_view text) {
-  std::string_view ip_and_ports = take_field(text, ',');
-  const std::string_view ip_and_port = take_field(ip_and_ports, '@');
-  const std::string_view name = take_field(text, ',');
+// `name` replaces the IP address, unless it is empty.
+NodeUrl::Endpoint read_member_address(std::string_view ip_and_port, std::string_view name = {}) {
   const auto colon = ip_and_port.rfind(':');
   const auto port = parse_number<std::uint16_t>(ip_and_port.substr(colon + 1));
   const std::string_view host = name.empty() ? ip_and_port.substr(0, colon) : name;
@@ -50,7 +49,11 @@ std::optional<ClusterView> read_cluster_view(std::string_view text) {
     if (line.ends_with('\r')) line.remove_suffix(1);
     ClusterView::Master member;
     member.id = parse_server_id(take_field(line));
-    member.address = read_member_address(take_field(line));
+    std::string_view addresses = take_field(line);
+    std::string_view ip_and_ports = take_field(addresses, ',');
+    const std::string_view ip_and_port = take_field(ip_and_ports, '@');
+    member.ip_address = read_member_address(ip_and_port);
+    member.address = read_member_address(ip_and_port, take_field(addresses, ','));
     const std::string_view flags = take_field(line);
     take_field(line);
     const bool awaits_pong = take_field(line) != "0";
@@ -76,8 +79,39 @@ const ClusterView::Master* ClusterView::owner_of(std::uint16_t slot) const {
   return nullptr;
 }
 
-core::Roster ClusterView::roster() const {
-  return {self, {masters.begin(), masters.end()}, members};
+std::string ClusterView::redirected_key() const {
+  constexpr int kMaxTags = 110000;  // these numbers cover all slots
+  const auto is_named = [this](const Master& master) {
+    return master.id != self && master.address != master.ip_address;
+  };
+  if (std::ranges::none_of(masters, is_named)) return {};
+  for (int number = 0; number < kMaxTags; ++number) {
+    const std::string tag = std::to_string(number);
+    const Master* owner = owner_of(core::slot_of(tag));
+    if (owner != nullptr && is_named(*owner)) return Tag(tag).key(kGuardKey);
+  }
+  return {};
+}
+
+// A redirection is: MOVED slot host:port
+bool ClusterView::redirects_to_ip(std::string_view error) const {
+  if (take_field(error) != "MOVED") return false;
+  take_field(error);
+  const std::string host = read_member_address(error).host;
+  return !host.empty() &&
+         std::ranges::any_of(masters, [&](const Master& master) { return master.ip_address.host == host; });
+}
+
+core::Roster ClusterView::roster(bool prefers_ip) const {
+  core::Roster roster{self, {}, members};
+  for (const Master& master : masters) {
+    const bool has_both = !master.ip_address.host.empty() && master.ip_address != master.address;
+    roster.masters.push_back(
+        prefers_ip && has_both
+            ? core::Roster::Master{master.id, master.ip_address, master.is_down, master.address}
+            : core::Roster::Master{master.id, master.address, master.is_down});
+  }
+  return roster;
 }
 
 core::SlotView ClusterView::about(std::uint16_t slot, core::Instant asked) const {

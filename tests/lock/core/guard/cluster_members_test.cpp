@@ -106,6 +106,7 @@ TEST(ClusterMembers, OnlyMembersCountAndSupplyAddresses) {
     Surveyed survey(row.seeds);
     survey.play(row.steps);
     EXPECT_EQ(survey.counted(), row.counted) << row.what;
+    EXPECT_EQ(survey.members.addresses().size(), survey.asked().size()) << row.what << ": a host is empty";
     EXPECT_EQ(survey.asked(), row.asked) << row.what;
   }
 }
@@ -155,6 +156,47 @@ TEST(ClusterMembers, AFailedMasterIsNotAskedUntilAMemberReachesIt) {
   EXPECT_EQ(survey.members.skipped(), std::vector{Surveyed::host('c')});
   survey.play({"b=bac"});
   EXPECT_EQ(survey.asked(), "abc");
+}
+
+TEST(ClusterMembers, AFallbackIsAskedOnlyWhileThePreferredAddressDoesNotAnswer) {
+  const struct {
+    const char* what;
+    std::vector<std::string_view> steps;  // "late": the survey stops waiting
+    const char* asked;
+    const char* found;
+  } rows[] = {
+      {"at first", {}, "abs", ""},
+      {"it answers", {"b=ba", "late"}, "abs", "b"},
+      {"it fails", {"b-"}, "abfs", ""},
+      {"it is silent", {"late", "again"}, "abfs", ""},
+      {"it is a stranger", {"b=xy"}, "abfs", ""},
+      {"it is another member", {"b=ab"}, "abfs", ""},
+      {"the fallback answers", {"late", "f=ba"}, "afs", "f"},
+      {"it answers before the fallback", {"late", "b=ba"}, "abs", "b"},
+      {"the fallback fails later", {"b-", "f=ba", "f-"}, "abfs", ""},
+      {"both fail", {"b-", "f-", "s=ba"}, "abfs", "s"},
+      {"the fallback is worth waiting for", {"b-", "s=ba"}, "abfs", ""},
+      {"and is preferred to a seed", {"b-", "s=ba", "f=ba"}, "afs", "f"},
+  };
+  for (const auto& row : rows) {
+    Surveyed survey("as");
+    Roster roster = Surveyed::roster("ab");
+    roster.masters[0].fallback = Surveyed::host('o');  // its own addresses may be stale
+    roster.masters[1].fallback = Surveyed::host('f');
+    survey.answer('a', roster);
+    survey.members.update();
+    for (const std::string_view step : row.steps) {
+      if (step == "late")
+        survey.members.update(true);
+      else if (step == "again")
+        survey.answer('a', roster);
+      else
+        survey.play({step});
+    }
+    EXPECT_EQ(survey.asked(), row.asked) << row.what;
+    EXPECT_EQ(survey.members.address_of(Surveyed::id('b')).value_or(NodeUrl::Endpoint{}).host, row.found)
+        << row.what;
+  }
 }
 
 TEST(ClusterMembers, AMemberIsOnlyWhereItsIdAnswers) {
