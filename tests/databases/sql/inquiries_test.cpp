@@ -85,9 +85,8 @@ TEST(Inquiries, AMoveOfTheQueueMakesThemFrequentAgain) {
 
 // Far back in the queue, heartbeats are seconds apart.
 TEST(Inquiries, FollowTheQueueBetweenRareHeartbeats) {
-  constexpr Micros kPace = 80ms;
+  constexpr Micros kPace = 60ms;
   Waiter last(50, 7);
-  last.heartbeat.stay = 9s;
   last.inquiries.on_request("lock", last.heartbeat, 0s);
   Micros now{0};
   int polls = 0;
@@ -121,7 +120,7 @@ TEST(Inquiries, OnlyWhileTheClientWaits) {
   inquiries.on_request("lock", like.heartbeat, 10s);
   refuse(like.heartbeat, 10s + 1ms);
   EXPECT_TRUE(inquiries.deadline());
-  refuse(like.heartbeat, 13s);
+  refuse(like.heartbeat, 13600ms);
   EXPECT_FALSE(inquiries.deadline()) << "there were no more heartbeats";
 }
 

@@ -15,7 +15,7 @@ constexpr Micros kMinPause{5000};
 constexpr Micros kMaxPause{100000};
 // A client that waits for more locks than this asks for each of them less often.
 constexpr std::size_t kManyLocks = 8;
-constexpr Micros kAbandonedMargin{1500000};
+constexpr Micros kAbandonedMargin{500000};
 
 }  // namespace
 

@@ -24,7 +24,7 @@ constexpr int kMaxProbesAgainstHolder = 4;
 constexpr Micros kSpread{2000};
 constexpr int kMaxSpread = 500;
 // So many clients at the front of the queue send a heartbeat every second. For those after them, the time
-// between heartbeats grows with their position. So the nodes' work hardly grows with the number of clients.
+// between heartbeats grows with their position, to save the nodes work.
 constexpr int kFront = 8;
 // The shortest time between two heartbeats, for whatever reason they are sent.
 constexpr Micros kMinBetween{5000};
@@ -56,7 +56,6 @@ QueueWait::QueueWait(const Setup& setup, Token token, Fencing proposal, NodeSet 
 void QueueWait::send_heartbeat(Instant now, Actions& out) {
   const bool first = last_round_ < first_round_;
   if (!first) setup_.arrival = arrival();
-  if (!first) request_.stay = kEntryTtl + std::chrono::duration_cast<Millis>(pace() - kHeartbeatEvery);
   request_.take_free = first ? setup_.take_free : possible_holder(now) == 0;
   last_round_ = next(last_round_);
   std::copy_backward(heartbeats_.begin(), heartbeats_.end() - 1, heartbeats_.end());
@@ -77,10 +76,10 @@ void QueueWait::send_heartbeat(Instant now, Actions& out) {
 }
 
 // The time between heartbeats at our position in the queue. If no node has answered the latest heartbeat, the
-// position is unknown.
+// position is unknown. It may also differ among the nodes until a heartbeat has named our arrival.
 Micros QueueWait::pace() const {
   const int rank = view_.rank(others(), heartbeats_.front().round);
-  if (rank == UINT16_MAX) return kHeartbeatEvery;
+  if (rank == UINT16_MAX || request_.arrival == kNoArrival) return kHeartbeatEvery;
   return std::clamp(kHeartbeatEvery * rank / kFront, kHeartbeatEvery, kHeartbeatSeldom);
 }
 
@@ -89,10 +88,7 @@ void QueueWait::plan(Instant now) {
   const Instant asked = heartbeats_.front().t0;
   const Instant least = asked + kMinBetween;
   const Micros probe_timeout = std::clamp(slowest_ * 4, kMinProbe, kMaxProbe);
-  // The latest heartbeat set the TTL of our entry, perhaps for a position nearer the front and so for a
-  // shorter pause. The next heartbeat must not come later than that TTL allows.
-  const Micros lasting = Micros{request_.stay - kEntryTtl} + kHeartbeatEvery;
-  next_heartbeat_ = asked + (mostly_unsubscribed() ? kHeartbeatUnsubscribed : std::min(pace(), lasting));
+  next_heartbeat_ = asked + (mostly_unsubscribed() ? kHeartbeatUnsubscribed : pace());
   const auto no_later_than = [&](Instant at) { next_heartbeat_ = sooner(next_heartbeat_, at, now); };
 
   // Renew our votes when half of their TTL has passed.

@@ -67,14 +67,13 @@ class QueueWait {
     friend constexpr bool operator==(const Setup&, const Setup&) = default;
   };
 
-  // The TTL of a key that is handed over. So if a waiting client dies, it delays the others by at most this
-  // time. It is also the TTL of a queue entry whose next heartbeat is due in a second. With a longer pause
-  // between heartbeats, the entry lasts longer by the difference.
+  // The TTL of a queue entry, and of a key that is handed over to it. Both count from the client's last
+  // heartbeat. So however many waiting clients hang at once, they delay the others by at most this time.
   static constexpr Millis kEntryTtl{4000};
   static constexpr Micros kHeartbeatEvery{1000000};
-  // The longest time between heartbeats, for a client far back in the queue. Its entry then lasts for ten
-  // seconds. That is the limit, because a node deletes a queue that has had no heartbeat for so long.
-  static constexpr Micros kHeartbeatSeldom{7000000};
+  // The longest time between heartbeats, for a client far back in the queue. If all clients before it hang,
+  // only its own heartbeat can make the nodes skip them. So longer entries would mean longer stalls.
+  static constexpr Micros kHeartbeatSeldom{3000000};
   // The time between heartbeats while fewer than a majority of the nodes can send us hand-over messages. We
   // then find most keys that were handed to us only by asking.
   static constexpr Micros kHeartbeatUnsubscribed{250000};
@@ -130,8 +129,6 @@ class QueueWait {
     return too_few_ && probes_ > 0 &&
            view_.possible_holder(quorum(), others(), heartbeats_.front().round, now) != 0;
   }
-  // How long the nodes keep the entry that was sent last.
-  [[nodiscard]] Millis entry_ttl() const { return request_.stay; }
   [[nodiscard]] bool mostly_unsubscribed() const { return subscribed_.count() < quorum(); }
   // When we joined the queue. None if fewer than a majority of the nodes have reported it.
   [[nodiscard]] Arrival arrival() const;
@@ -227,7 +224,6 @@ void QueueWait::visit(V&& v) {
     if (raised != Round{}) v(raised);
   v(setup_.arrival);
   v(request_.take_free);
-  v(request_.stay);
   v(outcome_);
   v(hurried_);
   v(handed_over_);

@@ -132,6 +132,20 @@ TEST(QueueWait, SendsOneHeartbeatASecondWhileSubscribed) {
             (test::Lines{"send {1} round=4 enter token=7 ttl=4000ms heartbeat=4 arrival=5"}));
 }
 
+// Otherwise the clients of a frozen host would be handed the lock one after the other.
+TEST(QueueWait, AnEntryFarBackLastsNoLongerThanTheFirst) {  // L5
+  WaitDriver driver(3);
+  driver.all(Round{3}, queued(30s, 5, 80), 1ms, 3);
+  EXPECT_EQ(driver.due(1ms), 1s) << "the nodes do not know its arrival yet";
+  ASSERT_TRUE(driver.wake(1s));
+  driver.all(Round{4}, queued(29s, 5, 80), 1001ms, 3);
+  EXPECT_EQ(driver.last().stay, 4s);
+  EXPECT_EQ(driver.due(1001ms), 4s);
+  ASSERT_TRUE(driver.wake(4s));
+  driver.all(Round{5}, queued(26s, 5, 16), 4001ms, 3);
+  EXPECT_EQ(driver.due(4001ms), 6s);
+}
+
 TEST(QueueWait, AsksWhenAMajorityOfTheHoldersKeysHasExpired) {
   WaitDriver driver(3);
   driver.reply(0, Round{3}, queued(100ms, 5, 2), 1ms);
