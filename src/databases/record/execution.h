@@ -86,9 +86,13 @@ class Execution {
   static std::optional<core::Share> free_share(const Holders& holders, core::Sharing sharing, Token token);
   // Stores these holders in the key. Deletes the key if there are none.
   void store(Holders holders);
+  // Gives `wanted` its permit in exchange for any other, or reserves it. Returns whether it has got it.
+  static bool take_permit(Holders& holders, Holder wanted);
+  // Does that for a waiting client with EnterRequest::permit. Returns a reply if it has only a reservation.
+  std::optional<core::Reply> exchange_permit(const core::EnterRequest& request);
   core::Reply extend_share(const core::ExtendRequest& request);
-  // Answers a RemoveRequest for a shared lock: removes the token's share and its queue entry, if there are
-  // any.
+  // Answers a RemoveRequest for a shared lock: removes the token's share, reservation and queue entry, if
+  // there are any.
   core::Reply leave(const core::RemoveRequest& request);
 
   LockRecord& record_;

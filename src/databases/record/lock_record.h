@@ -27,6 +27,12 @@ struct Holder {
 };
 using Holders = std::vector<Holder>;
 
+// A client can reserve a permit that another client has. The reservation is a later Holder with the same
+// share and this token, so it keeps the permit from others, but is no vote (parts/reservation.lua).
+constexpr Token reservation_of(Token token) {
+  return {token.high ^ 0xF000000000000000U, token.low};
+}
+
 // Who has the lock. Corresponds to the lock's key on a Redis server.
 struct Entry {
   Token owner;  // {} if several clients share the lock
@@ -102,8 +108,8 @@ struct LockRecord {
 using Publish = std::function<bool(core::Waiter, const core::HandOverMessage&, bool with_check)>;
 
 // Selects the features with which a request is executed. The defaults match the current scripts for Redis. A
-// database has no later entries. The simulator also imitates the scripts of older versions, and uses shorter
-// queues.
+// database has no later entries and no reservations. The simulator also imitates the scripts of older
+// versions, and uses shorter queues.
 struct Scripts {
   bool shares = true;  // false: like the scripts of versions without shared locks
   std::size_t entries = kQueueEntries;
@@ -116,6 +122,9 @@ struct Scripts {
   // false: like the scripts of versions without cohorts, which report no skipped values of the fencing
   // counter, and skip none on purpose
   bool skips = true;
+  // false: like the scripts of versions that neither reserve nor exchange permits. Those versions reject a
+  // database's row that has a permit twice
+  bool reserves = true;
 };
 
 // Executes the request at the time `now` of the node's clock. Returns the node's reply.

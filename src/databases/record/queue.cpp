@@ -66,6 +66,7 @@ void Execution::part_queue() {
 }
 
 core::Reply Execution::answer(const core::EnterRequest& request) {
+  if (const auto reserved = exchange_permit(request)) return *reserved;
   const WaitQueue* known = find_queue();
   Entry* key = find_key();
   if (key != nullptr && (key->owner == request.token || has_share(find_holders(), request.token)))
@@ -217,11 +218,13 @@ core::Reply Execution::answer(const core::KeepRequest& request) {
   }
   if (key == nullptr) return {ReplyKind::missing, Cause::missing};
   Holders holders = find_holders();
-  for (Holder& holder : holders) {
-    if (holder.token != request.token) continue;
-    holder.ends = now_ + request.ttl;
+  const bool has = has_share(holders, request.token);
+  const Token reservation = reservation_of(request.token);
+  if (has || has_share(holders, reservation)) {
+    for (Holder& holder : holders)
+      if (holder.token == request.token || holder.token == reservation) holder.ends = now_ + request.ttl;
     store(std::move(holders));
-    return {ReplyKind::granted};
+    return has ? core::Reply{ReplyKind::granted} : core::Reply{ReplyKind::held, Cause::held};
   }
   if (key->owner != request.token) return {ReplyKind::held, Cause::held};
   key->expires = now_ + request.ttl;

@@ -13,6 +13,19 @@ using core::ReplyKind;
 using core::Share;
 using core::Sharing;
 
+namespace {
+
+Holders::iterator find_holder(Holders& holders, Token token) {
+  return std::find_if(holders.begin(), holders.end(),
+                      [&](const Holder& holder) { return holder.token == token; });
+}
+
+bool remove_holder(Holders& holders, Token token) {
+  return std::erase_if(holders, [&](const Holder& holder) { return holder.token == token; }) > 0;
+}
+
+}  // namespace
+
 Holders live_holders(const Entry& entry, Millis now) {
   Holders live;
   for (const Holder& holder : entry.holders)
@@ -92,6 +105,39 @@ core::Reply Execution::answer(const core::JoinRequest& request) {
   return reply;
 }
 
+// Reservations of a permit are served in the order in which they were made.
+bool Execution::take_permit(Holders& holders, Holder wanted) {
+  remove_holder(holders, wanted.token);
+  if (!holders.empty() && holders.front().share == Share::reader) return false;
+  const Token reservation = reservation_of(wanted.token);
+  auto place = find_holder(holders, reservation);
+  if (place == holders.end() || place->share != wanted.share) {
+    remove_holder(holders, reservation);
+    place = holders.emplace(holders.end());
+  }
+  const bool is_taken =
+      std::any_of(holders.begin(), place, [&](const Holder& holder) { return holder.share == wanted.share; });
+  *place = {is_taken ? reservation : wanted.token, wanted.ends, wanted.share};
+  return !is_taken;
+}
+
+std::optional<core::Reply> Execution::exchange_permit(const core::EnterRequest& request) {
+  if (request.permit == Share::whole || !scripts_.reserves) return std::nullopt;
+  Holders holders = find_holders();
+  const auto mine = find_holder(holders, request.token);
+  const bool exchanges = mine != holders.end() ? mine->share != request.permit
+                                               : has_share(holders, reservation_of(request.token));
+  if (!exchanges) return std::nullopt;
+  const bool has_permit = take_permit(holders, {request.token, now_ + request.ttl, request.permit});
+  store(std::move(holders));
+  if (has_permit) return std::nullopt;
+  core::Reply reply{ReplyKind::held, Cause::held, find_key()->expires - now_};
+  reply.arrival = request.arrival;
+  reply.holder = 1;
+  reply.node_time = clock_;
+  return reply;
+}
+
 core::Reply Execution::extend_share(const core::ExtendRequest& request) {
   Entry* key = find_key();
   const auto extended = [&](Millis ends) {
@@ -112,8 +158,8 @@ core::Reply Execution::extend_share(const core::ExtendRequest& request) {
     }
     holders = {{request.token, key->expires, request.share}};
   }
-  const auto is_mine = [&](const Holder& holder) { return holder.token == request.token; };
-  auto mine = std::find_if(holders.begin(), holders.end(), is_mine);
+  const bool reserves = request.heal && request.share != Share::reader && scripts_.reserves;
+  auto mine = find_holder(holders, request.token);
   const bool wrong = mine != holders.end() && request.share != Share::any && mine->share != request.share;
   if (wrong) {
     holders.erase(mine);
@@ -121,6 +167,9 @@ core::Reply Execution::extend_share(const core::ExtendRequest& request) {
   }
   if (mine != holders.end()) {
     mine->ends = extended(mine->ends);
+  } else if (reserves) {
+    take_permit(holders, {request.token, now_ + request.ttl, request.share});
+    mine = find_holder(holders, request.token);
   } else if (request.heal) {
     const bool reads = request.share == Share::reader;
     const bool free = std::all_of(holders.begin(), holders.end(), [&](const Holder& holder) {
@@ -131,7 +180,7 @@ core::Reply Execution::extend_share(const core::ExtendRequest& request) {
   }
   const bool has = mine != holders.end();
   if (has) granted.share = mine->share;
-  if (has || wrong) store(holders);
+  if (has || wrong || reserves) store(holders);
   if (has) {
     raise_counter();
     return granted;
@@ -143,8 +192,8 @@ core::Reply Execution::extend_share(const core::ExtendRequest& request) {
 core::Reply Execution::leave(const core::RemoveRequest& request) {
   using core::HandOver;
   Holders holders = find_holders();
-  const bool had =
-      std::erase_if(holders, [&](const Holder& holder) { return holder.token == request.token; }) > 0;
+  const bool had_reservation = remove_holder(holders, reservation_of(request.token));
+  const bool had = remove_holder(holders, request.token) || had_reservation;
   const core::Reply answer =
       had ? core::Reply{ReplyKind::granted} : core::Reply{ReplyKind::held, Cause::held};
   if (had) store(holders);

@@ -81,6 +81,24 @@ TEST(Shares, TwoClientsNeverHaveTheSamePermit) {  // rule S10 in docs/internals/
   EXPECT_EQ(holders_of(lock.record), Clients{6});
 }
 
+core::ExtendRequest extend_by(std::uint64_t client, Share permit) {
+  return {.token = token_of(client), .ttl = 100ms, .heal = true, .share = permit};
+}
+
+TEST(Shares, AReservedPermitIsNoVoteAndGoesToNobodyElse) {  // S10, L11
+  for (const bool reserves : {true, false}) {
+    LockDriver lock;
+    ASSERT_EQ(lock.does(join_by(2, core::permits(2))).share, Share{1});
+    EXPECT_EQ(lock.does(extend_by(3, Share{1})).kind, ReplyKind::held);
+    lock.scripts.reserves = reserves;  // older clients respect the reservation, too
+    lock.does(release_by(2));
+    EXPECT_EQ(lock.does(join_by(4, core::permits(2))).share, Share{2}) << "it prefers permit 1";
+    EXPECT_EQ(lock.does(extend_by(5, Share{1})).kind, ReplyKind::held);
+    lock.scripts.reserves = true;
+    EXPECT_EQ(lock.does(extend_by(3, Share{1})).kind, ReplyKind::granted);
+  }
+}
+
 TEST(Shares, ClientsOfReleasesWithoutSharesHandOverTheWholeLock) {
   LockRecord record;
   const core::Micros now{1'700'000'000'000'000};

@@ -124,6 +124,7 @@ inline std::ostream& operator<<(std::ostream& out, const Request& request) {
                        << "ms heartbeat=" << static_cast<std::uint32_t>(r.heartbeat);
                    if (r.arrival != kNoArrival) out << " arrival=" << r.arrival;
                    if (r.sharing != Sharing::exclusive) out << " sharing=" << name_of(r.sharing);
+                   if (r.permit != Share::whole) out << " permit=" << name_of(r.permit);
                    fencing(r.proposal);
                  },
                  [&](const RemoveRequest& r) { name(name_of(r.hand_over)); },

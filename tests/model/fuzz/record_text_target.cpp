@@ -38,7 +38,8 @@ void check_requests(const record::LockRecord& record, core::Micros now, Token to
       core::LookRequest{token}};
   for (const auto& request : requests) {
     auto changed = record;
-    (void)record::execute(changed, request, now, [](auto&&...) { return true; }, {.later = 0});
+    (void)record::execute(changed, request, now, [](auto&&...) { return true; },
+                          {.later = 0, .reserves = false});
     FUZZ_CHECK(record::read_more(record::more_text(changed)));
   }
 }

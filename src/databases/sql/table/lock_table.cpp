@@ -180,7 +180,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     const record::LockRecord& before = snapshot.row.record;
     record::LockRecord& after = result_.row.record;
     const core::Micros clock = snapshot.reading.node_time;
-    record::Scripts scripts{.later = 0};
+    record::Scripts scripts{.later = 0, .reserves = false};
     if (snapshot.reading.settling) scripts.barred = record::Scripts::Barred::guarded_and_polling;
     HandOverList messages;
     answer_.reply = record::execute(

@@ -114,9 +114,9 @@ void Acquisition::queue_again(HandOver removal, Instant now, Actions& out) {
   retry_at_ = now + QueueWait::kHeartbeatUnsubscribed + Micros{static_cast<std::int64_t>(jitter_ % kSpread)};
 }
 
-// Called if nodes gave us different permits, so that none of these permits has a majority. Gives the permits
-// up, and continues to wait at the same position after a random pause. During the pause, another client can
-// collect a majority for one of them.
+// Called if nodes gave us different permits, and could not exchange them in time. Gives the permits up, and
+// continues to wait at the same position after a random pause. During the pause, another client can collect a
+// majority for one of them.
 void Acquisition::queue_after_a_pause(Instant now, Actions& out) {
   last_error_ = ErrorCode::contended;
   arrival_ = claim_.wait->arrival();

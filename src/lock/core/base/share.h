@@ -43,19 +43,24 @@ class Shares {
   };
 
   constexpr void set(Node node, Share share) { shares_[at(node)] = share; }
-  // Returns the largest group of nodes in `voted` whose votes are for the same share. A vote for the whole
-  // lock counts for every share: clients of older versions hand over the whole lock, even to a client that
-  // wants only a share.
+  // Returns the nodes in `voted` whose votes are for `share`. A vote for the whole lock counts for every
+  // share: clients of older versions hand over the whole lock, even to a client that wants only a share.
+  [[nodiscard]] constexpr Group group_for(Share share, NodeSet voted) const {
+    Group group{{}, share};
+    voted.each([&](Node node) {
+      const Share other = shares_[at(node)];
+      if (other == share || other == Share::whole) group.nodes.add(node);
+    });
+    return group;
+  }
+  // Returns the largest group of nodes in `voted` whose votes are for the same share. Of several, the share
+  // of the first node wins, so that clients with opposite votes prefer different permits.
   [[nodiscard]] constexpr Group largest(NodeSet voted) const {
     Group best;
     voted.each([&](Node candidate) {
       const Share share = shares_[at(candidate)];
       if (share == best.share && !best.nodes.empty()) return;
-      Group group{{}, share};
-      voted.each([&](Node node) {
-        const Share other = shares_[at(node)];
-        if (other == share || other == Share::whole) group.nodes.add(node);
-      });
+      const Group group = group_for(share, voted);
       if (group.nodes.count() > best.nodes.count()) best = group;
     });
     return best;

@@ -103,7 +103,8 @@ struct ExtendRequest {
   Millis max_ttl{0};
   // If the key would outlive max_ttl, shorten its TTL. Only a node whose clock was set back has such keys.
   bool trims_ttl = false;
-  // The share of the lock to extend. If the token has another share on this node, that one is removed.
+  // The share of the lock to extend. If the token has another share on this node, that one is removed. With
+  // `heal`, a permit that another client has on this node is reserved for us.
   Share share = Share::whole;
 
   friend constexpr bool operator==(const ExtendRequest&, const ExtendRequest&) = default;
@@ -134,6 +135,9 @@ struct EnterRequest {
   bool polls = false;       // we get no messages from this node, so it need not send one
   bool take_free = true;    // false: leave a free key alone, since its holder may set it again
   Sharing sharing = Sharing::exclusive;
+  // If set, we count no votes for other permits any more. A node that has given us another one exchanges it
+  // for this permit, or reserves this permit for us.
+  Share permit = Share::whole;
 
   friend constexpr bool operator==(const EnterRequest&, const EnterRequest&) = default;
 };

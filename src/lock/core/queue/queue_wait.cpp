@@ -19,6 +19,9 @@ constexpr Micros kTooLong{2000000};
 // If a holder may need our nodes because others have failed, we keep their votes only for so many heartbeats.
 // That is 0.3 s on a fast network, and enough for a later waiter to give its votes back.
 constexpr int kMaxProbesAgainstHolder = 4;
+// How many heartbeats ask for the chosen permit; they take about 0.1 s on a fast network. If it is still
+// taken then, its holder has probably won it on other nodes, or another waiter has chosen it, too.
+constexpr int kMaxProbesForPermit = 3;
 // All waiting clients know when the holder's key expires. To keep them from asking all at once, each asks
 // this much later than the client before it in the queue.
 constexpr Micros kSpread{2000};
@@ -57,6 +60,7 @@ void QueueWait::send_heartbeat(Instant now, Actions& out) {
   const bool first = last_round_ < first_round_;
   if (!first) setup_.arrival = arrival();
   request_.take_free = first ? setup_.take_free : possible_holder(now) == 0;
+  if (permits_differ()) request_.permit = counted().share;
   last_round_ = next(last_round_);
   std::copy_backward(heartbeats_.begin(), heartbeats_.end() - 1, heartbeats_.end());
   heartbeats_.front() = {last_round_, now};
@@ -87,7 +91,10 @@ Micros QueueWait::pace() const {
 void QueueWait::plan(Instant now) {
   const Instant asked = heartbeats_.front().t0;
   const Instant least = asked + kMinBetween;
-  const Micros probe_timeout = std::clamp(slowest_ * 4, kMinProbe, kMaxProbe);
+  // An exchange of permits waits only for requests in flight, not for a critical section.
+  const Micros probe_timeout = has_chosen_permit() || permits_differ()
+                                   ? std::clamp(slowest_ * 2, kMinBetween, kMaxProbe)
+                                   : std::clamp(slowest_ * 4, kMinProbe, kMaxProbe);
   next_heartbeat_ = asked + (mostly_unsubscribed() ? kHeartbeatUnsubscribed : pace());
   const auto no_later_than = [&](Instant at) { next_heartbeat_ = sooner(next_heartbeat_, at, now); };
 
@@ -257,7 +264,7 @@ void QueueWait::decide(Instant now, Actions& out) {
     on_majority(grant, now, out);
   } else {
     unsettled_.reset();
-    if ((voted_ | uncounted_).empty()) {
+    if ((voted_ | uncounted_).empty() && !has_chosen_permit()) {
       too_few_.reset();
     } else {
       on_split_votes(now);
@@ -308,6 +315,12 @@ void QueueWait::on_split_votes(Instant now) {
   }
   if (probes_ == 0) return;  // wait for a second heartbeat: other votes may still arrive
   const bool too_long = passed(*too_few_ + kTooLong, now);
+  if (has_chosen_permit()) {
+    // Pause after giving the permits back. If we asked again at once, we would get the same ones.
+    if (too_long || (probes_ >= kMaxProbesForPermit && passed(next_heartbeat_, now)))
+      outcome_ = Outcome::pause;
+    return;
+  }
   // Another client has the lock, so we are probably next: keep our votes for up to 2 s. For permits, the
   // nodes report only that all permits are taken. Each permit may still lack a holder with a majority, so the
   // checks below decide. They also do if the majority includes nodes without a vote, since its owner may
@@ -318,13 +331,8 @@ void QueueWait::on_split_votes(Instant now) {
     return;
   }
   const bool all_answered = votes_.tally().pending().empty();
-  const bool permits_split = all_answered && voted_.count() >= quorum();
   const std::uint64_t rival = has_permits(setup_.sharing) ? 0 : possible_holder(now);
-  if (permits_split) {
-    // Return our permits, and pause so that other clients can take them. If we asked again at once, we would
-    // get the same permits.
-    outcome_ = Outcome::pause;
-  } else if (all_answered && view_.has_earlier_waiter(others(), heartbeats_.front().round)) {
+  if (all_answered && view_.has_earlier_waiter(others(), heartbeats_.front().round)) {
     // Keys that we have given back once did not reach the rival. So it waits no more, and may hold the lock.
     outcome_ = rival != 0 && rival == setup_.yielded_to ? Outcome::withdraw : Outcome::give_back;
   } else if (rival != 0 && (too_long || (all_answered && probes_ >= kMaxProbesAgainstHolder))) {

@@ -18,8 +18,12 @@
 //   split, we are first in the queue      | waiting, since the others give back; after 2 s back_off
 //   one client may have a majority, with  | as if split, but withdraw instead of back_off, and instead of a
 //   nodes that do not answer or vote      | second give_back: a holder needs these nodes for its extension
-//   we have different permits             | pause, since no permit has a majority
+//   we have different permits             | waiting, while the nodes exchange them; then pause
 //   too few nodes answer us               | back_off: other clients may reach more nodes
+//
+// Nodes that execute two releases in opposite order give two clients opposite permits. Giving these back
+// would only pass the mismatch on. So each client chooses one of its permits, and its heartbeats ask for that
+// one instead of the others. A node may then give the others away, so votes for them never count again.
 //
 // A key can be free although another client holds the lock. The node may have lost the key in a restart, and
 // the holder will set it again. So the client takes no free key while another client may hold the lock.
@@ -177,7 +181,13 @@ class QueueWait {
   [[nodiscard]] bool is_free(Instant now) const;
   // The largest group of nodes whose votes count together. Votes for different permits do not.
   [[nodiscard]] Shares::Group counted() const {
-    return setup_.sharing == Sharing::exclusive ? Shares::Group{voted_} : shares_.largest(voted_);
+    if (setup_.sharing == Sharing::exclusive) return {voted_};
+    return has_chosen_permit() ? shares_.group_for(request_.permit, voted_) : shares_.largest(voted_);
+  }
+  [[nodiscard]] bool has_chosen_permit() const { return request_.permit != Share::whole; }
+  // True if a majority has voted for us, but not for the same permit.
+  [[nodiscard]] bool permits_differ() const {
+    return voted_.count() >= quorum() && counted().nodes.count() < quorum();
   }
   [[nodiscard]] NodeSet others() const { return NodeSet::first(setup_.nodes) - voted_; }
   [[nodiscard]] int quorum() const { return quorum_of(setup_.nodes); }
@@ -224,6 +234,7 @@ void QueueWait::visit(V&& v) {
     if (raised != Round{}) v(raised);
   v(setup_.arrival);
   v(request_.take_free);
+  if (has_chosen_permit()) v(request_.permit);
   v(outcome_);
   v(hurried_);
   v(handed_over_);

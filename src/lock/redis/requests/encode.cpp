@@ -60,10 +60,15 @@ void append(const core::RaiseRequest& request, const Target& to) {
 
 void append(const core::EnterRequest& request, const Target& to) {
   const std::string_view message = request.polls ? "2" : request.with_check ? "1" : "0";
-  append_script(to, kEnterScript, TokenDigits(request.token), Digits(request.ttl),
-                WaiterDigits(request.waiter), Digits(heartbeat_number(request.heartbeat, request.sharing)),
-                Digits(request.stay), Digits(request.arrival), flag(request.proposal != core::kNoFencing),
-                Digits(request.proposal), Digits(request.max_ttl), message, flag(request.take_free));
+  const auto append_with = [&](const auto&... permit) {
+    append_script(to, kEnterScript, TokenDigits(request.token), Digits(request.ttl),
+                  WaiterDigits(request.waiter), Digits(heartbeat_number(request.heartbeat, request.sharing)),
+                  Digits(request.stay), Digits(request.arrival), flag(request.proposal != core::kNoFencing),
+                  Digits(request.proposal), Digits(request.max_ttl), message, flag(request.take_free),
+                  permit...);
+  };
+  if (request.permit == core::Share::whole) return append_with();
+  append_with(Digits(request.permit));
 }
 
 // Returns the argument HAND_OVER of release.lua: when the script hands over the lock.

@@ -4,6 +4,9 @@
 -- least TTL, and our entry is removed. The counter is 0 without fencing. `skipped` is as in count.lua; it is omitted if it
 -- is 0, and for a share.
 --
+-- If we were given another permit than PERMIT, that one is exchanged for PERMIT or for its reservation. A reservation is
+-- answered like an entry at the front of the queue.
+--
 -- Otherwise our entry is stored, and the script returns {state, left, arrival, rank, after, now_us, holder}:
 --   state    MISSING: there is no key, or a permit is free; HELD: others have the lock
 --   left     when the key expires, or the first of the permits that we wait for
@@ -23,6 +26,7 @@ local PROPOSAL = ARGV[8]  -- for the fencing token
 local MAX_TTL = ARGV[9]
 local MESSAGE = ARGV[10]  -- the hand-over message that we want
 local TAKE_FREE = ARGV[11]  -- "1": hand a free key, or a free permit, to the first in the queue
+local PERMIT = ARGV[12]  -- the only permit that we still count votes for; omitted if any will do
 --include lock/redis/scripts/parts/queue.lua
 local HOLDER_DIGITS_FROM = TOKEN_SIZE - 12
 
@@ -75,8 +79,19 @@ end
 local queue = {key = queue_key, stored = stored, records = stored}
 local shares = read_shares(owner, now)
 
--- We have the lock already.
 local mine = shares and string.find(shares, TOKEN, 1, true)
+if PERMIT and shares and not (mine and share_at(shares, mine) == tonumber(PERMIT)) then
+  --include lock/redis/scripts/parts/reservation.lua
+  if mine or string.find(shares, reservation_of(TOKEN), 1, true) then
+    shares, mine = take_permit(shares, TOKEN, tonumber(PERMIT), now + TTL)
+    if not mine then
+      store_shares(shares, now)
+      return {HELD, redis.call('PTTL', LOCK_KEY), tonumber(ARRIVAL), 0, 0, now_us, 1}
+    end
+  end
+end
+
+-- We have the lock already.
 if owner == TOKEN or mine then
   if mine then
     shares = set_expiry(shares, mine, math.max(expiry_at(shares, mine), now + TTL))

@@ -4,7 +4,8 @@
 -- Returns
 --   {DONE, share}  the token has this share, or the whole lock, for at least TTL
 --   {MISSING}      the token has no share, and RESTORE is not "1"
---   {HELD, t}      other clients have the lock, or this permit. The key expires in t ms
+--   {HELD, t}      other clients have the lock, or this permit. The key expires in t ms. With RESTORE, a permit is
+--                  then reserved for us
 --
 -- As in extend.lua, the TTL of a share is never shortened, except to TTL_LIMIT.
 local TOKEN = ARGV[1]
@@ -66,16 +67,15 @@ if is_wrong then
 end
 if at then
   shares = set_expiry(shares, at, extended(expiry_at(shares, at)))
-elseif RESTORE == '1' then
-  local is_free = shares == '' or (share_at(shares, 1) == READER) == (wanted == READER)
-  for other = 1, wanted ~= READER and #shares or 0, SHARE_SIZE do is_free = is_free and share_at(shares, other) ~= wanted end
-  if is_free then
-    at = #shares + 1
-    shares = add_share(shares, TOKEN, now + ttl, wanted)
-  end
+elseif RESTORE == '1' and wanted ~= READER then
+  --include lock/redis/scripts/parts/reservation.lua
+  shares, at = take_permit(shares, TOKEN, wanted, now + ttl)
+elseif RESTORE == '1' and (shares == '' or share_at(shares, 1) == READER) then
+  at = #shares + 1
+  shares = add_share(shares, TOKEN, now + ttl, READER)
 end
 
-if (at or is_wrong) and shares ~= '' then
+if (at or is_wrong or RESTORE == '1' and wanted ~= READER) and shares ~= '' then
   if owner then
     store_shares(shares, now)
   else

@@ -2,17 +2,22 @@
 -- that nobody gets the lock. If the token has an entry in the queue, the entry is removed in any case.
 --
 -- Returns DONE if the key has our token, or the token has a share of the lock. It now lasts for exactly REST, which may be
--- more or less than before. Otherwise returns MISSING or HELD.
+-- more or less than before. Otherwise returns MISSING or HELD. A reservation lasts for REST, too, but does not count.
 local TOKEN = ARGV[1]
 local REST = ARGV[2]  -- of the minimum hold
 
 local owner = redis.call('GET', LOCK_KEY)
 local is_ours, result = owner == TOKEN, owner and HELD or MISSING
 if owner and not is_ours and string.sub(owner, 1, SHARED_HEADER_SIZE) == SHARED_HEADER then
-  --include lock/redis/scripts/parts/shared_lock.lua
+  --include lock/redis/scripts/parts/reservation.lua
   local time = redis.call('TIME')
   local now = time[1] * 1000 + math.floor(time[2] / 1000)
   local shares = read_shares(owner, now)
+  local reserved = string.find(shares, reservation_of(TOKEN), 1, true)
+  if reserved then
+    shares = set_expiry(shares, reserved, now + REST)
+    store_shares(shares, now)
+  end
   local mine = string.find(shares, TOKEN, 1, true)
   if mine then
     store_shares(set_expiry(shares, mine, now + REST), now)

@@ -1,7 +1,7 @@
 -- Releases a lock and hands it to the first client in the wait queue. If the token has an entry in the queue, the entry is
 -- removed in any case.
 --
--- Returns DONE if the key had our token, or the token had a share of the lock. Otherwise returns MISSING or HELD.
+-- Returns DONE if the key had our token, or the token had a share or a reservation. Otherwise returns MISSING or HELD.
 local TOKEN = ARGV[1]
 local WAITER = ARGV[2]  -- the id of the client that must not get the lock, normally ours
 local PROPOSAL = ARGV[3]  -- the proposed fencing token for the client that gets the lock
@@ -61,10 +61,10 @@ if is_shared then
   local time = redis.call('TIME')
   local now = time[1] * 1000 + math.floor(time[2] / 1000)
   shares = read_shares(owner, now)
-  local mine = string.find(shares, TOKEN, 1, true)
-  if mine then
-    is_ours = true
-    shares = cut_share(shares, mine)
+  --include lock/redis/scripts/parts/reservation.lua
+  local others = without_client(shares, TOKEN)
+  if others ~= shares then
+    is_ours, shares = true, others
     if shares ~= '' then store_shares(shares, now) end
   end
 end

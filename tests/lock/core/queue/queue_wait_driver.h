@@ -33,6 +33,9 @@ inline Reply free_key(Arrival arrival) {
 
 // A client that waits on n nodes. It sends its first heartbeat at time 0, as round 3 and with token 7.
 struct WaitDriver {
+  WaitDriver(int n, Sharing sharing)
+      : wait({.nodes = n, .key_ttl = kKeyTtl, .sharing = sharing}, token(7), kNoFencing, NodeSet::first(n),
+             Round{3}, at(Micros{0}), out) {}
   explicit WaitDriver(int n, bool fenced = false, Arrival arrival = kNoArrival, Millis key_ttl = kKeyTtl)
       : wait({n, key_ttl, fenced, fenced ? Millis{std::chrono::seconds(30)} : Millis{0}, arrival}, token(7),
              fenced ? Fencing{1000} : kNoFencing, NodeSet::first(n), Round{3}, at(Micros{0}), out) {}

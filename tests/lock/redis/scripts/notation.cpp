@@ -13,8 +13,10 @@ namespace redlock::redis::notation {
 namespace {
 
 // What precedes the eight digits of a client's name, by the prefix in the notation.
-constexpr std::pair<std::string_view, std::string_view> kNamed[] = {
-    {"id:", "0000dddd"}, {"poller:", "a6e170007777777700000000"}, {"", "777777777777777700000000"}};
+constexpr std::pair<std::string_view, std::string_view> kNamed[] = {{"id:", "0000dddd"},
+                                                                    {"poller:", "a6e170007777777700000000"},
+                                                                    {"reserved:", "877777777777777700000000"},
+                                                                    {"", "777777777777777700000000"}};
 constexpr std::string_view kEpochTail = "55555555556666666666";
 constexpr std::int64_t kStartMillis = kStart.count() / 1000;
 constexpr std::size_t kMinRepeats = 20;

@@ -38,6 +38,10 @@ class StepDrawer {
       return step;
     }
     const auto kind = dice_.below(100);
+    if (step.key == "k2" && kind < 60) {
+      step.request = draw_for_permits();
+      return step;
+    }
     if (kind < 75) {
       step.request = draw_request();
       step.replies = static_cast<std::size_t>(redis::replies_expected(step.request));
@@ -106,6 +110,7 @@ class StepDrawer {
   core::Fencing draw_raise() {
     return draw_fencing() + (dice_.chance(200000) ? Micros{std::chrono::hours(48)}.count() : 0);
   }
+  core::Share draw_permit() { return dice_.coin() ? core::Share{1} : core::Share{2}; }
   core::Waiter draw_waiter() { return dice_.chance(200000) ? kUnsubscribed : dice_.pick(kSubscribed); }
 
   // A request to enter the wait queue. The time of arrival is the server's time, or one of four fixed times
@@ -127,7 +132,27 @@ class StepDrawer {
             .with_check = dice_.chance(300000),
             .polls = dice_.chance(150000),
             .take_free = dice_.chance(750000),
-            .sharing = sharing};
+            .sharing = sharing,
+            .permit = sharing == core::permits(2) && dice_.coin() ? draw_permit() : core::Share::whole};
+  }
+
+  // Permits are reserved only if several clients have them, which other requests rarely allow.
+  core::Request draw_for_permits() {
+    const Token token{1, 1 + dice_.below(3)};
+    const Millis ttl = dice_.coin() ? Millis{7} : Millis{1000};
+    const auto kind = dice_.below(8);
+    if (kind == 0) return core::KeepRequest{token, ttl};
+    if (kind < 3) {
+      const auto hand_over = dice_.coin() ? core::HandOver::ours : core::HandOver::not_queued;
+      return core::RemoveRequest{token, hand_over, draw_waiter(), draw_fencing(), kMaxTtl};
+    }
+    if (kind < 5)
+      return core::ExtendRequest{.token = token, .ttl = ttl, .heal = true, .share = draw_permit()};
+    auto entry = draw_entry(token, ttl);
+    entry.sharing = core::permits(2);
+    entry.proposal = draw_fencing();
+    entry.permit = draw_permit();
+    return entry;
   }
 
   // In a crowded batch, more clients wait than the queue's own key has room for.

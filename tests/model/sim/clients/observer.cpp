@@ -258,8 +258,11 @@ void Observer::check_leftovers(const std::vector<std::unique_ptr<Server>>& serve
     if (lease.abandoned || lease.kept_late > world_.queue.now()) leftovers.excuse(id(token));
   for (const auto& token : world_.very_late) leftovers.excuse(id(token));
   for (const auto& server : servers) {
-    for (const auto& [key, token] : server->redis().live_tokens(world_.queue.now()))
+    for (const auto& [key, stored] : server->redis().live_tokens(world_.queue.now())) {
+      const Token reserver = record::reservation_of(stored);
+      const Token token = leases_.contains(reserver) ? reserver : stored;
       if (is_known(token)) leftovers.found("node" + std::to_string(server->index()), key, id(token));
+    }
     for (const auto& [key, token] : server->redis().live_entries(world_.queue.now()))
       if (is_known(token))
         leftovers.found("node" + std::to_string(server->index()), "a queue entry for " + key, id(token));

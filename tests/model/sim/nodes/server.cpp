@@ -138,7 +138,7 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
             [this](core::Waiter waiter, const RedisModel::Message& message) {
               return publish(waiter, message);
             },
-            flight.by_old_client ? world_.swarm.old_scripts() : world_.swarm.scripts());
+            flight.by_old_client ? world_.swarm.old_scripts() : world_.swarm.scripts(connection.process()));
         answer.kept = redis_.kept_for(now, core::token_of(flight.request), flight.key);
         answer.share = redis_.share_of(core::token_of(flight.request), flight.key);
         note_lateness(connection, flight);

@@ -195,6 +195,7 @@ void draw_sharing(Dice dice, Swarm& s) {
   s.permits = dice.coin() ? 0 : static_cast<int>(dice.between(1, 4));
   s.permits_vary = dice.chance(300000);
   s.old_per_million = dice.chance(300000) ? 400000 : 0;
+  s.some_never_reserve = dice.chance(400000);
 }
 
 // After hours without a call, the clients know the nodes' clocks only as well as they have read them
@@ -314,6 +315,7 @@ std::string Swarm::describe() const {
     out << " lag_us=" << us(lag_every) << " lag_max_us=" << us(lag_max)
         << " minority=" << static_cast<int>(minority);
   if (has_bursts()) out << " burst_us=" << us(burst_every) << " usual_ttl_ms=" << usual_ttl.count();
+  if (some_never_reserve) out << " some_never_reserve=1";
   if (several > 0) out << " several=" << several << " ring_sections=" << ring_sections;
   return out.str();
 }
