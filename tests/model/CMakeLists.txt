@@ -45,6 +45,7 @@ endforeach()
 foreach(mode cluster lists several)
   redlock_simulation(sim_cohorts_${mode} main 60 --cohorts --${mode})
 endforeach()
+redlock_simulation(sim_contention main 40 --contention)
 redlock_simulation(sim_lists_agents main 60 --lists --agents)
 redlock_command_test(sim_few_seeds GROUP quick LABELS computes NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count 200)
 

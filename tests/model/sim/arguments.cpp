@@ -16,7 +16,8 @@ constexpr std::string_view kUsage =
                [--keep-going]                          runs many seeds; stops at the first fault, or lists all
                [--expect KIND | --expect-two-holders | --expect-fault]
                                                        fails unless a seed has such a fault
-       always: [--unguarded] [--turns] [--several | --ring | --slow] [--lists] [--agents | --libraries]
+       always: [--unguarded] [--turns] [--several | --ring | --slow | --contention] [--lists]
+               [--agents | --libraries]
                [--cluster | --isolation] [--restarts] [--cohorts] [--settle-percent N] [--apart-percent N]
        to shorten a history: [--without A,B,...] [--only crash.0,cut.3,... | none] [--nodes N]
                [--processes N] [--actors N] [--names N] [--calls N] [--until MS]
@@ -49,12 +50,13 @@ struct Mode {
   bool Arguments::*is_on;
 };
 constexpr Mode kModes[] = {
-    {"--unguarded", &Arguments::unguarded}, {"--turns", &Arguments::turns},
-    {"--several", &Arguments::several},     {"--ring", &Arguments::ring},
-    {"--lists", &Arguments::lists},         {"--isolation", &Arguments::isolation},
-    {"--cluster", &Arguments::cluster},     {"--restarts", &Arguments::restarts},
-    {"--agents", &Arguments::agents},       {"--libraries", &Arguments::libraries},
-    {"--cohorts", &Arguments::cohorts},     {"--slow", &Arguments::slow},
+    {"--unguarded", &Arguments::unguarded},   {"--turns", &Arguments::turns},
+    {"--several", &Arguments::several},       {"--ring", &Arguments::ring},
+    {"--lists", &Arguments::lists},           {"--isolation", &Arguments::isolation},
+    {"--cluster", &Arguments::cluster},       {"--restarts", &Arguments::restarts},
+    {"--agents", &Arguments::agents},         {"--libraries", &Arguments::libraries},
+    {"--cohorts", &Arguments::cohorts},       {"--slow", &Arguments::slow},
+    {"--contention", &Arguments::contention},
 };
 
 void add_system_options(test::CommandLine& line, Arguments& args) {
@@ -90,6 +92,7 @@ void add_shrink_options(test::CommandLine& line, Smaller& smaller) {
 
 Swarm Arguments::drawn(std::uint64_t seed) const {
   auto swarm = ring ? Swarm::draw_ring(seed) : slow ? Swarm::draw_slow(seed) : Swarm::draw(seed);
+  if (contention) swarm = Swarm::draw_contention(seed);
   if (several) swarm.use_several_names(seed);
   if (lists) swarm.use_lists(seed);
   if (agents && !libraries) swarm.use_agents(seed);

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "tests/model/sim/clients/agent_workload.h"
+#include "tests/model/sim/clients/contention.h"
 #include "tests/model/sim/clients/multi_workload.h"
 #include "tests/model/sim/clients/observer.h"
 #include "tests/model/sim/clients/process.h"
@@ -43,6 +44,7 @@ class Simulation {
     if (!at_once) end_idle_time();
     faults_.plan();
     changes_.plan();
+    contention_.plan();
     if (world_.swarm.trouble != Swarm::Trouble::none)
       troublemakers_.emplace(world_, observer_, servers_).plan();
     world_.queue.run_until(world_.swarm.faults_stop);
@@ -64,6 +66,7 @@ class Simulation {
     observer_.check_history();
     for (auto& violation : observer_.liveness().violations(agent_history_.exemptions))
       observer_.violation(std::move(violation));
+    contention_.check();
     for (const std::string& violation : changes_.violations()) observer_.violation(violation);
     for (auto& violation : agent_history_.violations(world_.swarm, truth_, observer_.history()))
       observer_.violation(std::move(violation));
@@ -88,7 +91,9 @@ class Simulation {
   void start_process(bool calls) {
     const int id = static_cast<int>(processes_.size());
     const bool old = Process::is_old(world_, id);
-    processes_.push_back(std::make_unique<Process>(world_, observer_, servers_, changes_.draw_list(old), id));
+    std::vector<int> list = changes_.draw_list(old);
+    if (world_.swarm.reverses_lists && id % 2 == 1) std::reverse(list.begin(), list.end());
+    processes_.push_back(std::make_unique<Process>(world_, observer_, servers_, std::move(list), id));
     workloads_.push_back(std::make_unique<Workload>(world_, observer_, *processes_.back()));
     if (world_.swarm.masters > 0) processes_.back()->use_cluster(cluster_);
     processes_.back()->start(changes_.draw_names(processes_.back()->list()));
@@ -144,7 +149,7 @@ class Simulation {
   }
 
   bool idle() {
-    bool all = true;
+    bool all = contention_.idle();
     each_living([&](Process&, Workload& w) { all = all && w.idle(); });
     for (const auto& workload : multi_workloads_) all = all && workload->idle();
     for (const auto& agent : agents_) all = all && agent->idle();
@@ -254,6 +259,10 @@ class Simulation {
   AgentHistory agent_history_;
   GroundTruth truth_{world_, servers_, changes_};
   std::vector<std::unique_ptr<AgentWorkload>> agents_;
+  Contention contention_{world_, observer_, servers_, [this]() -> Process& {
+                           start_process(false);
+                           return *processes_.back();
+                         }};
   Faults faults_{world_, servers_, processes_, [this] { add_process(); }};
 };
 

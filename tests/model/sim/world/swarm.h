@@ -159,6 +159,12 @@ struct Swarm {
   void use_several_names(std::uint64_t seed);
   static Swarm draw_ring(std::uint64_t seed);
 
+  // ---- many processes that compete for locks: see contention.h
+  enum class Contest : std::uint8_t { none, hung_node, long_holders, frozen_host };
+  Contest contest = Contest::none;
+  bool reverses_lists = false;  // every other process lists the nodes in reverse order
+  static Swarm draw_contention(std::uint64_t seed);
+
   // ---- agents: see agent_workload.h
   bool agents = false;
   int native_every = 0;                   // one of so many processes uses the library instead; 0: none does
