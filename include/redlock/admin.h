@@ -154,8 +154,8 @@ struct Extension {
   std::vector<NodeReport> nodes;
 };
 
-// Extends a lock if `token` holds it on q nodes. The call never shortens a key's TTL. If a node has lost the
-// key, the call does not set it again: another client may hold the lock by now.
+// Extends a lock if `token` holds it on q nodes. The call never shortens a key's TTL. Once q nodes have
+// confirmed the lock, the call restores the key on any node that has lost it.
 //
 // Errors: invalid, lost (the token does not hold the lock), denied, too_slow, no_quorum.
 REDLOCK_API expected<Extension, Error> extend(const ClientOptions& options, const LockName& name,

@@ -1,6 +1,6 @@
 // Extends or releases a lock for a caller that knows the lock's token but has no Lease object. Each call
 // sends one request to every node. Before the call returns, it waits up to 200 ms for silent nodes, so that
-// the request reaches them, too.
+// the request reaches them, too, and an extension can restore their keys.
 #include <algorithm>
 #include <memory>
 #include <optional>

@@ -52,6 +52,8 @@ expected<CallId, Error> Client::acquire(const core::LockRequest& request, Acquir
   REDLOCK_ASSERT(allows(request.options.ttl));
   if (config_.session_locks)
     if (auto why = refusal_of_session_locks(request)) return unexpected<Error>(std::move(*why));
+  if (request.adopted)
+    scheduler_.begin_later([this, token = request.adopted->token] { extensions_.stop_restoring(token); });
   // If there is an observer or a log, the callbacks report to them first.
   ObservedCalls::RecordId record;
   if (observed_) {
@@ -119,6 +121,7 @@ void Client::extend_by_token(LockName name, Token token, core::Millis ttl, Token
 void Client::release_by_token(LockName name, Token token, ReleaseCallback done) {
   scheduler_.begin_later([this, key = config_.prefix + name.str(), token, done = std::move(done)]() mutable {
     notes_.remove(token);
+    extensions_.stop_restoring(token);
     releases_.start(key, token, std::move(done));
   });
 }

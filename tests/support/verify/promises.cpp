@@ -50,6 +50,14 @@ void Promises::voted(TokenId token, const RoundId& round, int node, bool may_cou
     if (known.id == round) known.votes.insert(node);
 }
 
+void Promises::restores(const std::string& who, TokenId token, const RoundId& round, const TwoClocks& now) {
+  const auto confirms = [&](const Round& known) {
+    return known.id == round && known.votes.size() >= quorum_ && left(known.promise, now) > TrueTime{0};
+  };
+  if (std::ranges::none_of(leases_[token].rounds, confirms))
+    violation_("S3: " + who + " restores a key of " + brief(token) + " without a quorum's confirmation");
+}
+
 Promises::Lease* Promises::find(const std::string& who, TokenId token, std::string_view what) {
   const auto found = leases_.find(token);
   if (found != leases_.end()) return &found->second;

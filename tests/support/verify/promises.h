@@ -93,6 +93,8 @@ class Promises {
   // Returns true if this request is the first of a round of votes.
   bool sent(const std::string& who, TokenId token, const Request& request);
   void voted(TokenId token, const RoundId& round, int node, bool may_count);
+  // A client that knows only the token sets a missing key. `round` must have confirmed the lease until `now`.
+  void restores(const std::string& who, TokenId token, const RoundId& round, const TwoClocks& now);
 
   Source granted(const std::string& who, TokenId token, const Report& report, TrueTime min_left);
   // Returns nothing if the holder has released or detached the lease. Then the client reports the result of

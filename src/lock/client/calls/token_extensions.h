@@ -1,6 +1,8 @@
 // Extends locks for callers that know only the token. Either another process holds the lock, or this client
-// has just detached the lease. Each extension is a single round. It does not restore keys that
-// a node has lost, and does not create a lease.
+// has just detached the lease. Each extension sends one request to every node, and does not create a lease.
+//
+// That request sets no missing key, because the lease may be over. Once a majority has confirmed the lease, a
+// second request restores the key on each node that has reported none (docs/internals/protocol.md, "Hold").
 #pragma once
 
 #include <cstdint>
@@ -20,6 +22,9 @@ class TokenExtensions {
 
   // Extends the lock once. The callback may be empty.
   void start(const std::string& key, Token token, core::Millis ttl, TokenExtendCallback done);
+  // Call this before the token is adopted or released. A key that was restored later could outlast its
+  // removal.
+  void stop_restoring(Token token);
 
   void on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text);
   void on_timer(std::uint32_t slot);
@@ -30,14 +35,19 @@ class TokenExtensions {
  private:
   struct Slot {
     std::string key;
+    Token token;
     core::Extend extend;
+    core::NodeSet unanswered;
+    core::NodeSet restorable;  // the nodes whose key may still be restored
     TokenExtendCallback done;
     Messages messages;
   };
   using Entry = Slots<Slot>::Entry;
 
-  void send_actions(Entry& entry);
-  void end_if_decided(Entry& entry);
+  void send_actions(const Entry& entry);
+  void advance(Entry& entry);
+  void answer(Slot& slot);
+  void restore(Entry& entry);
 
   Context& context_;
   Scheduler& scheduler_ = context_.scheduler;

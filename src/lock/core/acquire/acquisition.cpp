@@ -146,7 +146,7 @@ void Acquisition::await_token(Actions& out) {
 
 // Adopts a lease by extending its keys once on every node. The client does not know when the lease ends. If a
 // key is missing, the lease may be over, and another client may have the lock. So do not set missing keys
-// again.
+// again; HeldLease does that once a majority has confirmed the lease.
 void Acquisition::begin_adoption(const Event& event, Instant now, Actions& out) {
   state_ = State::adopting;
   claim_.adopted = true;

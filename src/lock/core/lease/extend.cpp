@@ -31,6 +31,7 @@ Instant Extend::deadline(Instant now) const {
 void Extend::on_reply(Node node, Round round, const Reply& reply, Instant now) {
   if (round != votes_.round()) return;
   on_wake(now);
+  if (!old_end_ && reply.kind == ReplyKind::missing) missing_.add(node);
   if (outcome_ == Outcome::extended || outcome_ == Outcome::lost) return;
   const bool grant = reply.kind == ReplyKind::granted && reply.counted;
   if (grant && too_late(now)) return;

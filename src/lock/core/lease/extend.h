@@ -53,6 +53,8 @@ class Extend {
   [[nodiscard]] ErrorCode reason() const;                             // only if unknown or lost
   // The share of the lock that the token has. Only if extended.
   [[nodiscard]] Share share() const { return share_ == Share::any ? votes_.alike().share : share_; }
+  // Only without `old_end`: the nodes that have reported no key, even after the outcome was decided.
+  [[nodiscard]] NodeSet missing() const { return missing_; }
   [[nodiscard]] const Votes& votes() const { return votes_; }
   [[nodiscard]] Round round() const { return votes_.round(); }
   [[nodiscard]] Instant t0() const { return votes_.t0(); }
@@ -67,6 +69,7 @@ class Extend {
     if (!asked_again_.empty()) v(asked_again_);
     if (share_ != Share::whole) v(share_);
     if (old_end_) v(*old_end_);
+    if (!missing_.empty()) v(missing_);
     if (outcome_ == Outcome::extended) v(valid_until_);
   }
 
@@ -88,6 +91,7 @@ class Extend {
   NodeSet asked_again_;  // they have not answered the repeated request yet
   Micros repeat_after_ = kFirstRetry;
   ExtendRequest request_;
+  NodeSet missing_;
   Instant valid_until_;
 };
 

@@ -121,7 +121,7 @@ void HeldLease::on_reply(const Event& event, Instant now, Actions& out) {
   const bool extends = event.round == extension_.round() && event.round > claim_.first;
   const Reply reply = extends ? live_votes_.with_renewal(event.node, event.reply, now) : event.reply;
   record_vote(event, reply, now);
-  if (event.round <= claim_.first) return;
+  if (event.round <= claim_.first && !claim_.adopted) return;
   const Extend::Outcome before = extension_.outcome();
   extension_.on_reply(event.node, event.round, reply, now);
   // An extension has no result if too many nodes fail. Late replies may still decide it, which
@@ -136,7 +136,8 @@ void HeldLease::on_wake(Instant now, Actions& out) {
     after_extension(now, out);
   }
   if (caller_waits() && passed(answer_by_, now)) dismiss_caller(extension_.reason(), out);
-  if (state_ == State::holding && watches() && passed(term_.extend_at, now))
+  const bool is_due = watches() && passed(term_.extend_at, now);
+  if (state_ == State::holding && (is_due || lacks_keys()))
     begin_extension(setup_.ttl, State::renewing, now, out);
 }
 
@@ -238,6 +239,7 @@ std::optional<Instant> HeldLease::deadline(Instant now) const {
   Instant end = term_.valid_until - kSignalMargin;
   if (caller_waits()) end = sooner(end, answer_by_, now);
   if (is_extending()) return sooner(end, extension_.next_wake(now), now);
+  if (lacks_keys()) return now;
   return watches() ? sooner(end, term_.extend_at, now) : end;
 }
 

@@ -4,6 +4,7 @@
 //
 //   state               | event                          | next state | function: what it does
 //   holding             | the watchdog's time has come   | renewing   | begin_extension: asks every node
+//   holding             | an adopted lease lacks a key   | renewing   | begin_extension, which restores it
 //   holding             | extend                         | extending  | begin_extension, for the caller
 //   renewing            | extend                         | renewing   | on_extend: begins it afterwards
 //   renewing, extending | a majority has extended it     | holding    | after_extension: moves the end
@@ -112,6 +113,9 @@ class HeldLease {
   [[nodiscard]] bool is_extending() const { return state_ == State::renewing || state_ == State::extending; }
   [[nodiscard]] bool caller_waits() const { return state_ == State::extending || waiting_extension_; }
   [[nodiscard]] bool watches() const;
+  // Whether the adoption has found a node without the key. The next extension may come too late to restore
+  // it.
+  [[nodiscard]] bool lacks_keys() const { return !extension_.missing().empty(); }
 
   SessionSetup setup_;
   State state_ = State::holding;

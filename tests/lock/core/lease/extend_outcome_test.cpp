@@ -101,6 +101,13 @@ TEST_F(ExtendOutcome, OnlyAnAdoptionWaitsToLearnWhetherTheLeaseIsOver) {
   EXPECT_EQ(after({held(), missing()}).outcome(), Outcome::unknown);
 }
 
+TEST_F(ExtendOutcome, OnlyAnAdoptionRemembersMissingKeys) {
+  EXPECT_EQ(after({missing(), granted(), granted()}, std::nullopt).missing(), nodes({0}));
+  EXPECT_EQ(after({granted(), granted(), missing()}, std::nullopt).missing(), nodes({2}));
+  EXPECT_TRUE(after({granted(), granted(), held()}, std::nullopt).missing().empty());
+  EXPECT_TRUE(after({granted(), granted(), missing()}).missing().empty());
+}
+
 TEST_F(ExtendOutcome, ADecisionIsFinal) {
   for (const Reply& reply : {granted(), held()}) {
     Extend extend = after({reply, reply});

@@ -82,8 +82,14 @@ void Observer::sent(Process& process, int node, client::RequestTag tag, const co
     lease.heartbeats.emplace(enter->heartbeat, tag);
   if (world_.swarm.guard && core::is_vote(request))
     lease.round_ends.try_emplace(id(tag), process.clocks().read(at).raw + Micros{ttl});
-  if (const auto* extend = std::get_if<core::ExtendRequest>(&request); extend != nullptr && extend->heal)
-    lease.extensions.insert(id(tag));
+  if (const auto* extend = std::get_if<core::ExtendRequest>(&request); extend != nullptr && extend->heal) {
+    // The client has decided on this request at some moment of the present loop iteration.
+    const auto decided = both(process.clocks().read(world_.queue.now()));
+    if (tag.machine == client::Machine::extension)
+      promises_.restores(process.name(), id(token), {tag.slot, tag.generation, 1}, decided);
+    else
+      lease.extensions.insert(id(tag));
+  }
   const bool begins =
       promises_.sent(process.name(), id(token),
                      {kind_of(request), id(tag), both(process.clocks().read(at)), Micros{ttl}, cap});
