@@ -2,6 +2,7 @@
 // do not know each other, for example NodeGuard and Sessions. This file connects them.
 #include "lock/client/client.h"
 
+#include <chrono>
 #include <optional>
 #include <string>
 #include <utility>
@@ -103,7 +104,14 @@ void Client::detach_one(CallId lease) {
     stay_in_use(session.setup().ttl);
     // After a hand-over, the keys live for only a few seconds until the watchdog extends them. The watchdog
     // stops when the lease is detached, so extend the keys to a full ttl now.
-    if (session.setup().watchdog) extensions_.start(held->key, session.token(), session.setup().ttl, nullptr);
+    if (session.setup().watchdog) {
+      extensions_.start(held->key, session.token(), session.setup().ttl, nullptr);
+    } else if (!context_.settling.empty()) {
+      // The attempt has set no key on settling nodes, and the next extension may come too late to do so.
+      const auto left =
+          std::chrono::floor<core::Millis>(core::remaining(session.valid_until(), scheduler_.now()));
+      if (allows(left)) extensions_.start(held->key, session.token(), left, nullptr);
+    }
     sessions_.forget(lease);
   });
 }
@@ -189,6 +197,7 @@ void Client::on_wake() {
 
 std::optional<core::Reply> Client::withheld(core::Node node, const core::Request& request) const {
   auto reply = guard_.withheld(node);
+  if (!reply && spared_nodes(context_, request).has(node)) return core::kSendAgain;
   return reply && core::is_vote(request) && !core::is_cleanup(request) ? reply : std::nullopt;
 }
 
@@ -258,6 +267,8 @@ void Client::on_node_down(core::Node node) {
 
 void Client::on_verified(core::Node node, const core::Verification* found) {
   guard_.on_verified(node, found);
+  if (found != nullptr)
+    context_.settling.record(node, guard_.verdict(node, found->reading), found->reading.sent);
   if (nodes_) {
     const bool votes = found != nullptr && guard_.votes(node, found->reading);
     nodes_->on_verified(
@@ -319,6 +330,7 @@ void Client::on_repaired(core::Node node, core::RepairResult result) {
 // requests sends none.
 void Client::on_check(core::Node node, const core::Reading& reading) {
   guard_.on_check(node, reading);
+  context_.settling.record(node, guard_.latest_verdict(node), reading.sent);
   if (reading.failed == Cause::none)
     sessions_.on_node_time(node, reading.sent, reading.received, reading.node_time);
   if (!guard_.has_commands()) return;

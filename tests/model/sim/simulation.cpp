@@ -101,7 +101,7 @@ class Simulation {
       agents_.push_back(std::make_unique<AgentWorkload>(world_, agent_history_, truth_, *processes_.back()));
       return calls ? agents_.back()->start() : void();
     }
-    if (calls) workloads_.back()->start();
+    if (calls && !(world_.swarm.several > 0 && world_.swarm.only_tries(id))) workloads_.back()->start();
     if (!calls || world_.swarm.several == 0) return;
     multi_workloads_.push_back(std::make_unique<MultiWorkload>(world_, observer_, *processes_.back()));
     multi_workloads_.back()->start();

@@ -1,9 +1,18 @@
 #include "lock/client/nodes/context.h"
 
+#include <variant>
+
 #include "lock/core/vote/fencing.h"
 #include "lock/core/vote/validity.h"
 
 namespace redlock::client {
+
+core::NodeSet spared_nodes(const Context& context, const core::Request& request) {
+  if (context.settling.empty()) return {};
+  const bool is_attempt = std::holds_alternative<core::AcquireRequest>(request) ||
+                          std::holds_alternative<core::JoinRequest>(request);
+  return is_attempt ? context.settling.at(context.host.now()) : core::NodeSet{};
+}
 
 void send(const Context& context, const core::Action& action, const std::string& key, RequestTag tag,
           core::Waiter waiter) {
@@ -32,7 +41,14 @@ void send(const Context& context, const core::Action& action, const std::string&
     remove->proposal = core::proposal(context.host.wall());
     remove->max_ttl = max_ttl;
   }
-  action.nodes.each([&](core::Node node) {
+  // The token has no key to extend. But the guard's check follows, and shows whether the node still settles.
+  const core::NodeSet spared = action.nodes & spared_nodes(context, request);
+  spared.each([&](core::Node node) {
+    const core::ExtendRequest probe{
+        .token = core::token_of(request), .ttl = action.ttl, .share = core::Share::any};
+    context.host.link(node).send(tag, probe, key, timeout_cap);
+  });
+  (action.nodes - spared).each([&](core::Node node) {
     if (enter != nullptr) enter->polls = !context.subscriptions.nodes().has(node);
     context.host.link(node).send(tag, request, key, timeout_cap);
   });

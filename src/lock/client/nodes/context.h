@@ -7,6 +7,7 @@
 #include "lock/client/interface/types.h"
 #include "lock/client/loop/scheduler.h"
 #include "lock/client/nodes/reporter.h"
+#include "lock/client/nodes/settling_nodes.h"
 #include "lock/client/nodes/subscriptions.h"
 #include "lock/core/messages/action.h"
 
@@ -20,12 +21,16 @@ struct Context {
   Subscriptions subscriptions{host, config.waiter};  // the nodes that can send this client hand-over messages
   const Reporter reporter{host,
                           config.node_labels};  // makes errors and reports that contain the nodes' names
+  SettlingNodes settling{};
 };
+
+// The nodes that must not get this request, because it would set an attempt's key while they settle.
+core::NodeSet spared_nodes(const Context& context, const core::Request& request);
 
 // Sends the request of `action` to each node that `action` lists. It adds what the core does not know: the
 // deployment's settings, and `waiter`, the id of a client in the wait queues. A request to join a queue adds
 // this client to it. A release never hands the lock to this client. `tag` names the state machine that sends
-// the request.
+// the request. Spared nodes get a request that only reads the key, and reply `missing` or `held`.
 void send(const Context& context, const core::Action& action, const std::string& key, RequestTag tag,
           core::Waiter waiter = core::kNobody);
 

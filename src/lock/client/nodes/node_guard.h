@@ -61,6 +61,10 @@ class NodeGuard {
   }
 
   // ---- verdicts
+  [[nodiscard]] core::NodeVerdict verdict(core::Node node, const core::Reading& reading) const;
+  [[nodiscard]] const core::NodeVerdict& latest_verdict(core::Node node) const {
+    return verdicts_[static_cast<std::size_t>(core::index(node))];
+  }
   // Whether the node's votes would count if they had been requested together with this reading.
   [[nodiscard]] bool votes(core::Node node, const core::Reading& reading) const {
     return verdict(node, reading).cause == Cause::none;
@@ -110,7 +114,6 @@ class NodeGuard {
 
  private:
   [[nodiscard]] static bool is_vote(const core::Reply& reply);
-  [[nodiscard]] core::NodeVerdict verdict(core::Node node, const core::Reading& reading) const;
   [[nodiscard]] bool may_write(core::Node node, core::ServerId server) const {
     return !hooks_.may_write || hooks_.may_write(node, server);
   }

@@ -58,6 +58,8 @@ void Acquisition::on_reply(const Event& event, Instant now, Actions& out) {
   claim_.answered(event.node, event.round, event.reply);
   switch (state_) {
     case State::attempting:
+      if (running<Attempt>().asks_after_probe(event.node, event.round, event.reply, out))
+        return claim_.write_set.sent(NodeSet::of(event.node), setup_.ttl, now);
       running<Attempt>().on_reply(event.node, event.round, event.reply, now, out);
       claim_.last = running<Attempt>().last_round();
       if (running<Attempt>().raised_in(claim_.last)) claim_.raised = claim_.last;

@@ -13,14 +13,27 @@ Attempt::Attempt(const Setup& setup, Token token, Round round, Instant t0, Actio
   REDLOCK_ASSERT(setup.nodes >= 1 && setup.nodes <= kMaxNodes);
   REDLOCK_ASSERT(Micros{setup.ttl} > drift(setup.ttl));
   REDLOCK_ASSERT(!fenced() || (usable(setup.fencing) && setup.max_ttl > Millis{0}));
-  out.push_back(send_action(NodeSet::first(setup.nodes), round, request(), setup.ttl));
+  ask(NodeSet::first(setup.nodes), out);
 }
 
-Request Attempt::request() const {
+void Attempt::ask(NodeSet nodes, Actions& out) const {
+  Request request;
   const Millis max_ttl = fenced() || has_permits(setup_.sharing) ? setup_.max_ttl : Millis{0};
-  if (setup_.sharing == Sharing::exclusive)
-    return AcquireRequest{token_, setup_.ttl, setup_.want_time_left, setup_.fencing, max_ttl};
-  return JoinRequest{token_, setup_.ttl, setup_.sharing, setup_.fencing, max_ttl};
+  if (setup_.sharing == Sharing::exclusive) {
+    request = AcquireRequest{token_, setup_.ttl, setup_.want_time_left, setup_.fencing, max_ttl};
+  } else {
+    request = JoinRequest{token_, setup_.ttl, setup_.sharing, setup_.fencing, max_ttl};
+  }
+  out.push_back(send_action(nodes, votes_.round(), request, setup_.ttl));
+}
+
+// The vote still expires with the others, since T0 precedes this request, too.
+bool Attempt::asks_after_probe(Node node, Round round, const Reply& reply, Actions& out) const {
+  const bool has_settled = reply.kind == ReplyKind::missing && reply.counted;
+  if (!has_settled && reply != kSendAgain) return false;
+  if (verdict_ != Verdict::pending || round != votes_.round()) return false;
+  ask(NodeSet::of(node), out);
+  return true;
 }
 
 Instant Attempt::deadline() const {
@@ -29,7 +42,7 @@ Instant Attempt::deadline() const {
 
 void Attempt::ask_again(NodeSet nodes, Instant now, Actions& out) {
   repeat_after_ = next_repeat(elapsed(t0(), now), setup_.ttl);
-  if (!nodes.empty()) out.push_back(send_action(nodes, votes_.round(), request(), setup_.ttl));
+  if (!nodes.empty()) ask(nodes, out);
 }
 
 // Late nodes may grant the lock, or show that it is held. Once a majority has answered, the others are not

@@ -39,6 +39,10 @@ class Attempt {
   // call. So `t0` is earlier than all requests (S2).
   Attempt(const Setup& setup, Token token, Round round, Instant t0, Actions& out);
 
+  // Call this before on_reply(). The client asks no node for the lock that it expects to settle
+  // (lock/client/nodes/settling_nodes.h). If the reply shows that this node has still to be asked, sends the
+  // request again and returns true.
+  [[nodiscard]] bool asks_after_probe(Node node, Round round, const Reply& reply, Actions& out) const;
   // Ignores replies of other rounds, and all replies once the attempt is decided.
   void on_reply(Node node, Round round, const Reply& reply, Instant now, Actions& out);
   // Ends the attempt as lost once its deadline has passed.
@@ -93,7 +97,7 @@ class Attempt {
  private:
   [[nodiscard]] bool fenced() const { return setup_.fencing != kNoFencing; }
   [[nodiscard]] bool raising() const { return static_cast<bool>(raise_); }
-  [[nodiscard]] Request request() const;
+  void ask(NodeSet nodes, Actions& out) const;
   [[nodiscard]] bool awaits_late_nodes() const;
   void record_vote(Node node, Reply reply, Instant now);
   void record_raise(Node node, Reply reply, Instant now);

@@ -67,4 +67,7 @@ struct Reply {
   friend constexpr bool operator==(const Reply&, const Reply&) = default;
 };
 
+// The request of an attempt was waiting for the first connection to a node that turns out to settle.
+inline constexpr Reply kSendAgain{.nothing_sent = true};
+
 }  // namespace redlock::core

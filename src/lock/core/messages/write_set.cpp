@@ -36,7 +36,8 @@ void WriteSet::answered(Node node, KeyRequest kind, const Reply& reply) {
   // fails, an earlier one may have set the key. A refused or failed request to join the wait queue proves
   // nothing either: it may have stored a queue entry, which may become a key.
   const bool first = kind == KeyRequest::acquire || kind == KeyRequest::enter;
-  const bool refused = kind == KeyRequest::acquire && reply.kind == ReplyKind::held;
+  const bool refused =
+      kind == KeyRequest::acquire && (reply.kind == ReplyKind::held || reply.kind == ReplyKind::missing);
   const bool failed = kind == KeyRequest::acquire && reply.kind == ReplyKind::failed;
   const bool left_nothing = reply.never_sent() || refused || failed;
   const bool only = first && !again_.has(node);

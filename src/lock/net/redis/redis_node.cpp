@@ -135,8 +135,10 @@ void RedisNode::send(const client::RequestTag& tag, const core::Request& request
                      core::Micros timeout_cap) {
   if (withholds(tag, request)) return;
   if (std::holds_alternative<core::EnterRequest>(request)) subscription_.on_enter();
-  // A node that settles renews a vote only if a whole verification follows it.
-  if (settles_ && std::holds_alternative<core::ExtendRequest>(request)) connection_.verified_at({});
+  // A node that settles renews a vote only if a whole verification follows it. Only a holder, which
+  // knows its share, has a vote to renew.
+  const auto* extend = settles_ ? std::get_if<core::ExtendRequest>(&request) : nullptr;
+  if (extend != nullptr && extend->share != core::Share::any) connection_.verified_at({});
   if (receipt_) connection_.verified_at({});
   connection_.send(tag, request, key, timeout_cap);
 }

@@ -38,6 +38,16 @@ TEST_F(AttemptVotes, OnlyRequestsForPermitsOrFencingTokensHaveTheMaxTtl) {
   expect_request(permits(2), kNoFencing, JoinRequest{token(1), 10s, permits(2), kNoFencing, 30s});
 }
 
+TEST_F(AttemptVotes, OnlyAPendingAttemptAsksANodeAgain) {  // L3
+  const Attempt won = after({granted(), granted(), granted()});
+  const Attempt pending = after({});
+  out.clear();
+  EXPECT_FALSE(won.asks_after_probe(node_at(4), Round{1}, missing(), out));
+  EXPECT_FALSE(pending.asks_after_probe(node_at(4), Round{2}, missing(), out));
+  EXPECT_TRUE(pending.asks_after_probe(node_at(4), Round{1}, missing(), out));
+  EXPECT_EQ(out, Actions{send_action(nodes({4}), Round{1}, AcquireRequest{token(1), 10s}, 10s)});
+}
+
 TEST_F(AttemptVotes, APermitNeedsAMajorityForItsNumber) {
   setup.sharing = permits(3);
   EXPECT_EQ(after({permit(1), permit(2), permit(2), permit(1)}).verdict(), Verdict::pending);

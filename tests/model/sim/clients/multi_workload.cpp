@@ -44,7 +44,8 @@ void MultiWorkload::think(std::size_t who) {
   const bool in_ring = world_.swarm.ring_sections > 0;
   if (winding_down_ && !in_ring) return;
   if (in_ring && actors_[who].calls >= world_.swarm.ring_sections) return;
-  later(dice_.skewed(world_.swarm.think_max), who, &MultiWorkload::acquire);
+  const bool only_tries = world_.swarm.only_tries(process_.id());
+  later(only_tries ? Micros{1} : dice_.skewed(world_.swarm.think_max), who, &MultiWorkload::acquire);
 }
 
 // Draws the locks that the next call takes: in a ring two neighbours, otherwise up to four in any order.
@@ -70,7 +71,7 @@ AcquireOptions MultiWorkload::draw_options() {
   options.fencing = s.fenced_per_million > 0 && dice_.coin();
   options.watchdog = dice_.chance(800000) || s.keeps_leases;
   if (s.ring_sections > 0) return options;
-  if (dice_.chance(200000)) {
+  if (dice_.chance(200000) || s.only_tries(process_.id())) {
     options.wait = Millis{0};
   } else if (dice_.coin()) {
     options.wait = Millis{dice_.between(1, 3000)};
@@ -85,7 +86,8 @@ AcquireOptions MultiWorkload::draw_options() {
 void MultiWorkload::acquire(std::size_t who) {
   auto& actor = actors_[who];
   const bool in_ring = world_.swarm.ring_sections > 0;
-  if (++actor.calls > world_.swarm.calls_per_actor && !in_ring) return;
+  const bool is_limited = !in_ring && !world_.swarm.only_tries(process_.id());
+  if (++actor.calls > world_.swarm.calls_per_actor && is_limited) return;
   if (winding_down_ && !in_ring) return;
   const AcquireOptions options = draw_options();
   actor.names = draw_names(who);
@@ -148,7 +150,7 @@ void MultiWorkload::on_granted(std::size_t who, const client::Granted& grant, Mi
   ++actor.turn;
   if (s.ring_sections > 0)
     return later(dice_.between(s.crowd_hold / 2, s.crowd_hold), who, &MultiWorkload::release);
-  if (winding_down_) return release(who);
+  if (winding_down_ || s.only_tries(process_.id())) return release(who);
   if (dice_.chance(s.detach_per_million)) return detach(who);
   if (dice_.chance(200000)) later(dice_.skewed(Micros{actor.ttl}), who, &MultiWorkload::extend);
   if (dice_.chance(s.expire_per_million)) return;

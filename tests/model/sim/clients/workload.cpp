@@ -49,6 +49,7 @@ void Workload::answered(verify::Calls::Id id) {
 void Workload::think(std::size_t who) {
   ++actors_[who].turn;
   if (winding_down_) return;
+  if (world_.swarm.only_tries(process_.id())) return later(Micros{1}, who, &Workload::acquire);
   Micros pause = dice_.skewed(world_.swarm.think_max);
   if (world_.swarm.has_bursts() && cohorts_.coin())
     pause += world_.swarm.burst_every - process_.truth() % world_.swarm.burst_every;
@@ -60,7 +61,7 @@ AcquireOptions Workload::draw_options() {
   AcquireOptions options;
   options.ttl = Millis{dice_.between(s.ttl_low.count(), s.ttl_high.count())};
   if (s.has_bursts() && cohorts_.chance(900000)) options.ttl = s.usual_ttl;
-  if (dice_.chance(s.try_per_million)) {
+  if (dice_.chance(s.try_per_million) || s.only_tries(process_.id())) {
     options.wait = Millis{0};
   } else if (dice_.chance(700000)) {
     options.wait = Millis{dice_.between(1, s.is_slow() ? s.max_ttl.count() * 2 : 3000)};
@@ -92,7 +93,8 @@ core::Sharing Workload::draw_sharing() {
 }
 
 void Workload::acquire(std::size_t who) {
-  if (winding_down_ || ++actors_[who].calls > world_.swarm.calls_per_actor) return;
+  const bool is_limited = !world_.swarm.only_tries(process_.id());
+  if (winding_down_ || (is_limited && ++actors_[who].calls > world_.swarm.calls_per_actor)) return;
   const auto name = any_name();
   call(who, name, draw_options(), false, std::nullopt, draw_sharing());
   if (dice_.chance(world_.swarm.cancel_per_million))
@@ -188,7 +190,7 @@ void Workload::plan_hold(std::size_t who) {
     observer_.turns().granted(actor.name, process_.name(), process_.truth());
     return later(dice_.skewed(s.crowd_hold), who, &Workload::release);
   }
-  if (winding_down_) {
+  if (winding_down_ || s.only_tries(process_.id())) {
     if (dice_.coin()) return release(who);
     return later(Micros{1000}, who, &Workload::release);
   }

@@ -279,7 +279,7 @@ std::string Swarm::describe() const {
       << " timer_late_us=" << us(timer_late_max) << " client_ppm=" << client_ppm_low << ".."
       << client_ppm_high << " node_ppm=" << node_ppm_low << ".." << node_ppm_high
       << " ttl_ms=" << ttl_low.count() << ".." << ttl_high.count() << " watchdog_ppm=" << watchdog_per_million
-      << " try_ppm=" << try_per_million << " expire_ppm=" << expire_per_million
+      << " try_ppm=" << try_per_million << " trying=" << trying << " expire_ppm=" << expire_per_million
       << " detach_ppm=" << detach_per_million << " cancel_ppm=" << cancel_per_million
       << " max_hold_ppm=" << max_hold_per_million << " min_hold_ppm=" << min_hold_per_million
       << " fenced_ppm=" << fenced_per_million << " nodes_in_step=" << nodes_in_step

@@ -137,6 +137,9 @@ struct Swarm {
   // ---- holders while nodes settle
   bool keeps_leases = false;  // all nodes restart at once, nothing else fails, and no lease may be lost (L7)
   bool is_volatile = false;   // the nodes have a `volatile-*` policy, and their statistics are reset at times
+  // So many processes, the last ones, only try the locks, without a pause, and release at once what they get.
+  int trying = 0;
+  [[nodiscard]] bool only_tries(int id) const { return id < processes && id >= processes - trying; }
   void use_restarts(std::uint64_t seed);
 
   // ---- nodes that are slow but never fail as a majority: see liveness_checker.h

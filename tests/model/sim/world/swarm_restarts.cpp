@@ -54,6 +54,16 @@ void contend_for_shares(Dice& dice, Swarm& s) {
   s.think_max = 2ms;
 }
 
+// Attempts follow each other so closely that their keys would leave a holder no gap. A slower network keeps
+// their number small.
+void add_callers_that_only_try(Dice& dice, Swarm& s) {
+  s.trying = static_cast<int>(dice.between(1, 2));
+  s.processes = std::min(s.processes, 3) + s.trying;
+  s.names = std::min(s.names, s.several > 0 ? 2 : 1);
+  s.delay_min = 10ms;
+  s.delay_max = 20ms;
+}
+
 // No lock is granted while most nodes settle, or while an abandoned long lock blocks its name. With few
 // grants, too many would fall under the exemption for data loss. So these runs are longer, and locks change
 // hands more often.
@@ -84,6 +94,7 @@ void Swarm::use_restarts(std::uint64_t seed) {
   if (has_plain_nodes && (!guard || creep_ppm != 0)) {
     *this = with_restarts_alone(dice, *this);
     if (!agents && several == 0 && dice.chance(300000)) contend_for_shares(dice, *this);
+    if (!agents && dice.chance(250000)) add_callers_that_only_try(dice, *this);
     return;
   }
   // Otherwise the exemptions for scripts and stalled agents would leave much unchecked.
