@@ -9,7 +9,7 @@ namespace redlock::client {
 Hosting Client::admit(Guest& guest) {
   REDLOCK_ASSERT(guest_ == nullptr);
   guest_ = &guest;
-  return {context_.host, scheduler_, config_, context_.reporter};
+  return {context_.host, scheduler_, config_, context_.reporter, context_.settling};
 }
 
 std::optional<core::LiveVotes> Client::abandon(CallId lease, bool holds_back) {

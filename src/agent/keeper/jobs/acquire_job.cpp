@@ -36,7 +36,7 @@ void AcquireJob::send(Token token) {
     attempt_->request.ttl -= std::exchange(attempt_->request.rest, {});
   attempt_->request.shortens = true;  // the key of a lock that was kept may last longer
   ask(attempt_, [this](const Round& round, bool last) { return on_take(round, last); },
-      {nodes_.all(), core::vote_end(first_sent_, key_ttl_)});
+      {nodes_.open_to_takes(), core::vote_end(first_sent_, key_ttl_)});
 }
 
 // Repeats the same take. Nodes that have accepted it already just confirm it. The repetition has the same

@@ -7,7 +7,9 @@
 #include "agent/keeper/state/drift.h"
 #include "lock/client/loop/scheduler.h"
 #include "lock/client/nodes/reporter.h"
+#include "lock/client/nodes/settling_nodes.h"
 #include "lock/core/guard/guard_facts.h"
+#include "lock/core/vote/quorum.h"
 #include "lock/core/vote/validity.h"
 
 namespace redlock::keeper {
@@ -64,6 +66,12 @@ Millis Nodes::on_clock_of(Node node, Instant at) const {
   if (known.clock == Micros{0}) return Millis{0};
   const Micros ahead = core::remaining(at, known.received);
   return std::max(std::chrono::floor<Millis>(known.clock + without_drift(ahead)), Millis{1});
+}
+
+NodeSet Nodes::open_to_takes() const {
+  if (hosting_.settling.empty()) return all();
+  const NodeSet voting = all() - hosting_.settling.at(now());
+  return voting.count() < core::quorum_of(all().count()) ? voting : all();
 }
 
 void Nodes::ask(const SharedRound& round, NodeSet nodes, const Setting& setting) {

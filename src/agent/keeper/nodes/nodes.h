@@ -54,6 +54,10 @@ class Nodes final : public client::Guest {
   [[nodiscard]] NodeSet with_known_clock() const {
     return all().where([this](Node node) { return on_clock_of(node, now()) != Millis{0}; });
   }
+  // Where a take may set its key. If it cannot win because too many nodes settle, its keys on those would
+  // only keep a holder from restoring its own (rule L7). A take that can win stores as many copies as
+  // possible.
+  [[nodiscard]] NodeSet open_to_takes() const;
   // Sends the round's request to these nodes. They answer later, never from inside the call.
   void ask(const SharedRound& round, NodeSet nodes, const Setting& setting = {});
   // Deletes the key of this release with a plain RemoveRequest, which ignores the node's record. The answer

@@ -14,6 +14,7 @@ namespace redlock::client {
 struct ClientConfig;
 class Reporter;
 class Scheduler;
+class SettlingNodes;
 
 class Guest {
  public:
@@ -34,6 +35,7 @@ struct Hosting {
   Scheduler& scheduler;
   const ClientConfig& config;
   const Reporter& reporter;
+  const SettlingNodes& settling;
 };
 
 }  // namespace redlock::client
