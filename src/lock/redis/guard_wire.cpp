@@ -76,6 +76,7 @@ void read_facts(std::string_view replication, std::string_view stats, CheckMemor
   if (!reading.history.known() && shows_only_role(replication)) reading.history = core::kHiddenHistory;
   const auto second = info_line(replication, "\nmaster_replid2:", places[3]);
   reading.was_replica = second != kNoHistory && second.find_first_not_of('0') != std::string_view::npos;
+  reading.from_snapshot = reading.was_replica && info_field(stats, "total_net_repl_input_bytes") == "0";
   const auto evicted = parse_number<std::int64_t>(info_line(stats, "\nevicted_keys:", places[4]));
   if (role.empty() || !reading.history.known() || !evicted || *evicted < 0)
     reading.failed = Cause::unverified;

@@ -92,6 +92,21 @@ TEST(GuardWire, AServerAtItsErrorLimitIsWatchedOnlyWhileItListsTheReceipt) {  //
   }
 }
 
+TEST(GuardWire, ASecondReplicationIdIsNoPromotionIfNoMasterEverSentData) {
+  const auto needs_grace = [](const std::string& received) {
+    auto answers = healthy();
+    answers[2].text =
+        "role:master\r\nconnected_slaves:0\r\nmaster_replid:" + kRun + "\r\nmaster_replid2:" + kReplid;
+    answers[3].text += received;
+    const core::Reading reading = read_verification(answers.data()).value().reading;
+    EXPECT_TRUE(reading.was_replica) << "a new history still makes the node settle";
+    return reading.needs_grace();
+  };
+  EXPECT_FALSE(needs_grace("total_net_repl_input_bytes:0\r\n"));
+  EXPECT_TRUE(needs_grace("total_net_repl_input_bytes:275\r\n"));
+  EXPECT_TRUE(needs_grace(""));
+}
+
 TEST(GuardWire, ANodeWithASettlingKeyOfAnyValueSettles) {
   for (const char* value : {"", "x", "1", "99999999999999999999999"}) {
     auto answers = healthy();

@@ -124,6 +124,9 @@ struct Reading {
   bool master = false;
   ServerId history;
   bool was_replica = false;  // it was promoted; if `history` differs from the mark's, data may be missing
+  // The server has never received data from a master. So `was_replica` only means that it has restarted from
+  // a snapshot that was saved after a backup, or while it had replicas.
+  bool from_snapshot = false;
   std::uint16_t replicas = 0;
   std::int64_t lost = 0;  // how many keys the server has evicted since its counters were reset
   MarkState mark_state = MarkState::missing;
@@ -135,7 +138,9 @@ struct Reading {
   std::optional<Ownership> ownership{};
 
   // Whether another server may have been this node, and may still grant locks.
-  [[nodiscard]] constexpr bool needs_grace() const { return replicas > 0 || was_replica || ownership; }
+  [[nodiscard]] constexpr bool needs_grace() const {
+    return replicas > 0 || (was_replica && !from_snapshot) || ownership;
+  }
   friend constexpr bool operator==(const Reading&, const Reading&) = default;
 };
 

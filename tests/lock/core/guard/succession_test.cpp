@@ -49,6 +49,20 @@ TEST_F(SuccessionTest, APromotionWithoutARestartNeedsTheGrace) {
   EXPECT_FALSE(renews(promoted, 0s));
 }
 
+TEST_F(SuccessionTest, RestartsFromASnapshotNeedTheGraceOnlyWithReplicas) {  // L7
+  Reading restarted = settling(kNew, true);
+  restarted.from_snapshot = true;
+  for (const int replicas : {1, 0}) {
+    Reading former = settling(kOld);
+    former.replicas = static_cast<std::uint16_t>(replicas);
+    succession.voted(former);
+    EXPECT_EQ(renews(restarted, 0s), replicas == 0);
+  }
+  EXPECT_TRUE(renews(settling({3, 3}), 0s)) << "nor does the next restart";
+  restarted.replicas = 1;
+  EXPECT_FALSE(renews(restarted, 0s));
+}
+
 TEST_F(SuccessionTest, ARestartThatKeepsTheHistoryIsAnotherServer) {
   succession.voted(settling(kOld, true));
   Reading restarted = settling(kNew);

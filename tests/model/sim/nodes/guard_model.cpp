@@ -41,6 +41,7 @@ void RedisModel::read(core::Micros truth, Command from, Command to, core::Verifi
     reading.master = identity.master;
     reading.history = identity.history;
     reading.was_replica = identity.second_replid;
+    reading.from_snapshot = identity.from_snapshot;
     reading.replicas = identity.replicas;
   }
   if (has(info_rest)) {

@@ -54,6 +54,7 @@ class Server {
   // gets the data of `source`. If `source` is null, it gets its own old snapshot.
   void demote(core::Micros how_long, Server* source);
   void attach_replica();
+  void back_up();
   // For a `volatile-*` policy: evicts some keys, and may then reset the statistics.
   void evict_and_reset();
   // Lets the server evict some keys, by a policy that is switched on for `how_long`.

@@ -83,7 +83,8 @@ void Server::come_up(Memory memory) {
   const auto now = world_.queue.now();
   loading_until_ = dice_.coin() ? now : now + dice_.skewed(300ms);
   redis_.identity = {new_id(), new_id(), false, true, 0, false, 0};
-  has_backlog_ = false;
+  has_backlog_ = has_backlog_ && memory != Memory::none;
+  redis_.identity.second_replid = redis_.identity.from_snapshot = has_backlog_;
   switch (memory) {
     case Memory::kept:
       world_.trace(now, "node", index_, "up");
@@ -108,7 +109,7 @@ void Server::flush() {
 void Server::demote(Micros how_long, Server* source) {
   if (state_ == State::down || demoted()) return;
   auto& self = redis_.identity;
-  self.master = false;
+  self.master = self.from_snapshot = false;
   self.replicas = 0;
   writable_replica_ = dice_.coin();
   const auto ttl = self.run_id;
@@ -167,6 +168,12 @@ void Server::attach_replica() {
   if (std::exchange(has_backlog_, true)) return;
   self.history = new_id();
   self.second_replid = false;
+}
+
+// As with `redis-cli --rdb`, which leaves a replication backlog behind.
+void Server::back_up() {
+  attach_replica();
+  redis_.identity.replicas = 0;
 }
 
 // Switches on a policy that evicts keys, and switches it off again later. Clients read the policy only once a
