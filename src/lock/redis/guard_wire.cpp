@@ -6,6 +6,7 @@
 #include <array>
 
 #include "lock/redis/info.h"
+#include "lock/redis/replication/replica_layout.h"
 
 namespace redlock::redis {
 namespace {
@@ -273,6 +274,7 @@ std::optional<core::Verification> read_verification(const Value* values) {
     return found;
   }
   found.server = parse_server_id(info_field(values[kCheckReplies].text, "run_id"));
+  if (reading->settling && reading->replicas > 0) found.replica_addresses = replica_addresses(values[2].text);
   const std::string_view memory = values[kCheckReplies + 1].text;
   const auto policy = info_field(memory, "maxmemory_policy");
   const auto bound = parse_number<std::uint64_t>(info_field(memory, "maxmemory"));

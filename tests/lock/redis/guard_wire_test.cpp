@@ -1,6 +1,7 @@
 // Reads the replies to the guard's commands, with every type that a server can send. Also formats and parses
 // the mark that the guard stores on a node.
 #include "lock/redis/guard_wire.h"
+#include "lock/redis/replication/former_master.h"
 #include "tests/lock/redis/replies.h"
 
 #include <gtest/gtest.h>
@@ -105,6 +106,24 @@ TEST(GuardWire, ASecondReplicationIdIsNoPromotionIfNoMasterEverSentData) {
   EXPECT_FALSE(needs_grace("total_net_repl_input_bytes:0\r\n"));
   EXPECT_TRUE(needs_grace("total_net_repl_input_bytes:275\r\n"));
   EXPECT_TRUE(needs_grace(""));
+}
+
+TEST(GuardWire, AFormerMasterIsRecognizedByItsAddressAmongTheReplicas) {
+  FormerMaster masters;
+  const auto demoted = [&](std::uint64_t server, const std::string& address,
+                           const std::string& replica_port) {
+    auto answers = healthy();
+    answers[0].items[1] = bulk("1");
+    answers[2].text += "slave0:ip=10.0.0.1,port=" + replica_port + ",state=online,offset=1,lag=0\r\n";
+    core::Verification found = read_verification(answers.data()).value();
+    found.server = {server, server};
+    masters.complete(found, address);
+    return found.reading.demoted.high;
+  };
+  EXPECT_EQ(demoted(1, "10.0.0.1:1", "2"), 0U);
+  EXPECT_EQ(demoted(2, "10.0.0.1:2", "3"), 0U) << "another replica";
+  EXPECT_EQ(demoted(2, "10.0.0.1:2", "1"), 1U);
+  EXPECT_EQ(demoted(3, "10.0.0.1:2", "2"), 0U) << "an address that two servers share identifies neither";
 }
 
 TEST(GuardWire, ANodeWithASettlingKeyOfAnyValueSettles) {

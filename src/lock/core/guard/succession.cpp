@@ -34,6 +34,7 @@ bool Succession::is_unrivalled(const Reading& reading, bool is_sole, const Limit
 }
 
 bool Succession::needs_grace(const Reading& reading, const Limits& limits, Instant now) const {
+  if (reading.demoted == last_.identity.server) return false;  // a replica grants nothing
   // A promoted database shows only by the grace that was added to its settling.
   if (!reading.ownership)
     return last_.needs_grace || reading.needs_grace() ||

@@ -92,6 +92,7 @@ class Connection {
   void flush();
 
   [[nodiscard]] const NodeUrl& url() const { return url_; }
+  [[nodiscard]] std::string named_master() const { return locator_.named(); }
   // Commands for raw() must already have this tag on their keys.
   [[nodiscard]] const redis::Tag& tag() const { return pipeline_.tag(); }
   [[nodiscard]] bool is_up() const { return state_ == State::up; }

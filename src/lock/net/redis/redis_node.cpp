@@ -85,6 +85,8 @@ core::Verification RedisNode::completed(core::Verification found) {
   } else if (shared_.log) {
     replica_check_.on_verified(found);  // in a cluster, the other masters prevent split brain
   }
+  if (connection_.url().transport == NodeUrl::Transport::sentinel)
+    former_master_.complete(found, connection_.named_master());
   if (found.reading.failed == Cause::none) receipt_ = found.needed_receipt();
   if (receipt_) connection_.verified_at({});  // for requests that the connection has queued, or repeats
   return found;

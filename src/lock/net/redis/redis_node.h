@@ -11,6 +11,7 @@
 #include "lock/net/redis/connection.h"
 #include "lock/net/redis/slot.h"
 #include "lock/net/redis/subscription.h"
+#include "lock/redis/replication/former_master.h"
 #include "lock/redis/replication/replica_check.h"
 #include "redlock/node_url.h"
 
@@ -76,6 +77,7 @@ class RedisNode final : public NodeLink {
   std::string notice_channel_;
   int unanswered_notices_ = 0;
   redis::ReplicaCheck replica_check_;
+  redis::FormerMaster former_master_;
   Connection connection_;
 };
 

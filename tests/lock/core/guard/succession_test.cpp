@@ -63,6 +63,15 @@ TEST_F(SuccessionTest, RestartsFromASnapshotNeedTheGraceOnlyWithReplicas) {  // 
   EXPECT_FALSE(renews(restarted, 0s));
 }
 
+TEST_F(SuccessionTest, TheGraceEndsWhenTheServerThatVotedHasBecomeAReplica) {
+  succession.voted(settling(kOld));
+  Reading promoted = settling(kNew, true);
+  promoted.demoted = {3, 3};
+  EXPECT_FALSE(renews(promoted, 0s)) << "a master in between says nothing about the first";
+  promoted.demoted = kOld;
+  EXPECT_TRUE(renews(promoted, 0s));
+}
+
 TEST_F(SuccessionTest, ARestartThatKeepsTheHistoryIsAnotherServer) {
   succession.voted(settling(kOld, true));
   Reading restarted = settling(kNew);
