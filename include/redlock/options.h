@@ -126,6 +126,11 @@ struct ClientOptions {
   // overtake waiters in other processes. If true, every release goes to the nodes, which hand the lock to the
   // client that has waited longest.
   bool strict_order = false;
+
+  // The TTL of leases that have the watchdog and leave AcquireOptions::ttl at its default. Without a value it
+  // is 10 s, unless one Sentinel failover takes away the majority, as with a single redis+sentinel:// node.
+  // Then it is guard.grace plus 18 s, so that leases survive a planned failover. max_ttl limits it.
+  std::optional<std::chrono::milliseconds> default_ttl{};
 };
 
 struct AcquireOptionsView;
@@ -135,8 +140,7 @@ struct AcquireOptions {
   static constexpr std::chrono::milliseconds kDefaultTtl{10000};
 
   // How long the lock stays on the nodes if its holder dies. While the holder runs, the watchdog extends the
-  // lock. At most ClientOptions::max_ttl. If that is below the default and the watchdog is on, it replaces
-  // the default.
+  // lock. At most ClientOptions::max_ttl. If the watchdog is on, ClientOptions::default_ttl replaces 10 s.
   std::chrono::milliseconds ttl = kDefaultTtl;
 
   // How long to wait if another client holds the lock, or if too few nodes vote. Without a value (the

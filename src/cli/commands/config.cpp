@@ -10,6 +10,7 @@
 #include "cli/settings/node_list.h"
 #include "cli/settings/secrets.h"
 #include "cli/system/text.h"
+#include "lock/config/default_ttl.h"
 #include "redlock/duration.h"
 #include "redlock/name.h"
 
@@ -111,7 +112,8 @@ EffectiveConfig effective(const Settings& settings, std::chrono::milliseconds tt
 }
 
 Action prepare_config(const Input& input) {
-  return [config = effective(input.settings, input.ttl())](const ClientOptions&, Output& output) {
+  return [config = effective(input.settings, input.ttl(options::ttl_for_nodes(input.client)))](
+             const ClientOptions&, Output& output) {
     return output.finish(output.json ? config_json(config) : config_table(config));
   };
 }

@@ -24,6 +24,7 @@
 #include "cli/settings/databases.h"
 #include "cli/system/standard_error.h"
 #include "cli/system/text.h"
+#include "lock/config/default_ttl.h"
 #include "lock/os/thread.h"
 #include "redlock/duration.h"
 
@@ -178,6 +179,7 @@ int run_command(const ClientOptions& client, const RunArguments& arguments, Sign
 Action prepare_run(const Input& input) {
   const auto grace = input.settings.duration("grace");
   RunArguments run{.lock = read_acquire_arguments(input), .command = input.line.program};
+  run.lock.options.ttl = input.ttl(options::ttl_for_nodes(input.client));
   run.release = !input.line.has("no-release");
   if (const auto code = input.line.text("conflict-exit-code")) {
     const auto value = parse_number(*code, 0, 255);

@@ -111,6 +111,7 @@ ClientOptions client_options(const Command& command, const CommandLine& line, co
   client.tls = tls_options(settings, client.nodes, nodes && nodes->source == Source::file);
   if (const auto prefix = settings.find("prefix")) client.prefix = prefix->text;
   client.max_ttl = settings.duration("max-ttl").value_or(client.max_ttl);
+  client.default_ttl = AcquireOptions::kDefaultTtl;  // so that --ttl 10s means 10 s
   if (const auto deployment = settings.find("deployment")) client.guard.deployment = deployment->text;
   client.guard.grace = settings.duration("guard-grace").value_or(client.guard.grace);
   if (const auto off = settings.find("no-guard")) client.guard.enabled = off->text != "true";

@@ -20,10 +20,10 @@ LockName Input::lock_name() const {
   return or_reject(parse_name(line.arguments.at("NAME")));
 }
 
-milliseconds Input::ttl() const {
+milliseconds Input::ttl(milliseconds otherwise) const {
   const auto given = settings.find("ttl");
   const std::string where = given ? given->where : "--ttl";
-  const milliseconds ttl = settings.duration("ttl").value_or(std::min(AcquireOptions{}.ttl, client.max_ttl));
+  const milliseconds ttl = settings.duration("ttl").value_or(std::min(otherwise, client.max_ttl));
   if (ttl > client.max_ttl) {
     const auto limit = settings.find("max-ttl");
     reject(fmt::format(

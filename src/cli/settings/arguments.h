@@ -22,8 +22,9 @@ struct Input {
   const ClientOptions& client;  // already checked
 
   [[nodiscard]] LockName lock_name() const;
-  // Returns the TTL for new locks.
-  [[nodiscard]] std::chrono::milliseconds ttl() const;
+  // Returns the TTL for new locks. `otherwise` applies if the user has set none.
+  [[nodiscard]] std::chrono::milliseconds ttl(
+      std::chrono::milliseconds otherwise = AcquireOptions::kDefaultTtl) const;
   [[nodiscard]] std::optional<ListenAddress> address(OptionName option) const;
   // Returns the time between two updates, which is 2 s unless the user says otherwise.
   [[nodiscard]] std::chrono::milliseconds interval(OptionName option, std::chrono::milliseconds min) const;

@@ -88,7 +88,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .in_file = true, .variable = "REDLOCK_TTL", .bad_variable_warns = true,
    .default_value = "10s", .default_text = "10s, or --max-ttl if that is shorter", .field = "AcquireOptions::ttl",
    .help = "time until the lock expires unless it is extended. 'redlock run' extends it automatically",
-   .more = "If the holder crashes, the lock becomes free after this time. The minimum for 'redlock run' is 100ms."},
+   .more = "If the holder crashes, the lock becomes free after this time. The minimum for 'redlock run' is 100ms. "
+           "With a single Sentinel node, 'redlock run' defaults to 30s, so that its lease survives a planned failover."},
   {.name = "max-ttl", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_MAX_TTL", .default_value = "30s", .field = "ClientOptions::max_ttl",
    .help = "longest TTL that a client may request; must be the same on all clients",

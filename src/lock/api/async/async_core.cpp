@@ -5,6 +5,8 @@
 
 #include <string>
 
+#include "lock/config/default_ttl.h"
+
 namespace redlock::detail {
 namespace {
 
@@ -28,7 +30,9 @@ struct AsyncCore::Waiting {
 };
 
 AsyncCore::AsyncCore(uv_loop_t* loop, ClientOptions options, net::Configuration configuration)
-    : process_(os::process_id()), options_(std::move(options)), host_(loop, std::move(configuration)) {}
+    : process_(os::process_id()),
+      options_(options::with_default_ttl(std::move(options))),
+      host_(loop, std::move(configuration)) {}
 
 std::shared_ptr<AsyncCore> AsyncCore::start(uv_loop_t* loop, ClientOptions options,
                                             net::Configuration configuration) {

@@ -14,6 +14,7 @@
 
 #include "lock/api/blocking/loop_side.h"
 #include "lock/api/blocking/observer_thread.h"
+#include "lock/config/default_ttl.h"
 #include "lock/net/engine.h"
 #include "lock/os/calling_thread.h"
 #include "lock/os/process.h"
@@ -70,7 +71,8 @@ Error closed_error() {
   return Error{ErrorCode::closed, "the lock manager was destroyed or belongs to another process", {}, {}};
 }
 
-ManagerCore::ManagerCore(ClientOptions options) : options_(std::move(options)), process_(os::process_id()) {}
+ManagerCore::ManagerCore(ClientOptions options)
+    : options_(options::with_default_ttl(std::move(options))), process_(os::process_id()) {}
 
 expected<std::shared_ptr<ManagerCore>, Error> ManagerCore::start(ClientOptions options) {
   auto core = std::make_shared<ManagerCore>(std::move(options));
