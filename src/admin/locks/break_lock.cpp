@@ -11,7 +11,8 @@
 //   So the wait lasts for the longest TTL that the takeover found on any node, plus the drift.
 // - A node that settles may have lost that key, so the wait then lasts for max_ttl. A holder can also renew
 //   its vote on a node that loses the new token. So unless a quorum still has that token after the wait, the
-//   steps are repeated.
+//   steps are repeated. They also are if the only node is a slot that has migrated keys, since the holder
+//   then needs no key (rule C8).
 // - A long lock of an agent counts as max_ttl. That outlasts the lease under which an agent may set its keys
 //   again.
 // - The clock of the wait stops while this machine is suspended. That only makes the wait longer.
@@ -78,6 +79,7 @@ class Breaker {
   void read_marks();
   bool may_have_lost_keys();
   bool has_kept_keys();
+  std::optional<core::Mark> state_of_only_slot();
   void take_over(Millis ttl);
   void read(TakenOver taken, BrokenKey& key);
   [[nodiscard]] Error not_enough() const;
@@ -215,6 +217,14 @@ bool Breaker::has_kept_keys() {
   return kept >= quorum();
 }
 
+// Changes with every migration. None if the nodes are of another kind.
+std::optional<core::Mark> Breaker::state_of_only_slot() {
+  const auto url = parse_node_url(options_.nodes.size() == 1 ? options_.nodes.front() : "");
+  if (!url || url->transport != NodeUrl::Transport::cluster) return std::nullopt;
+  const core::Verification found = probe_nodes(shot_, options_).front().found;
+  return core::Mark{found.server, found.reading.history, found.reading.lost, {}};
+}
+
 void Breaker::read(TakenOver taken, BrokenKey& key) {
   // The first takeover of this key succeeded, and only the second one failed. The second one only makes the
   // key live longer. So the key still counts as taken over.
@@ -282,6 +292,7 @@ expected<Break, Error> Breaker::run() {
   request_.token = shot_.engine().host().random().token;
   const Millis ttl = with_drift(options_.max_ttl) + kMargin;
   for (int takeovers = 0; takeovers < kMaxTakeovers; ++takeovers) {
+    const auto slot = state_of_only_slot();
     take_over(ttl);
     // The new keys must outlive the holder's lease. The holder may have other settings than this client, and
     // a TTL above our max_ttl. Then take the keys over again, with a longer TTL.
@@ -295,7 +306,7 @@ expected<Break, Error> Breaker::run() {
     const bool waited =
         call_.now ||
         wait(with_drift(may_have_lost_keys() ? std::max(longest(), options_.max_ttl) : longest()));
-    if (call_.now || !waited || has_kept_keys()) {
+    if (call_.now || !waited || (has_kept_keys() && state_of_only_slot() == slot && slot != core::Mark{})) {
       finish(waited);
       shot_.drain();
       return std::move(result_);

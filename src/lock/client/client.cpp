@@ -208,7 +208,10 @@ void Client::on_reply(core::Node node, RequestTag tag, core::Reply reply, std::s
   }
   if (tag.machine == Machine::guest) return on_guest_reply(node, tag, reply, text);
   const bool is_extension = tag.machine == Machine::session && sessions_.holds(tag);
-  const core::Reply checked = guard_.check_vote(node, reply, is_extension);
+  core::Reply checked = guard_.check_vote(node, reply, is_extension);
+  if (is_extension && checked.cause == Cause::no_owner)
+    if (const auto end = sessions_.end_of_extension(tag))
+      checked = guard_.check_redirected(node, checked, *end);
   // Hold the vote back until a majority of the nodes is verified and has reported the list of voting nodes.
   // That costs no time, since the client cannot win a lock earlier anyway. The vote was checked above, before
   // it waits, because a later check would not show whether the node had forgotten locks when it voted.

@@ -199,6 +199,7 @@ std::string verification_commands(const Tag& tag) {
   append_command(out, {"GET", tag.key(kVotersKey)});
   append_command(out, {"INFO", "errorstats"});
   append_command(out, {"GET", tag.key(kSettlingKey)});
+  append_command(out, {"GET", tag.key(kGuardKey)});
   return out;
 }
 
@@ -260,7 +261,9 @@ std::vector<std::uint32_t> receipted_spaces(std::string_view errors) {
   return spaces;
 }
 
-std::optional<core::Verification> read_verification(const Value* values) {
+namespace {
+
+std::optional<core::Verification> read_served(const Value* values) {
   const auto reading = read_check(values, Sections::apart);
   if (!reading) return std::nullopt;
   core::Verification found;
@@ -296,6 +299,22 @@ std::optional<core::Verification> read_verification(const Value* values) {
     if (!is_there[i]) found.missing.add(static_cast<core::InfoLine>(i));
   if (!found.missing.empty()) found.reading.failed = Cause::unverified;
   return found;
+}
+
+}  // namespace
+
+// A slot that is migrating redirects MGET, because it lacks one of the keys. But it serves a GET for the mark
+// until that has moved.
+std::optional<core::Verification> read_verification(const Value* values) {
+  auto found = read_served(values);
+  if (!found || found->reading.failed != Cause::no_owner) return found;
+  std::vector<Value> replies(values, values + kVerificationReplies);
+  const Value mark = replies.back().type == Value::Type::bulk ? replies.back() : Value{};
+  replies.front() = {Value::Type::array, 0, {}, {mark, Value{}}};
+  auto facts = read_served(replies.data());
+  if (!facts || facts->reading.failed != Cause::none) return found;
+  facts->reading.failed = Cause::no_owner;
+  return facts;
 }
 
 void append_repair(std::string& out, const Tag& tag, const core::GuardOrder& order, bool reconfigure) {

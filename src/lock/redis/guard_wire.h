@@ -75,9 +75,9 @@ std::optional<core::Reading> read_check(const Value* values, Sections sections);
 // Reads the reply to TIME. Returns nothing if the value is not such a reply.
 std::optional<core::Micros> read_time(const Value& value);
 
-// ---- verification: a check, INFO server, INFO memory, GET voters, INFO errorstats, GET settling -----------
+// ---- verification: a check, INFO server and memory, GET voters, INFO errorstats, GET settling and guard ---
 
-inline constexpr int kVerificationReplies = kCheckReplies + 5;
+inline constexpr int kVerificationReplies = kCheckReplies + 6;
 std::string verification_commands(const Tag& tag);
 // Returns the lock spaces whose receipts appear in this INFO text.
 std::vector<std::uint32_t> receipted_spaces(std::string_view errors);

@@ -126,6 +126,21 @@ TEST(GuardWire, AFormerMasterIsRecognizedByItsAddressAmongTheReplicas) {
   EXPECT_EQ(demoted(3, "10.0.0.1:2", "2"), 0U) << "an address that two servers share identifies neither";
 }
 
+TEST(GuardWire, AMigratingSlotFailsTheCheckButReportsItsFacts) {  // C8
+  auto answers = healthy();
+  answers.front() = answers.back() = error("ASK 3999 127.0.0.1:6381");
+  core::Verification found = read_verification(answers.data()).value();
+  EXPECT_EQ(found.reading.failed, Cause::no_owner);
+  EXPECT_EQ(found.server, kMark.server);
+  EXPECT_EQ(found.reading.mark_state, core::MarkState::missing);
+  answers.back() = bulk(format_mark(kMark));
+  found = read_verification(answers.data()).value();
+  EXPECT_EQ(found.reading.failed, Cause::no_owner);
+  EXPECT_EQ(found.reading.mark, kMark);
+  answers[1] = error("NOPERM time");
+  EXPECT_FALSE(read_verification(answers.data()).value().server.known());
+}
+
 TEST(GuardWire, ANodeWithASettlingKeyOfAnyValueSettles) {
   for (const char* value : {"", "x", "1", "99999999999999999999999"}) {
     auto answers = healthy();

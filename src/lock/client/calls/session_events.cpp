@@ -20,6 +20,12 @@ bool Sessions::holds(RequestTag tag) {
   return entry != nullptr && entry->value.session.phase() == Phase::held;
 }
 
+std::optional<core::Instant> Sessions::end_of_extension(RequestTag tag) {
+  const core::Extend& extension = find(tag)->value.session.extension();
+  if (extension.round() != tag.round) return std::nullopt;
+  return core::vote_end(extension.t0(), extension.ttl());
+}
+
 bool Sessions::awaits(RequestTag tag) {
   const Entry* entry = find(tag);
   return entry != nullptr && entry->value.session.concerned_by(tag.round) &&

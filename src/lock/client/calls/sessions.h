@@ -83,6 +83,8 @@ class Sessions final : private Admission::Owner {
   [[nodiscard]] const std::string* key_of(RequestTag tag);
   // Whether the session that sent the request holds its lock.
   [[nodiscard]] bool holds(RequestTag tag);
+  // Only if holds(tag): when the votes for that request expire, if it is the lease's latest extension.
+  [[nodiscard]] std::optional<core::Instant> end_of_extension(RequestTag tag);
   // Whether the request belongs to the latest round of a session that still needs votes.
   [[nodiscard]] bool awaits(RequestTag tag);
   // Stores that the node's clock showed `node_time` at some moment between `sent` and `received`.

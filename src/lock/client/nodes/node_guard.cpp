@@ -220,6 +220,12 @@ core::Reply NodeGuard::check_vote(core::Node node, const core::Reply& reply, boo
   return with_verdict(reply, waits ? verdict : kNotListed);
 }
 
+core::Reply NodeGuard::check_redirected(core::Node node, const core::Reply& reply, core::Instant end) const {
+  const bool is_refused = reply.kind != ReplyKind::granted && reply.kind != ReplyKind::failed;
+  if (is_refused || !guard_.renews_without_key(node, end, scheduler_.now())) return reply;
+  return {.kind = ReplyKind::granted, .cause = reply.cause, .counted = false, .renews = true};
+}
+
 bool NodeGuard::renews(core::Node node) const {
   return renewing_.has(node) && voters_.allows_renewal(node) &&
          marks_.decide(voters_, true) == Decision::serve;

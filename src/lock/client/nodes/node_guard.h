@@ -84,6 +84,10 @@ class NodeGuard {
   // counted (rule S7 in docs/internals/protocol.md).
   [[nodiscard]] core::Reply check_vote(core::Node node, const core::Reply& reply,
                                        bool is_extension = false) const;
+  // For the reply of a slot that has redirected a holder's extension or the check behind it. Returns a
+  // renewal if the slot is migrating, and no other client can get its vote before `end` (C8).
+  [[nodiscard]] core::Reply check_redirected(core::Node node, const core::Reply& reply,
+                                             core::Instant end) const;
   // See Client::withheld().
   [[nodiscard]] std::optional<core::Reply> withheld(core::Node node) const;
   // Returns the vote that a hand-over message stands for: the node gave its key to a waiting call. `reading`

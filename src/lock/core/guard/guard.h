@@ -106,6 +106,8 @@ class Guard {
   // Whether the node's latest reading shows that it may renew a holder's vote, although it gives no new ones
   // (S12).
   [[nodiscard]] bool renews(Node node) const { return renewing_.has(node); }
+  // Whether a slot that is migrating may renew a holder's vote until `end`, although it stores no key (C8).
+  [[nodiscard]] bool renews_without_key(Node node, Instant end, Instant now) const;
   // The answer to the command read_clock. Only the times in `reading` are used.
   void clock_read(Node node, const Reading& reading, Instant now, GuardCommands& out);
   // `in_use` is true if the client has a lease or a call, or removes keys. Otherwise the guard may rest (see
@@ -195,6 +197,7 @@ class Guard {
   void find_duplicates(Instant now);
   [[nodiscard]] const Former* moved(Node node, Instant now) const;
   void read_clocks(Instant now, GuardCommands& out);
+  void follow_migration(Node node, const Verification& found, Instant now, GuardCommands& out);
   void note_settings(Node node, const Reading& reading);
   [[nodiscard]] std::optional<GuardOrder> order_for(const Verification& found) const;
   void repair(Node node, const Verification& found, bool listed, Instant now, GuardCommands& out);

@@ -162,7 +162,9 @@ struct Receipt {
   friend constexpr bool operator==(const Receipt&, const Receipt&) = default;
 };
 
-// The result of a verification. It contains a check and some facts that change rarely.
+// The result of a verification. It contains a check and some facts that change rarely. If a slot's owner
+// redirects the check, the reading has failed, but `server` and the facts that need no key are set, as is the
+// mark if the server still has it.
 struct Verification {
   Reading reading;
   ServerId server;

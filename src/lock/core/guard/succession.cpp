@@ -10,6 +10,8 @@ Succession::Tenure Succession::tenure_of(const Reading& reading, bool voted) {
     tenure.identity.epoch = reading.ownership->epoch;
     tenure.member = reading.ownership->member;
     tenure.named = reading.ownership->majority.value_or(Instant{});
+    tenure.lost = reading.lost;
+    tenure.lost_at = tenure.marked_at = reading.sent;
   }
   return tenure;
 }
@@ -55,6 +57,28 @@ bool Succession::has_kept_slot(const Reading& reading, const Limits& limits, Ins
                               last_.identity.history == reading.history &&
                               with_epoch(reading.lost, last_.identity.epoch) == mark.lost;
   return is_as_it_voted && elapsed(last_.named, now) <= std::min(limits.named_for * 4 / 5, limits.max_ttl);
+}
+
+void Succession::redirected(ServerId server, const Reading& reading, bool has_our_mark) {
+  const Ownership& ownership = *reading.ownership;
+  if (Identity{server, reading.history, ownership.epoch} != last_.identity || !ownership.majority) return;
+  if (last_.lost >= 0 && reading.lost > last_.lost) last_.migrated_after = last_.lost_at;
+  if (reading.lost < last_.lost) last_.migrated_after.reset();  // the count may match the mark again
+  last_.lost = reading.lost;
+  last_.lost_at = reading.sent;
+  if (has_our_mark) last_.marked_at = reading.sent;
+  if (!last_.migrated_after) return;
+  last_.named = *ownership.majority;
+  last_.voted = false;
+}
+
+// This server must settle for a MIGRATE that it ran after `migrated_after`. Any other owner must settle
+// after `named`. Both take the grace, which exceeds `named_for`. Other nodes may vote sooner: max_ttl after
+// the deployment is reconfigured, which changes the mark.
+std::optional<Instant> Succession::closed_until(const Limits& limits) const {
+  if (!last_.migrated_after) return std::nullopt;
+  const Instant settling_from = within_both(*last_.migrated_after, last_.named) + limits.named_for;
+  return within_both(settling_from, last_.marked_at) + limits.max_ttl;
 }
 
 }  // namespace redlock::core

@@ -1,6 +1,6 @@
 // Tracks which server answers for one node, and decides whether another server may still grant locks in its
-// place: a former master after a failover, or a former owner of a cluster's slot. Rules S12, C6 and C7 depend
-// on that.
+// place: a former master after a failover, or a former owner of a cluster's slot. Rules S12 and C6 to C8
+// depend on that.
 #pragma once
 
 #include <cstdint>
@@ -27,6 +27,10 @@ class Succession {
   // Whether the owner of a slot differs from its mark only by a new epoch, and cannot have lost the slot in
   // between. The cluster must have confirmed it as the sole owner.
   [[nodiscard]] bool has_kept_slot(const Reading& reading, const Limits& limits, Instant now) const;
+  // Call this for each verification of a slot's owner that redirects the guard's check.
+  void redirected(ServerId server, const Reading& reading, bool has_our_mark);
+  // If keys are migrating: until when no server can give a new vote as this node.
+  [[nodiscard]] std::optional<Instant> closed_until(const Limits& limits) const;
 
   friend bool operator==(const Succession&, const Succession&) = default;
 
@@ -44,6 +48,11 @@ class Succession {
     Instant named;  // when a majority of the cluster's masters last named it
     bool needs_grace = false;
     bool voted = false;
+    // ---- only for a slot
+    std::int64_t lost = 0;  // Reading::lost, as read after `lost_at`
+    Instant lost_at{};
+    Instant marked_at{};                      // after this time, its mark still had our settings
+    std::optional<Instant> migrated_after{};  // `lost` has grown since
     friend bool operator==(const Tenure&, const Tenure&) = default;
   };
 

@@ -57,8 +57,10 @@ void Pipeline::finish_request(Micros now) {
   if (answer.no_script && !front.full_script && !is_released_later(0)) return send_again(true);
   sample(front, now);
   const client::RequestTag tag = front.tag;
-  const bool waits =
-      on_check_ && core::is_vote(front.request) && answer.reply.kind != core::ReplyKind::failed;
+  // A redirected extension may still renew a vote (C8).
+  const bool may_count =
+      answer.reply.kind != core::ReplyKind::failed || answer.reply.cause == Cause::no_owner;
+  const bool waits = on_check_ && core::is_vote(front.request) && may_count;
   pop();
   if (waits) {
     votes_.push_back({tag, answer.reply, answer.text});

@@ -99,7 +99,7 @@ void RedisNode::on_verified(const core::Verification& found) {
 
 void RedisNode::doubt(const core::Reading& reading) {
   if (reading.failed == Cause::no_owner || reading.lost != reading.mark.lost) connection_.doubt_owner();
-  if (slot_->watch.is_migrating()) connection_.verified_at({});
+  if (reading.failed == Cause::no_owner || slot_->watch.is_migrating()) connection_.verified_at({});
 }
 
 Subscription::Events RedisNode::subscription_events() {

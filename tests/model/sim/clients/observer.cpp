@@ -117,6 +117,14 @@ bool Observer::may_renew(int node, Token token, const client::RequestTag& tag, c
   return now.raw < std::max(ends[{node, share}], ends[{node, core::Share::whole}]);
 }
 
+void Observer::renewed_without_key(Token token, const client::RequestTag& tag, Instant now) {
+  const auto lease = leases_.find(token);
+  if (lease == leases_.end()) return;
+  for (const auto& [vote, end] : std::map(lease->second.vote_ends))
+    if (may_renew(vote.first, token, tag, vote.second, now))
+      voted(vote.first, token, tag, vote.second, core::kNoFencing, true);
+}
+
 void Observer::handed(int node, const core::HandOverMessage& hand_over, bool may_count) {
   const auto lease = leases_.find(hand_over.token);
   if (lease == leases_.end()) return violation("L5: a node handed a key to a token that no client sent");

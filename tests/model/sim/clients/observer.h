@@ -53,6 +53,7 @@ class Observer {
   // process's time.
   [[nodiscard]] bool may_renew(int node, Token token, const client::RequestTag& tag, core::Share share,
                                core::Instant now);
+  void renewed_without_key(Token token, const client::RequestTag& tag, core::Instant now);
 
   // ---- what the client reports to its caller
   void granted(Process& process, const std::string& name, const client::Granted& lease,

@@ -150,8 +150,9 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
     core::Micros first_deadline{0};
     core::Micros attempt_began{0};
     core::Instant hello{};
-    core::Instant verified_at{};   // when the last verification was sent
-    bool settles = false;          // as of that verification
+    core::Instant verified_at{};  // when the last verification was sent
+    bool settles = false;         // as of that verification
+    bool redirects = false;
     core::Instant list_read_at{};  // when the last verification that got an answer was sent
     std::vector<Vote> votes;
     std::optional<core::Micros> clock_read_at;

@@ -71,7 +71,8 @@ void Process::append_check(Link& link) {
   for (auto i = link.outstanding.size() - link.unsent; i < link.outstanding.size(); ++i) {
     const auto& o = link.outstanding[i];
     if (o.ask == Ask::request && core::is_vote(o.request)) check.cap = std::min(check.cap, o.cap);
-    if (link.settles && std::holds_alternative<core::ExtendRequest>(o.request)) check.verifies = true;
+    if ((link.settles || link.redirects) && std::holds_alternative<core::ExtendRequest>(o.request))
+      check.verifies = true;
   }
   if (check.cap == Micros::max()) return;
   check.asked = read_clocks();
@@ -117,7 +118,8 @@ void Process::on_vote(int node, const Outstanding& o, const Answer& found) {
       (cluster_ == nullptr || server(node).may_vote()))
     observer_.kept(*this, links_[static_cast<std::size_t>(node)].voter, {token, found.share}, o.sent,
                    keep->ttl);
-  if (vote && world_.swarm.guard && found.reply.kind != ReplyKind::failed) {
+  const bool may_count = found.reply.kind != ReplyKind::failed || found.reply.cause == Cause::no_owner;
+  if (vote && world_.swarm.guard && may_count) {
     links_[static_cast<std::size_t>(node)].votes.push_back(
         {o.tag, token, found.reply, found.kept, o.timed_out, found.text});
     return;
@@ -152,6 +154,11 @@ void Process::on_check(int node, const Outstanding& o, const Answer& found) {
       observer_.voted(link.voter, vote.token, vote.tag, vote.reply.share, vote.kept,
                       reading.failed == Cause::none &&
                           (found.may_vote || renews(link.voter) || (is_successor && renews(node))));
+    // The only slot may renew a vote without a key (C8). The check of mutual exclusion shows whether it was
+    // safe.
+    const bool is_redirected = vote.reply.cause == Cause::no_owner || reading.failed == Cause::no_owner;
+    if (!is_agent_ && is_redirected && links_.size() == 1 && vote.reply.kind != ReplyKind::held)
+      observer_.renewed_without_key(vote.token, vote.tag, reading.received);
     answer(node, vote.tag, vote.reply, vote.text);
   }
 }
@@ -169,6 +176,7 @@ void Process::on_verification(int node, core::Verification found, core::Instant 
   found.reading.sent = asked;
   found.reading.received = read_clocks();
   links_[static_cast<std::size_t>(node)].settles = found.reading.settling;
+  links_[static_cast<std::size_t>(node)].redirects = found.reading.failed == Cause::no_owner;
   if (is_old_) found.voters.reset();
   links_[static_cast<std::size_t>(node)].list_read_at = asked;
   has_met_list_ = has_met_list_ || shows_our_list(found);

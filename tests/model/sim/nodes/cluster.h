@@ -70,6 +70,7 @@ class Cluster {
   void fail_over(int slot);
   void migrate(int slot);
   void end_migration(int slot, const RedisModel::Data& all);
+  void cancel(int slot, Server& owner);
   void give(int slot, int server);
   void learn(int slot, std::size_t witness, Tenure tenure);
   Server& at(int server) { return *servers_[static_cast<std::size_t>(server)]; }

@@ -178,6 +178,8 @@ Answer Server::examine(const Connection& connection, const Flight& flight) {
     if (flight.ask != Ask::clock && redirects(flight)) answer.found.reading.failed = Cause::no_owner;
   }
   redis_.read(now, flight.from, flight.to, answer.found);
+  if (answer.found.reading.failed == Cause::no_owner && (!has_slot_ || has_moved_mark_))
+    answer.found.reading.mark_state = core::MarkState::missing;
   return answer;
 }
 
@@ -293,9 +295,15 @@ void Server::replace(const Server& master, bool lags) {
   promote();
 }
 
-// A real server keeps the connection for 10 s. Any time is enough that is longer than a verification counts.
-void Server::begin_migration(bool fails) {
+void Server::begin_migration(bool splits_keys) {
   is_migrating_ = true;
+  splits_keys_ = splits_keys;
+  has_moved_mark_ = false;
+}
+
+// A real server keeps the connection for 10 s. Any time is enough that is longer than a verification counts.
+void Server::migrate_keys(bool fails) {
+  has_moved_mark_ = has_moved_mark_ || dice_.chance(50000);
   auto& self = redis_.identity;
   ++self.migrations.calls;
   self.migrations.failures += fails ? 1 : 0;
@@ -311,8 +319,8 @@ void Server::begin_migration(bool fails) {
 // During a migration, a server redirects each command with a key that it lacks. One of the guard's is usually
 // missing.
 bool Server::redirects(const Flight& flight) const {
-  return !has_slot_ ||
-         (is_migrating_ && (flight.ask != Ask::request || !redis_.data.keys.contains(flight.key)));
+  return !has_slot_ || (is_migrating_ && (flight.ask != Ask::request || splits_keys_ ||
+                                          !redis_.data.keys.contains(flight.key)));
 }
 
 }  // namespace redlock::sim

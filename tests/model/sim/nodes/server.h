@@ -80,7 +80,9 @@ class Server {
   // Takes the place of its master. If it `lags`, it lacks the keys of all locks.
   void replace(const Server& master, bool lags);
   // Moves some keys away. If that `fails`, the connection to the target breaks afterwards.
-  void begin_migration(bool fails);
+  // With `splits_keys`, some key of each script has moved, so that all requests are redirected.
+  void begin_migration(bool splits_keys);
+  void migrate_keys(bool fails);
   void end_migration() { is_migrating_ = false; }
   // Excuses the present keys and queue entries from the check for leftovers.
   void note_later_ends();
@@ -136,6 +138,8 @@ class Server {
   bool writable_replica_ = false;
   bool has_slot_ = true;
   bool is_migrating_ = false;
+  bool splits_keys_ = false;
+  bool has_moved_mark_ = false;
   Server* alias_of_ = nullptr;
   bool off_ = false;
   bool settles_for_ever_ = false;
