@@ -215,7 +215,7 @@ void Faults::lag() {
   if (now < next_lag_) return;
   const Micros longest = swarm.lag_max - swarm.delay_max * 2 - swarm.reconnect_max - 5ms;
   const Micros by = dice_.coin() ? longest : dice_.between(50ms, longest);
-  Micros lasts = std::min(dice_.between(by, Micros{swarm.max_ttl} * 3), swarm.faults_stop - now);
+  Micros lasts = std::min(dice_.between(by, Micros{swarm.max_ttl} * 5), swarm.faults_stop - now);
   switch (dice_.below(4)) {
     case 0:
       world_.trace(now, "the network lags by us", by.count());

@@ -31,7 +31,7 @@ void Acquisition::step(const Event& event, Instant now, Actions& out) {
       return after_queue(now, out);
     case EventKind::subscribed:
       if (state_ == State::queued && claim_.wait->on_subscribed(event.node, event.subscribed, out))
-        claim_.write_set.sent_again(NodeSet::of(event.node), QueueWait::kEntryTtl, now);
+        claim_.write_set.sent_again(NodeSet::of(event.node), claim_.wait->entry_ttl(), now);
       return;
     case EventKind::wake:
       return on_wake(now, out);
@@ -90,7 +90,7 @@ void Acquisition::on_wake(Instant now, Actions& out) {
   }
   if (gives_up(now)) return on_deadline(now, out);
   if (state_ == State::queued) {
-    if (claim_.wait->on_wake(now, out)) claim_.sent(setup_.nodes, QueueWait::kEntryTtl, now);
+    if (claim_.wait->on_wake(now, out)) claim_.sent(setup_.nodes, claim_.wait->entry_ttl(), now);
     return after_queue(now, out);
   }
   if (state_ == State::confirming) {

@@ -160,6 +160,7 @@ class Acquisition {
   std::optional<Instant> answers_until_;  // attempting: how long a refused attempt waits for more answers
   Instant retry_at_;                      // backing off: when the pause ends
   Arrival arrival_ = kNoArrival;          // when this client first joined the queue; kept for the next wait
+  Micros round_trip_{0};                  // of the latest attempt or heartbeat
   std::uint64_t yielded_to_ = 0;          // for QueueWait::Setup
   bool take_free_ = true;                 // whether the next wait in the queue may take free keys
 };
@@ -173,6 +174,7 @@ void Acquisition::visit(V&& v) {
   if (claim_.queued) v(arrival_);
   if (claim_.queued) v(take_free_);
   if (claim_.queued) v(yielded_to_);
+  if (claim_.queued && state_ != State::queued) v(round_trip_);
   backoff_.visit(v);
   if (state_ == State::attempting) running<Attempt>().visit(v);
   if (state_ == State::attempting && answers_until_) v(*answers_until_);

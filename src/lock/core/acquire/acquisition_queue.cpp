@@ -11,10 +11,12 @@ void Acquisition::join_queue(const Event& event, Instant now, Actions& out) {
   claim_.first = next(claim_.last);
   if (arrival_ == kNoArrival) arrival_ = event.arrival;
   QueueWait::Setup setup;
+  setup.round_trip = round_trip_;
   setup.nodes = setup_.nodes;
   // A key that is handed over to us lives no longer than a queue entry, which is 4 s. If this process dies,
   // the other clients wait only that long.
   setup.key_ttl = std::min(setup_.ttl, QueueWait::kEntryTtl);
+  setup.slow_key_ttl = setup_.ttl;
   setup.fenced = setup_.fenced;
   setup.max_ttl = setup_.max_ttl;
   setup.arrival = arrival_;
@@ -26,12 +28,13 @@ void Acquisition::join_queue(const Event& event, Instant now, Actions& out) {
   claim_.wait = QueueWait(setup, claim_.token, proposed, event.nodes, claim_.first, now, out);
   claim_.last = claim_.wait->last_round();
   claim_.write_set = WriteSet();
-  claim_.sent(setup_.nodes, QueueWait::kEntryTtl, now);  // a queue entry can become a key
+  claim_.sent(setup_.nodes, claim_.wait->entry_ttl(), now);  // a queue entry can become a key
 }
 
 void Acquisition::after_queue(Instant now, Actions& out) {
   const QueueWait& wait = *claim_.wait;
   claim_.last = wait.last_round();
+  round_trip_ = wait.round_trip();
   const bool won = wait.outcome() == QueueWait::Outcome::won;
   if (!won && wait.votes().tally().verdict() == Verdict::lost) {
     last_error_ = wait.votes().reason();

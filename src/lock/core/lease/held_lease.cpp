@@ -102,10 +102,7 @@ bool HeldLease::is_fresh_for(const SessionSetup& next, Instant now) const {
 std::optional<Instant> HeldLease::end_of_votes(Round round) const {
   if (round < claim_.first) return std::nullopt;
   if (round == extension_.round()) return vote_end(extension_.t0(), extension_.ttl());
-  if (claim_.queued) {
-    const auto t0 = claim_.wait->t0_of(round);
-    return t0 ? std::optional(vote_end(*t0, claim_.wait->key_ttl())) : std::nullopt;
-  }
+  if (claim_.queued) return claim_.wait->end_of_votes(round);
   return round == claim_.first && !claim_.adopted ? std::optional(vote_end(votes_.t0(), setup_.ttl))
                                                   : std::nullopt;
 }

@@ -14,7 +14,8 @@ namespace {
 // sections, and a slow node may have caught up.
 constexpr Micros kMinProbe{20000};
 constexpr Micros kMaxProbe{250000};
-// How long a client keeps votes that do not win the lock. Then it gives the keys up, so that others can win.
+// How long a client keeps votes that do not win the lock, on a fast network. Then it gives the keys up, so
+// that others can win.
 constexpr Micros kTooLong{2000000};
 // If a holder may need our nodes because others have failed, we keep their votes only for so many heartbeats.
 // That is 0.3 s on a fast network, and enough for a later waiter to give its votes back.
@@ -31,6 +32,8 @@ constexpr int kMaxSpread = 500;
 constexpr int kFront = 8;
 // The shortest time between two heartbeats, for whatever reason they are sent.
 constexpr Micros kMinBetween{5000};
+// From this round trip on, a key that lasts for kEntryTtl might expire before its holder has extended it.
+constexpr Micros kSlow = Micros{QueueWait::kEntryTtl} / 4;
 
 }  // namespace
 
@@ -46,8 +49,6 @@ QueueWait::QueueWait(const Setup& setup, Token token, Fencing proposal, NodeSet 
   REDLOCK_ASSERT(Micros{setup.key_ttl} > drift(setup.key_ttl));
   REDLOCK_ASSERT(!setup.fenced || (usable(proposal) && setup.max_ttl > Millis{0}));
   request_.token = token;
-  request_.ttl = setup.key_ttl;
-  request_.stay = kEntryTtl;
   request_.sharing = setup.sharing;
   if (setup.fenced || has_permits(setup.sharing)) request_.max_ttl = setup.max_ttl;
   send_heartbeat(t0, out);
@@ -61,9 +62,14 @@ void QueueWait::send_heartbeat(Instant now, Actions& out) {
   if (!first) setup_.arrival = arrival();
   request_.take_free = first ? setup_.take_free : possible_holder(now) == 0;
   if (permits_differ()) request_.permit = counted().share;
+  if (!first && !is_answered())
+    setup_.round_trip = std::max(round_trip(), elapsed(heartbeats_.front().t0, now));
+  answered_ = {};
   last_round_ = next(last_round_);
   std::copy_backward(heartbeats_.begin(), heartbeats_.end() - 1, heartbeats_.end());
-  heartbeats_.front() = {last_round_, now};
+  heartbeats_.front() = {last_round_, round_trip() >= kSlow, now};
+  request_.ttl = key_ttl(heartbeats_.front());
+  request_.stay = std::max(request_.ttl, kEntryTtl);
   if (votes_.tally().nodes() != 0 && votes_.tally().verdict() != Verdict::pending) votes_before_ = votes_;
   votes_ = Votes(setup_.nodes, last_round_, now);
   hurried_ = false;
@@ -75,7 +81,7 @@ void QueueWait::send_heartbeat(Instant now, Actions& out) {
   request_.arrival = setup_.arrival;
   if (setup_.fenced)
     request_.proposal = std::min(proposal_ + Fencing{elapsed(began_, now).count()}, kMaxFencing);
-  out.push_back(send_action(NodeSet::first(setup_.nodes), last_round_, request_, setup_.key_ttl));
+  out.push_back(send_action(NodeSet::first(setup_.nodes), last_round_, request_, request_.ttl));
   plan(now);
 }
 
@@ -87,9 +93,24 @@ Micros QueueWait::pace() const {
   return std::clamp(kHeartbeatEvery * rank / kFront, kHeartbeatEvery, kHeartbeatSeldom);
 }
 
+// Split votes take about three round trips to resolve.
+Micros QueueWait::too_long() const {
+  return kTooLong + (is_answered() ? 3 * round_trip() : Micros{request_.ttl} / 2);
+}
+
+// The holder needs time to extend the lease. But the reply to a new heartbeat must always be good enough.
+Micros QueueWait::least_validity() const {
+  return std::min(4 * round_trip(), Micros{request_.ttl} - drift(request_.ttl) - round_trip() * 3 / 2);
+}
+
 // Sets the time of the next heartbeat. There can be several reasons to send one; the earliest decides.
 void QueueWait::plan(Instant now) {
   const Instant asked = heartbeats_.front().t0;
+  if (!is_answered()) {
+    const Micros unanswered = heartbeats_.front().is_slow ? Micros{request_.stay} / 2 : kHeartbeatEvery;
+    next_heartbeat_ = asked + (voted_.empty() ? unanswered : std::min(unanswered, Micros{request_.ttl} / 2));
+    return;
+  }
   const Instant least = asked + kMinBetween;
   // An exchange of permits waits only for requests in flight, not for a critical section.
   const Micros probe_timeout = has_chosen_permit() || permits_differ()
@@ -99,7 +120,7 @@ void QueueWait::plan(Instant now) {
   const auto no_later_than = [&](Instant at) { next_heartbeat_ = sooner(next_heartbeat_, at, now); };
 
   // Renew our votes when half of their TTL has passed.
-  if (!voted_.empty()) no_later_than(asked + Micros{setup_.key_ttl} / 2);
+  if (!voted_.empty()) no_later_than(asked + Micros{request_.ttl} / 2);
   if (setup_.soon) no_later_than(asked + probe_timeout);
   if (too_few_) {
     // Other clients may learn later than we do that the votes are split, and that they must give keys back.
@@ -137,20 +158,30 @@ bool QueueWait::on_subscribed(Node node, bool subscribed, Actions& out) {
     subscribed_.add(node);
   }
   if (before || !subscribed || voted_.has(node)) return false;
-  out.push_back(send_action(NodeSet::of(node), votes_.round(), request_, setup_.key_ttl));
+  out.push_back(send_action(NodeSet::of(node), votes_.round(), request_, request_.ttl));
   return true;
 }
 
 Instant QueueWait::deadline(Instant now) const {
   const auto& since = unsettled_ ? unsettled_ : too_few_;
-  if (!since || passed(*since + kTooLong, now)) return next_heartbeat_;
-  return sooner(next_heartbeat_, *since + kTooLong, now);
+  if (!since || passed(*since + too_long(), now)) return next_heartbeat_;
+  return sooner(next_heartbeat_, *since + too_long(), now);
+}
+
+const QueueWait::Heartbeat* QueueWait::find(Round heartbeat) const {
+  for (const Heartbeat& known : heartbeats_)
+    if (known.round == heartbeat && heartbeat != Round{}) return &known;
+  return nullptr;
 }
 
 std::optional<Instant> QueueWait::t0_of(Round heartbeat) const {
-  for (const Heartbeat& known : heartbeats_)
-    if (known.round == heartbeat && heartbeat != Round{}) return known.t0;
-  return std::nullopt;
+  const Heartbeat* known = find(heartbeat);
+  return known != nullptr ? std::optional(known->t0) : std::nullopt;
+}
+
+std::optional<Instant> QueueWait::end_of_votes(Round heartbeat) const {
+  const Heartbeat* known = find(heartbeat);
+  return known != nullptr ? std::optional(vote_end(known->t0, key_ttl(*known))) : std::nullopt;
 }
 
 // The time at which we joined the queue. Once it is known, it never changes, so that all nodes keep our entry
@@ -172,6 +203,10 @@ void QueueWait::on_reply(Node node, Round round, Reply reply, Instant now, Actio
   if (!t0) return;
   const bool latest = round == heartbeats_.front().round;
   if (latest && reply.kind != ReplyKind::unknown) slowest_ = std::max(slowest_, elapsed(*t0, now));
+  if (latest && reply.final() && !is_answered()) {
+    answered_.add(node);
+    if (is_answered()) setup_.round_trip = elapsed(*t0, now);
+  }
   if (reply.kind == ReplyKind::granted) {
     record_vote(node, round, reply, now);
   } else {
@@ -211,13 +246,13 @@ void QueueWait::record_vote(Node node, Round heartbeat, Reply reply, Instant now
   }
   // If the vote has expired, or T0 of its heartbeat is no longer stored, the vote does not count. The node
   // still has our key, so the next heartbeat gets a new vote with a new T0.
-  const auto t0 = t0_of(heartbeat);
-  if (!t0 || passed(vote_end(*t0, setup_.key_ttl), now)) return ask_soon(now);
+  const auto end = end_of_votes(heartbeat);
+  if (!end || passed(*end, now)) return ask_soon(now);
   if (!voted_.has(node)) probes_ = 0;
   voted_.add(node);
   shares_.set(node, reply.share);
   uncounted_.remove(node);
-  ends_.set(node, vote_end(*t0, setup_.key_ttl));
+  ends_.set(node, *end);
   vote_answers(node) = heartbeat;
   view_.forget_earlier_waiter(node);
   if (setup_.fenced) counters_.counted(node, reply.fencing, reply.skipped);
@@ -257,7 +292,7 @@ void QueueWait::decide(Instant now, Actions& out) {
   // keys to a full ttl.
   const Counters* counters = setup_.fenced ? &counters_ : nullptr;
   const Shares::Group group = counted();
-  const Grant grant = check_grant({setup_.nodes, group.nodes, {}, &ends_, counters}, Micros{0}, now);
+  const Grant grant = check_grant({setup_.nodes, group.nodes, {}, &ends_, counters}, least_validity(), now);
   if (grant.state != Grant::State::too_few_votes) {
     too_few_.reset();
     share_ = kept_share(setup_.sharing, group.share);
@@ -285,12 +320,16 @@ void QueueWait::on_majority(const Grant& grant, Instant now, Actions& out) {
     outcome_ = Outcome::won;
     return;
   }
+  if (grant.state == Grant::State::too_short) {
+    hurried_ = true;
+    return;
+  }
   if (fencing_ != grant.fencing) raise_counters(grant, out);
   // If the clocks of the nodes that voted for us are too far apart, they never all store the same fencing
   // token. So give up their keys after 2 s. This client or another one may then win the lock with the votes
   // of other nodes.
   if (!unsettled_) unsettled_ = now;
-  if (passed(*unsettled_ + kTooLong, now)) outcome_ = Outcome::back_off;
+  if (passed(*unsettled_ + too_long(), now)) outcome_ = Outcome::back_off;
 }
 
 // Raises the fencing counters that are below the token. The counters can differ because several clients may
@@ -301,23 +340,23 @@ void QueueWait::raise_counters(const Grant& grant, Actions& out) {
   std::copy_backward(raises_.begin(), raises_.end() - 1, raises_.end());
   raises_.front() = last_round_;
   const RaiseRequest request{request_.token, grant.fencing, setup_.max_ttl};
-  out.push_back(send_action(voted_ - grant.stored, last_round_, request, setup_.key_ttl));
+  out.push_back(send_action(voted_ - grant.stored, last_round_, request, request_.ttl));
 }
 
 // Called if we have some keys, but no majority of votes that count. Decides by the table in queue_wait.h.
 void QueueWait::on_split_votes(Instant now) {
   if (!too_few_) too_few_ = now;
-  const int silent = votes_.count(Cause::timed_out) + votes_.count(Cause::not_connected) +
-                     votes_.count(Cause::disconnected) + votes_.count(Cause::connecting);
-  if (silent > setup_.nodes - quorum()) {
+  const int down = votes_.count(Cause::not_connected) + votes_.count(Cause::disconnected) +
+                   votes_.count(Cause::connecting);
+  if (down > setup_.nodes - quorum()) {
     outcome_ = Outcome::back_off;
     return;
   }
   if (probes_ == 0) return;  // wait for a second heartbeat: other votes may still arrive
-  const bool too_long = passed(*too_few_ + kTooLong, now);
+  const bool is_overdue = passed(*too_few_ + too_long(), now);
   if (has_chosen_permit()) {
     // Pause after giving the permits back. If we asked again at once, we would get the same ones.
-    if (too_long || (probes_ >= kMaxProbesForPermit && passed(next_heartbeat_, now)))
+    if (is_overdue || (probes_ >= kMaxProbesForPermit && passed(next_heartbeat_, now)))
       outcome_ = Outcome::pause;
     return;
   }
@@ -327,7 +366,7 @@ void QueueWait::on_split_votes(Instant now) {
   // still wait.
   const NodeSet voting = others() - votes_.tally().unknown();
   if (view_.somebody_has(quorum(), voting, heartbeats_[1].round, now) && !has_permits(setup_.sharing)) {
-    if (too_long) outcome_ = Outcome::withdraw;
+    if (is_overdue) outcome_ = Outcome::withdraw;
     return;
   }
   const bool all_answered = votes_.tally().pending().empty();
@@ -335,9 +374,9 @@ void QueueWait::on_split_votes(Instant now) {
   if (all_answered && view_.has_earlier_waiter(others(), heartbeats_.front().round)) {
     // Keys that we have given back once did not reach the rival. So it waits no more, and may hold the lock.
     outcome_ = rival != 0 && rival == setup_.yielded_to ? Outcome::withdraw : Outcome::give_back;
-  } else if (rival != 0 && (too_long || (all_answered && probes_ >= kMaxProbesAgainstHolder))) {
+  } else if (rival != 0 && (is_overdue || (all_answered && probes_ >= kMaxProbesAgainstHolder))) {
     outcome_ = Outcome::withdraw;
-  } else if (too_long) {
+  } else if (is_overdue) {
     outcome_ = Outcome::back_off;
   }
 }

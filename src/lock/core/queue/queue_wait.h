@@ -25,6 +25,10 @@
 // would only pass the mismatch on. So each client chooses one of its permits, and its heartbeats ask for that
 // one instead of the others. A node may then give the others away, so votes for them never count again.
 //
+// On a slow network, the heartbeats follow the replies: none is sent early while a majority has yet to answer
+// the last one. If that takes a second, they also ask for entries and keys that last for the lease's whole
+// TTL.
+//
 // A key can be free although another client holds the lock. The node may have lost the key in a restart, and
 // the holder will set it again. So the client takes no free key while another client may hold the lock.
 //
@@ -68,6 +72,8 @@ class QueueWait {
     bool soon = false;
     Sharing sharing = Sharing::exclusive;
     std::uint64_t yielded_to = 0;  // the possible_holder() when the previous wait gave up its keys
+    Millis slow_key_ttl{0};        // replaces `key_ttl` while the nodes are slow, if it is longer
+    Micros round_trip{0};          // to a majority, as far as it is known
     friend constexpr bool operator==(const Setup&, const Setup&) = default;
   };
 
@@ -117,7 +123,9 @@ class QueueWait {
   [[nodiscard]] FencingRange fencing_range() const {
     return setup_.fenced ? FencingRange{counters_.first_unused(quorum()), fencing_} : FencingRange{};
   }
-  [[nodiscard]] Millis key_ttl() const { return setup_.key_ttl; }
+  // How long the latest heartbeat's entry lasts, and any key that comes of it.
+  [[nodiscard]] Millis entry_ttl() const { return request_.stay; }
+  [[nodiscard]] Micros round_trip() const { return setup_.round_trip; }
 
   // True if another client has a majority, according to the replies to the last two heartbeats.
   [[nodiscard]] bool somebody_has_it(Instant now) const {
@@ -155,6 +163,7 @@ class QueueWait {
   }
   // T0 of a heartbeat. None if the heartbeat is so old that its T0 is no longer stored.
   [[nodiscard]] std::optional<Instant> t0_of(Round heartbeat) const;
+  [[nodiscard]] std::optional<Instant> end_of_votes(Round heartbeat) const;
 
   template <class V>
   void visit(V&& v);
@@ -164,12 +173,20 @@ class QueueWait {
   static constexpr std::size_t kHeartbeatsKnown = 6;
   struct Heartbeat {
     Round round{};
+    bool is_slow = false;  // it asked for `slow_key_ttl`
     Instant t0;
     friend bool operator==(const Heartbeat&, const Heartbeat&) = default;
   };
 
   void send_heartbeat(Instant now, Actions& out);
+  [[nodiscard]] const Heartbeat* find(Round heartbeat) const;
+  [[nodiscard]] Millis key_ttl(const Heartbeat& heartbeat) const {
+    return heartbeat.is_slow ? std::max(setup_.key_ttl, setup_.slow_key_ttl) : setup_.key_ttl;
+  }
+  [[nodiscard]] bool is_answered() const { return answered_.count() >= quorum(); }
   [[nodiscard]] Micros pace() const;
+  [[nodiscard]] Micros too_long() const;
+  [[nodiscard]] Micros least_validity() const;
   void plan(Instant now);
   void record_vote(Node node, Round heartbeat, Reply reply, Instant now);
   void record_refusal(Node node, Round heartbeat, const Reply& reply, Instant now);
@@ -204,6 +221,7 @@ class QueueWait {
   Outcome outcome_ = Outcome::waiting;
   Votes votes_;         // for the latest heartbeat
   Votes votes_before_;  // for an earlier heartbeat; used while the latest has too few replies
+  NodeSet answered_;    // nodes that have replied to the latest heartbeat, or are known to be down
   NodeSet voted_;       // nodes whose key is ours and whose vote counts
   NodeSet uncounted_;   // nodes whose key is ours but whose vote does not count
   Shares shares_;       // the share of the lock that each node in voted_ has given us
@@ -240,6 +258,8 @@ void QueueWait::visit(V&& v) {
   v(handed_over_);
   v(probes_);
   v(subscribed_);
+  if (!is_answered()) v(answered_);
+  v(setup_.round_trip);
   v(voted_);
   v(uncounted_);
   shares_.visit(voted_, v);
@@ -258,6 +278,7 @@ void QueueWait::visit(V&& v) {
   for (Heartbeat& heartbeat : heartbeats_) {
     v(heartbeat.round);
     if (heartbeat.round != Round{}) v(heartbeat.t0);
+    if (heartbeat.is_slow) v(heartbeat.is_slow);
   }
   NodeSet::first(setup_.nodes).each([&](Node node) { visit_node(v, node, [&] { v(vote_answers(node)); }); });
   view_.visit(setup_.nodes, v);

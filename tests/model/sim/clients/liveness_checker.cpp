@@ -1,6 +1,7 @@
 #include "tests/model/sim/clients/liveness_checker.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "tests/model/sim/clients/process.h"
 
@@ -75,6 +76,23 @@ bool LivenessChecker::is_excused(const Call& call, Exemptions& exemptions) const
   return took >= deadline - 1ms && (has_rival || std::min(deadline, usable) <= trip * trips + call.paused);
 }
 
+// The longest time in which the call waited although nobody held its lock.
+Micros LivenessChecker::waited_in_vain(const Call& call) const {
+  const Micros until = std::min({call.granted.value_or(call.ended), call.ended, world_.queue.now()});
+  std::vector<std::pair<Micros, Micros>> held{{until, until}};
+  for (const Call& other : calls_)
+    if (other.name == call.name && other.granted && *other.granted < until)
+      held.emplace_back(*other.granted, std::min(other.ended, until));
+  std::ranges::sort(held);
+  Micros longest{0};
+  Micros free_since = call.began;
+  for (const auto& [from, to] : held) {
+    longest = std::max(longest, from - free_since);
+    free_since = std::max(free_since, to);
+  }
+  return longest;
+}
+
 std::vector<std::string> LivenessChecker::violations(Exemptions& exemptions) const {
   std::vector<std::string> found;
   if (!world_.swarm.is_slow()) return found;
@@ -90,6 +108,10 @@ std::vector<std::string> LivenessChecker::violations(Exemptions& exemptions) con
     if (call.options.wait == 0ms) exemptions.count(Exemption::rival_keys, 0);
     if (call.error && !is_excused(call, exemptions))
       report("L10", "failed with " + std::string(to_string(*call.error)));
+    // Callers that poll may split the votes any number of times.
+    if (const Micros idle = waited_in_vain(call);
+        world_.swarm.wait_queue && idle > 8 * world_.swarm.lag_max + 3s)
+      report("L10", "waited for a free lock for " + verify::seconds(idle) + ", and ended");
   }
   return found;
 }

@@ -50,6 +50,7 @@ class LivenessChecker {
     int replacements = 0;  // of a connection, since the grant or the latest extension
   };
   [[nodiscard]] bool is_excused(const Call& call, Exemptions& exemptions) const;
+  [[nodiscard]] core::Micros waited_in_vain(const Call& call) const;
 
   const World& world_;
   std::vector<Call> calls_;
