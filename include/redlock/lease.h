@@ -66,10 +66,10 @@ class REDLOCK_API Lease {
   [[nodiscard]] std::optional<std::uint64_t> fencing_token() const;
 
   // Time until the lease ends; 0 once it is over or lost. Time during which the machine is suspended counts,
-  // too. lost() fires up to 2 ms before this time is over, and another client may then get the lock at once.
+  // too.
   [[nodiscard]] std::chrono::milliseconds valid_for() const;
 
-  // Returns a stop token that fires when the lease is lost, at the latest when its validity ends. A
+  // Returns a stop token that fires when the lease is lost or expires, before anybody else gets the lock. A
   // std::stop_callback that you register on the token runs on the manager's loop thread. If the token has
   // already fired, the callback runs at once in the registering thread. The callback must not block. If it
   // throws an exception, the process ends.

@@ -17,14 +17,15 @@
 #include "lock/api/happens_before.h"
 #include "lock/api/linked_list.h"
 #include "lock/client/interface/types.h"
+#include "lock/core/vote/validity.h"
 #include "lock/os/clocks.h"
 #include "lock/os/process.h"
 
 namespace redlock::detail {
 
-// Rounds down, so that the lock is held for at least the returned time.
+// The lock is held for at least the returned time.
 inline std::chrono::milliseconds time_until(core::Instant end) {
-  return std::max(std::chrono::floor<core::Millis>(core::remaining(end, os::read_clocks())), core::Millis{0});
+  return core::reported_validity(core::remaining(end, os::read_clocks()));
 }
 
 inline unexpected<Error> empty_lease() {

@@ -7,7 +7,7 @@
 #include <atomic>
 #include <cstdint>
 
-#include "lock/core/lease/detach.h"
+#include "lock/core/base/time.h"
 
 namespace redlock::client {
 
@@ -16,8 +16,7 @@ class KeyFate {
   // Called by the holder, whose lease seems valid for `left`. Returns how long the holder can rely on the
   // keys: 0 if the client has begun to remove them.
   [[nodiscard]] core::Millis detach(core::Millis left) {
-    const core::Millis validity = core::validity_when_detached(left);
-    return validity > core::Millis{0} && decide(Fate::stay) ? validity : core::Millis{0};
+    return left > core::Millis{0} && decide(Fate::stay) ? left : core::Millis{0};
   }
   // Called by the client before it removes the keys. Returns false if the lease was detached, so that they
   // must stay.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 
 #include "lock/core/base/assert.h"
 #include "lock/core/base/time.h"
@@ -20,6 +21,12 @@ constexpr Micros drift(Millis ttl) {
 // The holder gives up a lease this long before its end, so that the caller learns of the loss before the
 // validity ends (L4). The time covers the precision of timers, about 1 ms, and the callback.
 inline constexpr Micros kSignalMargin{2000};
+
+// How long the caller may rely on a lease that ends after `left`. The client frees the lock as it gives the
+// lease up, so the margin is not included.
+constexpr Millis reported_validity(Micros left) {
+  return std::max(std::chrono::floor<Millis>(left - kSignalMargin), Millis{0});
+}
 
 // The longest time that the client waits for a node's reply to a request with this ttl.
 constexpr Micros longest_node_timeout(Millis ttl) {

@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <vector>
 
-#include "lock/core/lease/detach.h"
 #include "tests/lock/core/shorthand.h"
 
 namespace redlock::core {
@@ -82,11 +81,10 @@ TEST(VoteEndsDeathTest, NeverMakeALeaseOfTooFewVotes) {
   EXPECT_DEATH(static_cast<void>(ends.kth_largest(NodeSet::first(2), 3, at(0us))), "count\\(\\) >= k");
 }
 
-// The client may have given the lease up when its caller detaches it.
-TEST(Validity, OfADetachedLeaseEndsBeforeAnybodyCanGetTheLock) {
-  for (const Millis left : {Millis{0}, Millis{1}, Millis{2}, Millis{3}, Millis{500}})
-    EXPECT_LE(Micros{validity_when_detached(left)}, std::max(Micros{left} - kSignalMargin, Micros{0}));
-  EXPECT_EQ(validity_when_detached(Millis{500}), Millis{498});
+TEST(Validity, AsReportedEndsBeforeTheClientFreesTheLock) {
+  for (const Micros left : {-1us, 0us, 2000us, 2999us}) EXPECT_EQ(reported_validity(left), 0ms);
+  EXPECT_EQ(reported_validity(3ms), 1ms);
+  EXPECT_EQ(reported_validity(500ms), 498ms);
 }
 
 }  // namespace
