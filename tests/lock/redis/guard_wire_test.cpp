@@ -1,13 +1,13 @@
 // Reads the replies to the guard's commands, with every type that a server can send. Also formats and parses
 // the mark that the guard stores on a node.
 #include "lock/redis/guard_wire.h"
-#include "lock/redis/replication/former_master.h"
 #include "tests/lock/redis/replies.h"
 
 #include <gtest/gtest.h>
 
 #include <array>
 
+#include "lock/redis/replication/former_master.h"
 #include "tests/support/substrings.h"
 
 namespace redlock::redis {

@@ -143,8 +143,12 @@ void Faults::power_failure() {
 void Faults::restart_all() {
   if (world_.queue.now() < next_restart_) return;
   next_restart_ = world_.queue.now() + world_.swarm.outage_max + 4s;
-  for (auto& server : servers_)
-    server->crash(dice_.between(1ms, world_.swarm.outage_max), Server::Memory::none);
+  const bool has_backup = dice_.chance(300000);
+  for (auto& server : servers_) {
+    if (has_backup) server->back_up();
+    server->crash(dice_.between(1ms, world_.swarm.outage_max),
+                  has_backup ? Server::Memory::kept : Server::Memory::none);
+  }
 }
 void Faults::demote() {
   auto* const source = dice_.chance(200000) ? &any_server() : nullptr;

@@ -79,9 +79,9 @@ class Server {
   void import_from(const Server& source);
   // Takes the place of its master. If it `lags`, it lacks the keys of all locks.
   void replace(const Server& master, bool lags);
-  // Moves some keys away. If that `fails`, the connection to the target breaks afterwards.
   // With `splits_keys`, some key of each script has moved, so that all requests are redirected.
   void begin_migration(bool splits_keys);
+  // Moves some keys away. If that `fails`, the connection to the target breaks afterwards.
   void migrate_keys(bool fails);
   void end_migration() { is_migrating_ = false; }
   // Excuses the present keys and queue entries from the check for leftovers.

@@ -33,6 +33,7 @@ Swarm with_restarts_alone(Dice& dice, const Swarm& drawn) {
   s.hand_over_max = s.subscribe_max = 1ms;
   s.backlog = 1000;
   s.ttl_low = s.ttl_high = s.max_ttl = 10s;
+  s.grace = 12s;
   s.watchdog_per_million = s.leases_per_million = 1000000;
   s.expire_per_million = 300000;
   s.think_max = 1s;
