@@ -11,9 +11,9 @@ namespace {
 // the attempt has taken so far, within these limits.
 constexpr Micros kMinWait{1000};
 constexpr Micros kMaxWait{50000};
-// If the votes are split, a single try waits until some client has the lock, but no longer than this plus a
-// few round trips. The clients with the other votes may have died. Then nobody gets the lock until their keys
-// expire.
+// If the votes are split, a single try waits until some client has the lock, but no longer than this, or
+// four round trips. The clients with the other votes may have died. Then nobody gets the lock until their
+// keys expire.
 constexpr Micros kUndecided{1000000};
 
 // Some votes are spoiled although their nodes work. A connection may have been closed while it was idle. And
@@ -106,7 +106,7 @@ void Acquisition::fail_attempt(ErrorCode why, Instant now, Actions& out) {
   round_trip_ = elapsed(votes.t0(), now);
   const bool tries_again = votes_shared || (has_tries_left() && may_win_anew(votes, votes.late(), now));
   if (setup_.once && tries_again) {
-    const Instant undecided = now + kUndecided + 4 * round_trip_;
+    const Instant undecided = now + std::max(kUndecided, 4 * round_trip_);
     const Instant limit = votes_shared ? sooner(undecided, vote_end(votes.t0(), setup_.ttl), now)
                                        : votes.t0() + stall_timeout(setup_.ttl, setup_.min_validity);
     setup_.give_up_at = sooner(setup_.give_up_at.value_or(limit), limit, now);

@@ -93,9 +93,9 @@ Micros QueueWait::pace() const {
   return std::clamp(kHeartbeatEvery * rank / kFront, kHeartbeatEvery, kHeartbeatSeldom);
 }
 
-// Split votes take about three round trips to resolve.
+// Split votes take up to four round trips to resolve. If a majority is late, it may still grant the lock.
 Micros QueueWait::too_long() const {
-  return kTooLong + (is_answered() ? 3 * round_trip() : Micros{request_.ttl} / 2);
+  return is_answered() ? std::max(kTooLong, 4 * round_trip()) : kTooLong + Micros{request_.ttl} / 2;
 }
 
 // The holder needs time to extend the lease. But the reply to a new heartbeat must always be good enough.

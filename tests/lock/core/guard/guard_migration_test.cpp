@@ -9,7 +9,9 @@ class GuardMigration : public GuardTest {
   void SetUp() override { start_with(1); }
   void start_with(std::uint8_t count) {
     guard = Guard({true, {count, kMaxTtl, Deployment("default")}, 12s});
-    slot = {.run_id = {1, 1}, .history = {2, 1}};
+    slot = {};
+    slot.run_id = {1, 1};
+    slot.history = {2, 1};
     slot.epoch = 1;
     connect(0);
     obey();

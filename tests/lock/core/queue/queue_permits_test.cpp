@@ -29,6 +29,7 @@ TEST_F(QueuePermits, AsksForThePermitOfTheFirstNodeWithoutWaitingForTheHungOne) 
   EXPECT_EQ(due(10ms), 15ms);
   ASSERT_TRUE(wake(15ms));
   EXPECT_EQ(last().permit, Share{2});
+  reply(0, Round{4}, vote_for_permit(2), 16ms);
   reply(1, Round{4}, test::queued(4s, 5), 16ms);
   ASSERT_TRUE(wake(25ms));
   reply(1, Round{5}, vote_for_permit(2), 26ms);
@@ -46,7 +47,8 @@ TEST_F(QueuePermits, VotesForAnOfferedPermitNeverCountAgain) {  // S10
   ASSERT_TRUE(wake(15ms));
   hand_over(2, Round{3}, 16ms, vote_for_permit(1));
   EXPECT_EQ(wait.outcome(), QueueWait::Outcome::waiting) << "node 1 may have given permit 1 to another";
-  ASSERT_TRUE(wake(21ms));
+  all(Round{4}, test::queued(4s, 5), 17ms, 2);
+  ASSERT_TRUE(wake(25ms));
   EXPECT_EQ(last().permit, Share{2});
 }
 

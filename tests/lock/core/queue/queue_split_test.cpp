@@ -30,10 +30,14 @@ TEST(QueueSplit, AMajorityOfKeysThatDoNotCountIsGivenUpAtOnce) {  // L5
   // Two of five nodes gave the client their keys, but their votes do not count. Another client can still get
   // a majority from the other three nodes. So the client keeps the two keys for 2 s, and then gives them up.
   WaitDriver some(5);
-  some.all(Round{3}, reply, 1ms, 2);
+  const auto answer = [&](Micros now) {
+    some.all(some.wait.last_round(), reply, now, 2);
+    some.reply(2, some.wait.last_round(), test::not_connected(), now);
+  };
+  answer(1ms);
   for (Micros now = 15ms; now < 2000ms; now += 100ms) {
     EXPECT_EQ(some.wait.outcome(), Outcome::waiting);
-    if (some.wake(now)) some.all(some.wait.last_round(), reply, now + 1ms, 2);
+    if (some.wake(now)) answer(now + 1ms);
   }
   some.wake(2001ms);
   EXPECT_EQ(some.wait.outcome(), Outcome::back_off);
@@ -87,10 +91,23 @@ TEST(QueueSplit, AClientThatReachesAMinorityKeepsNoKey) {  // L5
   WaitDriver driver(3);
   driver.reply(0, Round{3}, queued(30s, 1), 1ms);
   driver.reply(1, Round{3}, test::not_connected(), 1ms);
-  driver.reply(2, Round{3}, test::timed_out(), 60ms);
+  driver.reply(2, Round{3}, test::not_connected(), 60ms);
   EXPECT_EQ(driver.wait.outcome(), Outcome::waiting) << "it has no key, so it blocks nobody";
   driver.hand_over(0, Round{3}, 500ms);
   EXPECT_EQ(driver.wait.outcome(), Outcome::back_off);
+}
+
+TEST(QueueSplit, AKeyIsKeptLongerWhileAMajorityIsLateButNotForEver) {  // L5, L10
+  WaitDriver driver(3);
+  Micros now = 0us;
+  for (; now < 10s && driver.wait.outcome() == Outcome::waiting; now = driver.due(now)) {
+    if (!driver.wake(now) && now > 0us) continue;
+    driver.reply(0, driver.wait.last_round(), test::granted(), now);
+    for (int node = 1; node < 3; ++node) driver.reply(node, driver.wait.last_round(), test::timed_out(), now);
+  }
+  EXPECT_EQ(driver.wait.outcome(), Outcome::back_off);
+  EXPECT_GE(now, 4s);
+  EXPECT_LE(now, 5s);
 }
 
 TEST(QueueSplit, AnUnknownExpiryCausesNoExtraHeartbeat) {

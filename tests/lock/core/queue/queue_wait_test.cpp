@@ -76,13 +76,13 @@ TEST(QueueWait, AVoteThatEndedDoesNotCount) {  // S2
   for (const Micros early : {0us, 1us}) {
     const Millis ttl{1000};
     WaitDriver driver(3, false, kNoArrival, ttl);
+    driver.all(Round{3}, queued(30s, 5), 0us, 3);
     driver.hand_over(0, Round{3}, 1ms);
     for (Micros now = 20ms; now < 900ms; now += 20ms) {
       if (!driver.wake(now)) continue;
       driver.reply(0, driver.wait.last_round(), test::timed_out(),
                    now + 1ms);  // the vote stays valid until its own end
-      for (int node = 1; node < 3; ++node)
-        driver.reply(node, driver.wait.last_round(), queued(30s, 5), now + 1ms);
+      for (int node = 1; node < 3; ++node) driver.reply(node, driver.wait.last_round(), queued(30s, 5), now);
     }
     driver.hand_over(1, driver.wait.last_round(), ttl - drift(ttl) - early);
     EXPECT_EQ(driver.wait.outcome() == Outcome::won, early > 0us);
@@ -125,11 +125,38 @@ TEST(QueueWait, SendsOneHeartbeatASecondWhileSubscribed) {
   driver.wait.on_subscribed(node_at(0), false, driver.out);
   driver.wait.on_subscribed(node_at(1), false, driver.out);
   ASSERT_TRUE(driver.wake(1s));
+  driver.all(Round{4}, queued(30s, 5), 1s, 3);
   EXPECT_EQ(driver.due(1s), 1250ms);
   test::take(driver.out);
   EXPECT_TRUE(driver.wait.on_subscribed(node_at(1), true, driver.out));
   EXPECT_EQ(test::take(driver.out),
             (test::Lines{"send {1} round=4 enter token=7 ttl=4000ms heartbeat=4 arrival=5"}));
+}
+
+TEST(QueueWait, AsksForTheWholeTtlWhileRepliesTakeASecond) {  // L10
+  WaitDriver driver(3);
+  driver.wait = QueueWait({.nodes = 3, .key_ttl = 4s, .soon = true, .slow_key_ttl = 30s}, test::token(7),
+                          kNoFencing, NodeSet::first(3), Round{3}, test::at(0us), driver.out);
+  EXPECT_EQ(driver.due(0us), 1s) << "no heartbeat is sent early before a majority has answered";
+  ASSERT_TRUE(driver.wake(1s));
+  EXPECT_EQ(driver.last().ttl, 30s);
+  EXPECT_EQ(driver.last().stay, 30s);
+  driver.all(Round{3}, test::granted(), 3s, 3);
+  EXPECT_EQ(driver.wait.outcome(), Outcome::waiting) << "these votes would expire before their extension";
+  driver.all(Round{4}, test::granted(), 4s, 3);
+  ASSERT_EQ(driver.wait.outcome(), Outcome::won);
+  EXPECT_EQ(driver.end(), 31s - drift(30s));
+}
+
+TEST(QueueWait, AsksForShortKeysAgainOnceRepliesAreFast) {  // L5
+  WaitDriver driver(3);
+  driver.wait = QueueWait({.nodes = 3, .key_ttl = 4s, .slow_key_ttl = 30s, .round_trip = 1s}, test::token(7),
+                          kNoFencing, NodeSet::first(3), Round{3}, test::at(0us), driver.out);
+  EXPECT_EQ(driver.last().ttl, 30s);
+  driver.all(Round{3}, queued(30s, 5), 999ms, 2);
+  ASSERT_TRUE(driver.wake(1s));
+  EXPECT_EQ(driver.last().ttl, 4s);
+  EXPECT_EQ(driver.last().stay, 4s);
 }
 
 // Otherwise the clients of a frozen host would be handed the lock one after the other.
@@ -206,6 +233,7 @@ TEST(QueueWait, ARaiseWithoutAnAnswerIsRepeated) {  // L5
 // do that. The client must not keep their keys for ever, since that would block everybody.
 TEST(QueueWait, GivesUpKeysWhoseFencingCountersCannotBeRaised) {  // L5
   WaitDriver driver(3, true);
+  driver.all(Round{3}, queued(30s, 5), 1ms, 3);
   driver.hand_over(0, Round{3}, 10ms, test::counted(70));
   driver.hand_over(1, Round{3}, 10ms, test::counted(90));
   for (Micros now = 100ms; now < 2000ms; now += 100ms) {

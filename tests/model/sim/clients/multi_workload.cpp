@@ -45,7 +45,8 @@ void MultiWorkload::think(std::size_t who) {
   if (winding_down_ && !in_ring) return;
   if (in_ring && actors_[who].calls >= world_.swarm.ring_sections) return;
   const bool only_tries = world_.swarm.only_tries(process_.id());
-  later(only_tries ? Micros{1} : dice_.skewed(world_.swarm.think_max), who, &MultiWorkload::acquire);
+  later(only_tries ? world_.pause_after_try(last_try_) : dice_.skewed(world_.swarm.think_max), who,
+        &MultiWorkload::acquire);
 }
 
 // Draws the locks that the next call takes: in a ring two neighbours, otherwise up to four in any order.

@@ -65,6 +65,7 @@ class MultiWorkload {
   Dice dice_;
   std::vector<Actor> actors_;
   bool winding_down_ = false;
+  core::Micros last_try_{0};
   bool wound_down_ = false;
   std::uint64_t open_ = 0;
 };

@@ -49,7 +49,8 @@ void Workload::answered(verify::Calls::Id id) {
 void Workload::think(std::size_t who) {
   ++actors_[who].turn;
   if (winding_down_) return;
-  if (world_.swarm.only_tries(process_.id())) return later(Micros{1}, who, &Workload::acquire);
+  if (world_.swarm.only_tries(process_.id()))
+    return later(world_.pause_after_try(last_try_), who, &Workload::acquire);
   Micros pause = dice_.skewed(world_.swarm.think_max);
   if (world_.swarm.has_bursts() && cohorts_.coin())
     pause += world_.swarm.burst_every - process_.truth() % world_.swarm.burst_every;

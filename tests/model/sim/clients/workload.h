@@ -83,6 +83,7 @@ class Workload {
   Dice cohorts_;  // the same for leases that pass from caller to caller
   std::vector<Actor> actors_;
   bool winding_down_ = false;
+  core::Micros last_try_{0};
   bool wound_down_ = false;  // the process has learned that the run is about to end
   bool closed_ = false;
   bool in_call_ = false;  // the caller is inside a call of the client, which must not call it back now

@@ -64,6 +64,14 @@ struct World {
 
   // Whether the injected faults have stopped. After that nothing breaks, stops or is refused.
   [[nodiscard]] bool calm() const { return queue.now() >= swarm.faults_stop; }
+  // For a caller that only tries, and last paused at `last`. A try that fails at once has reached no node, so
+  // repeating it sooner would only cost time.
+  core::Micros pause_after_try(core::Micros& last) const {
+    const bool failed_at_once = queue.now() - last < swarm.delay_min;
+    const core::Micros pause = failed_at_once ? 10 * swarm.delay_max : core::Micros{1};
+    last = queue.now() + pause;
+    return pause;
+  }
   // After the injected faults have stopped, the network is fast, too. Otherwise a lease whose ttl is shorter
   // than a round trip could never be granted.
   core::Micros network_delay(Dice& dice) const {
