@@ -222,6 +222,7 @@ void SessionLocks::renew(Lock& lock, const core::EnterRequest& enter, Answered d
   if (lock.state == State::held) return extend(lock, enter.ttl, std::move(done));
   if (lock.state == State::waiting) {
     lock.enter = enter;
+    lock.ttl = enter.ttl;  // the client counts the TTL of the heartbeat that a hand-over names
     lock.proposal = enter.proposal;
     lock.until = os::read_clocks() + enter.stay;
     set_timer();

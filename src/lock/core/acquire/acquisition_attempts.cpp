@@ -22,12 +22,13 @@ constexpr Micros kUndecided{1000000};
 // node may be disputed with each of the others in turn.
 constexpr Round kMaxTryRounds{4};
 
-// Whether a new attempt may get the majority that `votes` lack, if the nodes in `more` grant it.
+// Whether a new attempt may get the majority that `votes` lack, if the nodes in `more` grant it, or at least
+// learn that the lock is held.
 bool may_win_anew(const Votes& votes, NodeSet more, Instant now) {
   if (votes.tally().verdict() != Verdict::lost || votes.reason() == ErrorCode::contended) return false;
   const bool have_settled = votes.settles_in() >= Millis{0} && passed(votes.t0() + votes.settles_in(), now);
-  return have_settled ||
-         votes.may_win_with(more | votes.with(Cause::unverified) | votes.with(Cause::disconnected));
+  const NodeSet spoiled = votes.with(Cause::unverified) | votes.with(Cause::disconnected);
+  return have_settled || votes.may_win_with(more | spoiled | votes.with(Cause::held));
 }
 
 }  // namespace

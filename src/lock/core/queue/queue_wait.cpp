@@ -214,7 +214,7 @@ void QueueWait::on_reply(Node node, Round round, Reply reply, Instant now, Actio
   }
   // Some nodes gave us their key, but their votes do not count. If these are so many that no client can get a
   // majority, release the keys.
-  const bool lost = latest && votes_.tally().verdict() == Verdict::lost;
+  const bool lost = latest && votes_.verdict() == Verdict::lost;
   if (lost && uncounted_.count() > setup_.nodes - quorum()) {
     outcome_ = Outcome::back_off;
     return;

@@ -238,8 +238,9 @@ TEST(QueueWait, GivesUpKeysWhoseFencingCountersCannotBeRaised) {  // L5
   driver.hand_over(1, Round{3}, 10ms, test::counted(90));
   for (Micros now = 100ms; now < 2000ms; now += 100ms) {
     if (driver.wake(now)) {
-      driver.reply(0, driver.wait.last_round(), test::counted(70), now + 1ms);
-      driver.reply(1, driver.wait.last_round(), test::counted(90), now + 1ms);
+      const Round heartbeat = driver.wait.last_round();
+      driver.reply(0, heartbeat, test::counted(70), now + 1ms);
+      driver.reply(1, heartbeat, test::counted(90), now + 1ms);
     }
     ASSERT_EQ(driver.wait.outcome(), Outcome::waiting);
   }

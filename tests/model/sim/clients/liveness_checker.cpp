@@ -72,17 +72,23 @@ bool LivenessChecker::is_excused(const Call& call, Exemptions& exemptions) const
   const Micros deadline = tries ? std::min(ttl * 3 / 4, usable) : Micros{*call.options.wait};
   // A new connection may take one attempt that times out, and one that succeeds. The second round for a
   // fencing token does not ask every node, so its votes may have to wait for the node lists of the others.
-  const int trips = 1 + (call.options.fencing ? 2 : 0) + (call.connected ? 2 : 0);
+  // Keys from the wait queue are extended before the grant if the caller needs much of their TTL.
+  const bool confirms = !tries && world_.swarm.wait_queue && call.options.min_validity > 0ms;
+  const int trips = 1 + (call.options.fencing ? 2 : 0) + (call.connected ? 2 : 0) + (confirms ? 1 : 0);
   return took >= deadline - 1ms && (has_rival || std::min(deadline, usable) <= trip * trips + call.paused);
 }
 
-// The longest time in which the call waited although nobody held its lock.
+// The longest time in which the call waited although nobody held its lock. The two rounds for a fencing token
+// may take longer than min_validity allows. Such a call occupies the keys again and again, like a holder.
 Micros LivenessChecker::waited_in_vain(const Call& call) const {
   const Micros until = std::min({call.granted.value_or(call.ended), call.ended, world_.queue.now()});
   std::vector<std::pair<Micros, Micros>> held{{until, until}};
-  for (const Call& other : calls_)
-    if (other.name == call.name && other.granted && *other.granted < until)
-      held.emplace_back(*other.granted, std::min(other.ended, until));
+  for (const Call& other : calls_) {
+    const bool is_hopeless = other.options.fencing && other.options.min_validity > 0ms;
+    const auto from = is_hopeless ? other.began : other.granted;
+    if (other.name == call.name && from && *from < until)
+      held.emplace_back(*from, std::min(other.ended, until));
+  }
   std::ranges::sort(held);
   Micros longest{0};
   Micros free_since = call.began;
