@@ -62,7 +62,7 @@ class Execution {
     bool enters = false;  // the client enters the queue, so it may get the lock itself, without a message
     Proposal proposal;
   };
-  core::Reply renew(const core::EnterRequest& request, Entry& key);
+  core::Reply renew(const core::EnterRequest& request, Entry& key, bool has_exchanged);
   core::Reply position(const core::EnterRequest& request, const WaitQueue& queue, core::Arrival arrival);
   void limit(WaitQueue& queue) const;
   // Removes the entries beyond the limit Scripts::entries that belong to clients of older versions. Those
@@ -88,7 +88,9 @@ class Execution {
   void store(Holders holders);
   // Gives `wanted` its permit in exchange for any other, or reserves it. Returns whether it has got it.
   static bool take_permit(Holders& holders, Holder wanted);
-  // Does that for a waiting client with EnterRequest::permit. Returns a reply if it has only a reservation.
+  // Whether a waiting client has another permit than EnterRequest::permit, or a reservation.
+  bool needs_exchange(const core::EnterRequest& request);
+  // Calls take_permit() for such a client. Returns a reply if it has only a reservation.
   std::optional<core::Reply> exchange_permit(const core::EnterRequest& request);
   core::Reply extend_share(const core::ExtendRequest& request);
   // Answers a RemoveRequest for a shared lock: removes the token's share, reservation and queue entry, if

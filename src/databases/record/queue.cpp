@@ -66,11 +66,12 @@ void Execution::part_queue() {
 }
 
 core::Reply Execution::answer(const core::EnterRequest& request) {
-  if (const auto reserved = exchange_permit(request)) return *reserved;
+  const bool exchanges = needs_exchange(request);
+  if (const auto reserved = exchanges ? exchange_permit(request) : std::nullopt) return *reserved;
   const WaitQueue* known = find_queue();
   Entry* key = find_key();
   if (key != nullptr && (key->owner == request.token || has_share(find_holders(), request.token)))
-    return renew(request, *key);
+    return renew(request, *key, exchanges);
 
   if (known == nullptr) record_.queue.emplace();
   WaitQueue& queue = *record_.queue;
@@ -101,7 +102,7 @@ core::Reply Execution::answer(const core::EnterRequest& request) {
 
 // The reply to a client that has the lock already, or a share of it. Extends that, and removes the client's
 // queue entry.
-core::Reply Execution::renew(const core::EnterRequest& request, Entry& key) {
+core::Reply Execution::renew(const core::EnterRequest& request, Entry& key, bool has_exchanged) {
   core::Reply granted{ReplyKind::granted};
   if (key.owner == request.token) {
     key.expires = std::max(key.expires, now_ + request.ttl);
@@ -124,7 +125,7 @@ core::Reply Execution::renew(const core::EnterRequest& request, Entry& key) {
     drop_if_empty();
   }
   if (request.proposal == core::kNoFencing) return granted;
-  const core::Reply counted = count({request.proposal, request.max_ttl}, handed ? 0 : 1);
+  const core::Reply counted = count({request.proposal, request.max_ttl}, handed && !has_exchanged ? 0 : 1);
   granted.fencing = counted.fencing;
   if (granted.share == Share::whole) granted.skipped = counted.skipped;
   return granted;

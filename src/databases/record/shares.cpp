@@ -121,13 +121,16 @@ bool Execution::take_permit(Holders& holders, Holder wanted) {
   return !is_taken;
 }
 
-std::optional<core::Reply> Execution::exchange_permit(const core::EnterRequest& request) {
-  if (request.permit == Share::whole || !scripts_.reserves) return std::nullopt;
+bool Execution::needs_exchange(const core::EnterRequest& request) {
+  if (request.permit == Share::whole || !scripts_.reserves) return false;
   Holders holders = find_holders();
   const auto mine = find_holder(holders, request.token);
-  const bool exchanges = mine != holders.end() ? mine->share != request.permit
-                                               : has_share(holders, reservation_of(request.token));
-  if (!exchanges) return std::nullopt;
+  return mine != holders.end() ? mine->share != request.permit
+                               : has_share(holders, reservation_of(request.token));
+}
+
+std::optional<core::Reply> Execution::exchange_permit(const core::EnterRequest& request) {
+  Holders holders = find_holders();
   const bool has_permit = take_permit(holders, {request.token, now_ + request.ttl, request.permit});
   store(std::move(holders));
   if (has_permit) return std::nullopt;

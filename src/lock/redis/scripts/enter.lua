@@ -80,7 +80,8 @@ local queue = {key = queue_key, stored = stored, records = stored}
 local shares = read_shares(owner, now)
 
 local mine = shares and string.find(shares, TOKEN, 1, true)
-if PERMIT and shares and not (mine and share_at(shares, mine) == tonumber(PERMIT)) then
+local exchanges = PERMIT and shares and not (mine and share_at(shares, mine) == tonumber(PERMIT))
+if exchanges then
   --include lock/redis/scripts/parts/reservation.lua
   if mine or string.find(shares, reservation_of(TOKEN), 1, true) then
     shares, mine = take_permit(shares, TOKEN, tonumber(PERMIT), now + TTL)
@@ -104,8 +105,10 @@ if owner == TOKEN or mine then
   -- raise it to our proposal. This matters if the node was settling at the hand-over, so that its vote did not count. If
   -- its vote counts now, the token must be from now, too (rule S5 in docs/internals/protocol.md).
   local was_handed = string.sub(stored, TOKEN_FROM, TOKEN_TO) == TOKEN
+  -- An exchanged permit needs a new token, since its previous holder may have stored the present one.
+  local step = was_handed and not exchanges and 0 or 1
   local counter, skipped = 0, nil
-  if FENCED == '1' then counter, skipped = advance_counter(now_us, PROPOSAL, MAX_TTL, was_handed and 0 or 1) end
+  if FENCED == '1' then counter, skipped = advance_counter(now_us, PROPOSAL, MAX_TTL, step) end
   if at then cut_entry(queue, at) elseif #stored >= HALF_FULL_SIZE then leave_later(queue, TOKEN) end
   -- All nodes must have the same arrival in the first record. If each used its own clock, two clients that share the votes
   -- could each seem to have arrived first.
