@@ -277,7 +277,10 @@ std::optional<core::Verification> read_served(const Value* values) {
     return found;
   }
   found.server = parse_server_id(info_field(values[kCheckReplies].text, "run_id"));
-  if (reading->settling && reading->replicas > 0) found.replica_addresses = replica_addresses(values[2].text);
+  if (reading->settling && reading->replicas == 1) {
+    for (std::string& address : replica_addresses(values[2].text)) found.only_replica = std::move(address);
+    found.promoted_from = parse_server_id(info_field(values[2].text, "master_replid2"));
+  }
   const std::string_view memory = values[kCheckReplies + 1].text;
   const auto policy = info_field(memory, "maxmemory_policy");
   const auto bound = parse_number<std::uint64_t>(info_field(memory, "maxmemory"));

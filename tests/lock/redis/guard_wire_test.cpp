@@ -94,36 +94,44 @@ TEST(GuardWire, AServerAtItsErrorLimitIsWatchedOnlyWhileItListsTheReceipt) {  //
 }
 
 TEST(GuardWire, ASecondReplicationIdIsNoPromotionIfNoMasterEverSentData) {
-  const auto needs_grace = [](const std::string& received) {
+  const auto from_snapshot = [](const std::string& received) {
     auto answers = healthy();
     answers[2].text =
         "role:master\r\nconnected_slaves:0\r\nmaster_replid:" + kRun + "\r\nmaster_replid2:" + kReplid;
     answers[3].text += received;
     const core::Reading reading = read_verification(answers.data()).value().reading;
-    EXPECT_TRUE(reading.was_replica) << "a new history still makes the node settle";
-    return reading.needs_grace();
+    EXPECT_TRUE(reading.needs_grace()) << "the node still settles for the longer time";
+    return reading.from_snapshot;
   };
-  EXPECT_FALSE(needs_grace("total_net_repl_input_bytes:0\r\n"));
-  EXPECT_TRUE(needs_grace("total_net_repl_input_bytes:275\r\n"));
-  EXPECT_TRUE(needs_grace(""));
+  EXPECT_TRUE(from_snapshot("total_net_repl_input_bytes:0\r\n"));
+  EXPECT_FALSE(from_snapshot("total_net_repl_input_bytes:275\r\n"));
+  EXPECT_FALSE(from_snapshot(""));
 }
 
-TEST(GuardWire, AFormerMasterIsRecognizedByItsAddressAmongTheReplicas) {
-  FormerMaster masters;
-  const auto demoted = [&](std::uint64_t server, const std::string& address,
-                           const std::string& replica_port) {
+TEST(GuardWire, AFormerMasterIsRecognizedAsTheOnlyReplicaOfItsSuccessor) {
+  const auto demoted = [](const std::string& address, int replicas, int replica_port,
+                          const std::string& followed) {
+    FormerMaster masters;
     auto answers = healthy();
+    core::Verification former = read_verification(answers.data()).value();
+    masters.complete(former, "10.0.0.1:1");
+    EXPECT_FALSE(former.reading.demoted.known());
     answers[0].items[1] = bulk("1");
-    answers[2].text += "slave0:ip=10.0.0.1,port=" + replica_port + ",state=online,offset=1,lag=0\r\n";
+    answers[2].text = "role:master\r\nconnected_slaves:" + std::to_string(replicas) +
+                      "\r\nslave0:ip=10.0.0.1,port=" + std::to_string(replica_port) +
+                      ",state=online,offset=1,lag=0\r\nmaster_replid:" + kRun +
+                      "\r\nmaster_replid2:" + followed;
     core::Verification found = read_verification(answers.data()).value();
-    found.server = {server, server};
+    found.server = {9, 9};
     masters.complete(found, address);
-    return found.reading.demoted.high;
+    return found.reading.demoted == former.server;
   };
-  EXPECT_EQ(demoted(1, "10.0.0.1:1", "2"), 0U);
-  EXPECT_EQ(demoted(2, "10.0.0.1:2", "3"), 0U) << "another replica";
-  EXPECT_EQ(demoted(2, "10.0.0.1:2", "1"), 1U);
-  EXPECT_EQ(demoted(3, "10.0.0.1:2", "2"), 0U) << "an address that two servers share identifies neither";
+  EXPECT_TRUE(demoted("10.0.0.1:2", 1, 1, kReplid));
+  EXPECT_FALSE(demoted("10.0.0.1:2", 1, 3, kReplid)) << "another replica";
+  EXPECT_FALSE(demoted("10.0.0.1:2", 2, 1, kReplid)) << "more servers may form a second group";
+  EXPECT_FALSE(demoted("10.0.0.1:2", 1, 1, kRun)) << "there was a master in between";
+  EXPECT_FALSE(demoted("10.0.0.1:1", 1, 1, kReplid))
+      << "an address that two servers share identifies neither";
 }
 
 TEST(GuardWire, AMigratingSlotFailsTheCheckButReportsItsFacts) {  // C8

@@ -136,13 +136,11 @@ struct Reading {
   // Only for a slot of a cluster. slot_watch.h sets `ownership`, and adds the migrations to `lost`.
   Migrations migrations{};
   std::optional<Ownership> ownership{};
-  // Only in a verification of a master that Sentinels name: its predecessor, if that is now its replica.
+  // Only in a verification of a master that Sentinels name: its predecessor, if that is now its only replica.
   ServerId demoted{};
 
   // Whether another server may have been this node, and may still grant locks.
-  [[nodiscard]] constexpr bool needs_grace() const {
-    return replicas > 0 || (was_replica && !from_snapshot) || ownership;
-  }
+  [[nodiscard]] constexpr bool needs_grace() const { return replicas > 0 || was_replica || ownership; }
   friend constexpr bool operator==(const Reading&, const Reading&) = default;
 };
 
@@ -177,7 +175,10 @@ struct Verification {
   Receipt receipt{};                              // the one that this node needs, if it is watched
   std::vector<std::uint32_t> receipted_spaces{};  // those that the server has
   bool at_error_limit = false;  // the server lists no further error codes, so it issues no new receipts
-  std::vector<std::string> replica_addresses{};  // "host:port"; only of a node that settles
+  // Only of a node that settles and has exactly one replica: that one's "host:port", and the history that the
+  // node followed before it was promoted.
+  std::string only_replica{};
+  ServerId promoted_from{};
 
   // A receipt that is still listed proves that there was no reset, however many other codes were dropped.
   void set_lock_space(std::uint32_t space) {

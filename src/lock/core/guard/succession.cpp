@@ -3,9 +3,17 @@
 #include <algorithm>
 
 namespace redlock::core {
+namespace {
+
+bool has_restarted_alone(const Reading& reading) {
+  return reading.from_snapshot && reading.replicas == 0 && !reading.ownership;
+}
+
+}  // namespace
 
 Succession::Tenure Succession::tenure_of(const Reading& reading, bool voted) {
-  Tenure tenure{{reading.mark.server, reading.history}, {}, {}, reading.needs_grace(), voted};
+  const bool needs_grace = reading.needs_grace() && !has_restarted_alone(reading);
+  Tenure tenure{{reading.mark.server, reading.history}, {}, {}, needs_grace, voted};
   if (reading.ownership) {
     tenure.identity.epoch = reading.ownership->epoch;
     tenure.member = reading.ownership->member;
@@ -27,7 +35,10 @@ bool Succession::is_unrivalled(const Reading& reading, bool is_sole, const Limit
     const bool grace_is_over =
         passed(successor_since_ + limits.grace, now) &&
         (!reading.ownership || passed(successor_since_ + limits.named_for, tenure.named));
-    if (!grace_is_over && needs_grace(reading, limits, now)) return false;
+    // A server that writes without replicas has no min-replicas-to-write, which is what the grace waits for.
+    // Only the reading behind a vote shows that, so the next one is judged again.
+    if (!grace_is_over && needs_grace(reading, limits, now))
+      return !last_.needs_grace && has_restarted_alone(reading);
   }
   // The owner of a slot may not have to settle at all, so keep what has_kept_slot() needs.
   if (reading.settling || !has_kept_slot(reading, limits, now)) last_ = tenure;

@@ -1,9 +1,8 @@
-// Recognizes the former master among the replicas of the one that the Sentinels name now. It has then stopped
-// voting, so holders need not wait for the guard's grace (rule S12 in docs/internals/protocol.md). Sentinels
-// learn a replica's address from its master, so both use the same one.
+// Recognizes that a master and its only replica have swapped roles. No other server can then vote as this
+// node, so holders need not wait for the guard's grace (docs/internals/protocol.md, "Renewal while nodes
+// settle"). Sentinels learn a replica's address from its master, so both use the same one.
 #pragma once
 
-#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -16,14 +15,16 @@ class FormerMaster {
   // Call this for each verification of the master at `address`. Sets `found.reading.demoted`.
   void complete(core::Verification& found, std::string address) {
     if (found.reading.failed != Cause::none || !found.reading.master) return;
-    if (found.server != current_.server) former_ = std::exchange(current_, {found.server, std::move(address)});
-    if (former_.address != current_.address && std::ranges::count(found.replica_addresses, former_.address) > 0)
-      found.reading.demoted = former_.server;
+    if (found.server != current_.server) former_ = current_;
+    current_ = {found.server, found.reading.history, std::move(address)};
+    const bool has_swapped = found.only_replica == former_.address && found.promoted_from == former_.history;
+    if (has_swapped && former_.address != current_.address) found.reading.demoted = former_.server;
   }
 
  private:
   struct Master {
     core::ServerId server;
+    core::ServerId history;
     std::string address;
   };
 

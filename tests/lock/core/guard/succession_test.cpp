@@ -58,9 +58,11 @@ TEST_F(SuccessionTest, RestartsFromASnapshotNeedTheGraceOnlyWithReplicas) {  // 
     succession.voted(former);
     EXPECT_EQ(renews(restarted, 0s), replicas == 0);
   }
-  EXPECT_TRUE(renews(settling({3, 3}), 0s)) << "nor does the next restart";
   restarted.replicas = 1;
-  EXPECT_FALSE(renews(restarted, 0s));
+  EXPECT_FALSE(renews(restarted, 1s)) << "it may have refused writes until now";
+  restarted.replicas = 0;
+  succession.voted(restarted);
+  EXPECT_TRUE(renews(settling({3, 3}), 2s)) << "nor does the next restart need it";
 }
 
 TEST_F(SuccessionTest, TheGraceEndsWhenTheServerThatVotedHasBecomeAReplica) {
