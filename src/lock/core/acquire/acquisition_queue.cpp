@@ -13,8 +13,8 @@ void Acquisition::join_queue(const Event& event, Instant now, Actions& out) {
   QueueWait::Setup setup;
   setup.round_trip = round_trip_;
   setup.nodes = setup_.nodes;
-  // A key that is handed over to us lives no longer than a queue entry, which is 4 s. If this process dies,
-  // the other clients wait only that long.
+  // A key that is handed over to us lives no longer than a queue entry, which is 4 s unless the nodes are
+  // slow. If this process dies, the other clients wait only that long.
   setup.key_ttl = std::min(setup_.ttl, QueueWait::kEntryTtl);
   setup.slow_key_ttl = setup_.ttl;
   setup.fenced = setup_.fenced;
@@ -63,9 +63,9 @@ void Acquisition::after_queue(Instant now, Actions& out) {
   }
 }
 
-// A key that was handed over lives for at most 4 s. If the validity certainly stays above the caller's
-// `min_validity` until the watchdog extends it, the lease is granted at once. Otherwise the keys are first
-// extended to a full ttl.
+// A key that was handed over usually lives for at most 4 s. If the validity certainly stays above the
+// caller's `min_validity` until the watchdog extends it, the lease is granted at once. Otherwise the keys are
+// first extended to a full ttl.
 void Acquisition::after_hand_over(Instant now, Actions& out) {
   claim_.fencing = claim_.wait->fencing();
   claim_.fencing_range = claim_.wait->fencing_range();
