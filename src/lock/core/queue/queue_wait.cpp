@@ -64,7 +64,7 @@ void QueueWait::send_heartbeat(Instant now, Actions& out) {
   if (permits_differ()) request_.permit = counted().share;
   if (!first && !is_answered())
     setup_.round_trip = std::max(round_trip(), elapsed(heartbeats_.front().t0, now));
-  answered_ = {};
+  answered_ = failed_ = {};
   last_round_ = next(last_round_);
   std::copy_backward(heartbeats_.begin(), heartbeats_.end() - 1, heartbeats_.end());
   heartbeats_.front() = {last_round_, round_trip() >= kSlow, now};
@@ -98,9 +98,11 @@ Micros QueueWait::too_long() const {
   return is_answered() ? std::max(kTooLong, 4 * round_trip()) : kTooLong + Micros{request_.ttl} / 2;
 }
 
-// The holder needs time to extend the lease. But the reply to a new heartbeat must always be good enough.
+// The holder needs time to extend the lease. But the reply to a new heartbeat must always be good enough,
+// also after a second round for the fencing token.
 Micros QueueWait::least_validity() const {
-  return std::min(4 * round_trip(), Micros{request_.ttl} - drift(request_.ttl) - round_trip() * 3 / 2);
+  const Micros spent = round_trip() * (unsettled_ ? 5 : 3) / 2;
+  return std::min(4 * round_trip(), Micros{request_.ttl} - drift(request_.ttl) - spent);
 }
 
 // Sets the time of the next heartbeat. There can be several reasons to send one; the earliest decides.
@@ -134,6 +136,8 @@ void QueueWait::plan(Instant now) {
     const Instant our_turn = *free_at + kSpread * std::min(view_.rank(others(), latest), kMaxSpread);
     no_later_than(later(our_turn, least, now));
   }
+  // A heartbeat proposes a new fencing token, so it must not follow on the heels of a request to store one.
+  if (fencing_ != kNoFencing) next_heartbeat_ = later(next_heartbeat_, asked + round_trip() * 5 / 2, now);
 }
 
 void QueueWait::ask_soon(Instant now) {
@@ -204,7 +208,8 @@ void QueueWait::on_reply(Node node, Round round, Reply reply, Instant now, Actio
   const bool latest = round == heartbeats_.front().round;
   if (latest && reply.kind != ReplyKind::unknown) slowest_ = std::max(slowest_, elapsed(*t0, now));
   if (latest && reply.final() && !is_answered()) {
-    answered_.add(node);
+    const bool is_vote = reply.counted && reply.kind != ReplyKind::unknown && reply.kind != ReplyKind::failed;
+    (is_vote ? answered_ : failed_).add(node);
     if (is_answered()) setup_.round_trip = elapsed(*t0, now);
   }
   if (reply.kind == ReplyKind::granted) {

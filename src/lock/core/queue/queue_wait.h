@@ -183,7 +183,10 @@ class QueueWait {
   [[nodiscard]] Millis key_ttl(const Heartbeat& heartbeat) const {
     return heartbeat.is_slow ? std::max(setup_.key_ttl, setup_.slow_key_ttl) : setup_.key_ttl;
   }
-  [[nodiscard]] bool is_answered() const { return answered_.count() >= quorum(); }
+  // Whether a majority has voted on the latest heartbeat, or can no longer do so.
+  [[nodiscard]] bool is_answered() const {
+    return answered_.count() >= quorum() || failed_.count() > setup_.nodes - quorum();
+  }
   [[nodiscard]] Micros pace() const;
   [[nodiscard]] Micros too_long() const;
   [[nodiscard]] Micros least_validity() const;
@@ -221,7 +224,8 @@ class QueueWait {
   Outcome outcome_ = Outcome::waiting;
   Votes votes_;         // for the latest heartbeat
   Votes votes_before_;  // for an earlier heartbeat; used while the latest has too few replies
-  NodeSet answered_;    // nodes that have replied to the latest heartbeat, or are known to be down
+  NodeSet answered_;    // nodes that have granted or refused the latest heartbeat
+  NodeSet failed_;      // nodes that will do neither, or whose vote does not count
   NodeSet voted_;       // nodes whose key is ours and whose vote counts
   NodeSet uncounted_;   // nodes whose key is ours but whose vote does not count
   Shares shares_;       // the share of the lock that each node in voted_ has given us
@@ -258,7 +262,9 @@ void QueueWait::visit(V&& v) {
   v(handed_over_);
   v(probes_);
   v(subscribed_);
+  v(is_answered());
   if (!is_answered()) v(answered_);
+  if (!is_answered()) v(failed_);
   v(setup_.round_trip);
   v(voted_);
   v(uncounted_);

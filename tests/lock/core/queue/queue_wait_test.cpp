@@ -148,6 +148,23 @@ TEST(QueueWait, AsksForTheWholeTtlWhileRepliesTakeASecond) {  // L10
   EXPECT_EQ(driver.end(), 31s - drift(30s));
 }
 
+TEST(QueueWait, ANodeThatIsDownDoesNotMakeTheOthersLookFast) {  // L10
+  WaitDriver driver(3);
+  driver.reply(0, Round{3}, test::not_connected(), 0us);
+  driver.reply(1, Round{3}, queued(30s, 5), 1ms);
+  driver.reply(2, Round{3}, queued(30s, 5), 900ms);
+  EXPECT_EQ(driver.wait.round_trip(), 900ms);
+}
+
+TEST(QueueWait, SlowNodesGetTimeToStoreTheFencingToken) {  // L10
+  WaitDriver driver(3, true);
+  driver.reply(0, Round{3}, test::counted(70), 900ms);
+  driver.reply(1, Round{3}, test::counted(90), 900ms);
+  EXPECT_FALSE(driver.wake(1799ms));
+  driver.reply(0, Round{4}, test::counted(90), 1800ms);
+  EXPECT_EQ(driver.wait.outcome(), Outcome::won);
+}
+
 TEST(QueueWait, AsksForShortKeysAgainOnceRepliesAreFast) {  // L5
   WaitDriver driver(3);
   driver.wait = QueueWait({.nodes = 3, .key_ttl = 4s, .slow_key_ttl = 30s, .round_trip = 1s}, test::token(7),
