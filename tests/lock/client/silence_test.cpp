@@ -99,8 +99,13 @@ TEST_F(SilenceTest, AReplacementThatIsSilentFromTheStartIsTakenToBeSlow) {  // L
   ASSERT_EQ(at(kSent + 250ms), Step::replace);
   silence_.connected(kSent + 250ms);
   EXPECT_EQ(silence_.due(kSent, kTimeout), kSent + 10250ms);
-  silence_.heard(kSent + 1s);
-  EXPECT_EQ(silence_.due(kSent, kTimeout), kSent + 1200ms);
+  Silence fast = silence_;
+  fast.heard(kSent + 499ms);
+  EXPECT_EQ(fast.due(kSent, kTimeout), kSent + 899ms);
+  silence_.heard(kSent + 500ms);
+  EXPECT_EQ(silence_.due(kSent, kTimeout), kSent + 10500ms) << "the first connection was no slower";
+  silence_.heard(kSent + 30500ms);
+  EXPECT_EQ(silence_.due(kSent, kTimeout), kSent + 30900ms);
 }
 
 TEST_F(SilenceTest, AllowsMoreTimeForANodeWithALongerTimeout) {

@@ -33,8 +33,9 @@ class Silence {
   // the limit for that growth. But a silence of kTimeouts node timeouts is always allowed, even if it is
   // longer.
   static constexpr core::Millis kMaxSilenceTimeout{3000};
-  // If a replacement is silent from its first request on, the requests are probably slow, and replacing it
-  // again would only discard their replies. This is a third of the default max_ttl; it doubles twice.
+  // If a replacement is silent from its first request on, or replies no sooner than its predecessor was given
+  // up, the requests are probably slow. Replacing it again would only discard their replies. This is a third
+  // of the default max_ttl; it doubles twice.
   static constexpr core::Millis kSlowReply{10000};
   // If a connection has lasted this long, the count of replaced connections starts again at zero.
   static constexpr core::Millis kGoodTtl{30000};
@@ -51,6 +52,7 @@ class Silence {
   }
   // Call this when any data arrives on the connection itself, not on that of the probe.
   void heard(core::Micros now) {
+    if (is_on_trial_ && now - connected_ >= replaced_after_) slow_until_ = now + kGoodTtl;
     heard_ = now;
     is_on_trial_ = false;
     answered_.reset();
@@ -84,6 +86,7 @@ class Silence {
     if (answered_) {
       ++replaced_;
       was_replaced_ = true;
+      replaced_after_ = now - std::max(heard_, since);
       return Step::replace;
     }
     asking_ = true;
@@ -93,7 +96,7 @@ class Silence {
 
  private:
   [[nodiscard]] core::Micros silence_timeout(core::Micros timeout) const {
-    if (is_on_trial_)
+    if (is_on_trial_ || heard_ < slow_until_)
       return std::max<core::Micros>(timeout * kTimeouts, kSlowReply * (1 << std::clamp(replaced_ - 1, 0, 2)));
     const core::Micros first = timeout * kTimeouts;
     return std::max(first,
@@ -102,6 +105,8 @@ class Silence {
 
   core::Micros connected_{0};
   core::Micros heard_{0};
+  core::Micros replaced_after_{0};  // how long the previous connection had been silent
+  core::Micros slow_until_{0};
   bool was_replaced_ = false;
   bool is_on_trial_ = false;  // the connection is a replacement, and has not replied yet
   bool asking_ = false;

@@ -47,12 +47,14 @@ void LivenessChecker::ended(Id id, const Process& process, bool is_lost) {
 
 bool LivenessChecker::is_excused(const Call& call, Exemptions& exemptions) const {
   const Micros trip = world_.swarm.lag_max;
+  const bool has_recovered =
+      world_.swarm.minority == Swarm::Minority::hung && call.ended >= world_.swarm.faults_stop;
   bool is_held = false;
   bool has_rival = false;
   bool has_local_rival = false;
   for (const Call& other : calls_) {
-    // Its keys remain until their removal arrives.
-    const bool overlaps = other.began <= call.ended && other.ended >= call.began - trip;
+    // Its keys remain until their removal arrives, which a hung node gets only when it recovers.
+    const bool overlaps = other.began <= call.ended && (other.ended >= call.began - trip || has_recovered);
     if (&other == &call || other.name != call.name || !overlaps) continue;
     is_held = is_held || (other.granted && *other.granted <= call.ended + trip);
     has_rival = true;
