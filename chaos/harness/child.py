@@ -91,6 +91,9 @@ class Program:
         self._process.kill()
         return await self._process.wait()
 
+    async def wait(self) -> None:
+        await self._process.wait()
+
     async def terminate(self) -> None:
         if self.code is None:
             self._process.terminate()

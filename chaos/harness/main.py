@@ -102,6 +102,8 @@ async def left_out(series, args, build, programs, adapters):
     try:
         if (series.old or series.old_agents) and not args.old:
             raise Failed("--old DIR has to say where another version was built")
+        if series.only_processes and not args.processes:
+            raise Failed("it needs --processes, because containers restart too slowly")
         if series.old:
             programs["chaos_worker_old"] = find_old(args.old, "chaos_worker")
         if series.old_agents:

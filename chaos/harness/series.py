@@ -9,11 +9,12 @@ from .agents import AGENT_SCENARIOS
 from .child import Broken, output, spawn
 from .cluster.gaps import check_gaps
 from .cluster.scenarios import CLUSTER_SCENARIOS
-from .cluster.slots import ONLY_TAG, start_slots, stop_slots
+from .cluster.slots import NODE_TIMEOUT_S, ONLY_TAG, start_slots, stop_slots
 from .cohorts import COHORT_SCENARIOS, HOT_LOCK, check_cohorts
 from .nodes.database_node import DatabaseNode
 from .faults.database import DATABASE_SCENARIOS, OF_A_FILE, OF_A_SERVER
 from .names import NAME_SCENARIOS
+from .operations.leases import LEASE_SCENARIOS
 from .operations.replacement import REPLACEMENT_SCENARIOS
 from .operations.restarts import RESTART_SCENARIOS
 from .operations.rollout import ROLLOUT_SCENARIOS
@@ -22,12 +23,12 @@ from .sentinels import SENTINEL_SCENARIOS
 from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS
 from .settings import Settings
 from .side_by_side import checks, complaints, judged, read_history, table
-from .sites.node import GRACE_S, ReplicatedNode
+from .sites.node import GRACE_S, Layout, ReplicatedNode
 from .sites.scenarios import SITE_SCENARIOS
 
 EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS, **SITE_SCENARIOS,
                   **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS, **REPLACEMENT_SCENARIOS,
-                  **COHORT_SCENARIOS}
+                  **COHORT_SCENARIOS, **LEASE_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
@@ -43,6 +44,10 @@ ON_A_PLAIN_CLUSTER = {**ON_A_CLUSTER, "scenarios": [name for name in CLUSTER_SCE
 # The library's default timing, and workers that stay in the queues of the shared locks.
 DEFAULTS_WITH_WAITERS = {"max_ttl_s": 30.0, "grace_s": 12.0, "ttls": (5,), "near": True, "workers": [(8, 0)] * 4,
                          "worker_options": ["--long-percent", "0", "--wait-max", "10m"]}
+# The default timing of the library and of a cluster. The waits are short, or all threads would queue for the first lock that
+# gets a holder. The TTL is 30 s, since the library would replace one of 10 s on a Sentinel node, which the judge cannot know.
+UNDER_HOLDERS = {"max_ttl_s": 30.0, "grace_s": 12.0, "cluster_timeout_s": 15, "ttls": (15,), "workers": [(6, 0)] * 2,
+                 "worker_options": ["--long-percent", "0", "--hold-max", "300ms", "--wait-max", "10s"]}
 
 # Sections are so short that about ten fit into a cohort. Few are long, since each stops its lock for about a ttl.
 IN_COHORTS = {"locks": (HOT_LOCK, "hot-2"), "workers": [(1, 100), (24, 0), (24, 0), (24, 0)],
@@ -66,8 +71,11 @@ class Series:
     worker_options: list = field(default_factory=list)
     nodes: int = 5
     database: str = ""       # the only node is a database of this kind (database_servers.py)
-    slots: int = 0           # the nodes are so many slots of a Redis Cluster; several must grant locks all the time
-    min_replicas: int = 0    # the only node has three replicas, Sentinels, and this min-replicas-to-write
+    slots: int = 0           # the nodes are so many slots of a Redis Cluster
+    cluster_timeout_s: int = NODE_TIMEOUT_S
+    gapless: bool = False    # the first worker must get its free locks all the time
+    layout: Layout | None = None  # the only node has replicas and Sentinels
+    only_processes: bool = False  # the downtime of the nodes must be exact
     adapter: str = ""        # the directory in chaos/adapters of another client
     near: bool = False       # no network delay except that of the loopback interface
     sentinels: bool = False  # clients know only the Sentinels, not the masters
@@ -99,9 +107,9 @@ ALL = [
     Series("sentinel", "guarded and fenced, every node a master behind Sentinels", "clean", list(SENTINEL_SCENARIOS),
            sentinels=True),
     Series("sites", "a master with three replicas on two sites, and min-replicas-to-write 2", "clean", list(SITE_SCENARIOS),
-           min_replicas=2, grace_s=GRACE_S, workers=[(3, 0)] * 4, worker_options=HOLDING),
+           layout=Layout(min_replicas=2), grace_s=GRACE_S, workers=[(3, 0)] * 4, worker_options=HOLDING),
     Series("sites-unsafe", "a master with three replicas on two sites, and min-replicas-to-write 1", "overlaps", ["sites-even"],
-           min_replicas=1, grace_s=GRACE_S, workers=[(3, 0)] * 4, worker_options=HOLDING),
+           layout=Layout(min_replicas=1), grace_s=GRACE_S, workers=[(3, 0)] * 4, worker_options=HOLDING),
     Series("names", "guarded and fenced, with a name server that hangs, fails and changes its answers", "clean",
            list(NAME_SCENARIOS), names=True),
     # With this max_ttl, clients verify a node several times while it settles, as they do with the default.
@@ -126,6 +134,22 @@ ALL = [
            ["holders-all-empty"], rounds=5, **DEFAULTS_WITH_WAITERS),
     Series("restarts-database", "holders keep their leases while PostgreSQL crashes and is restored", "clean",
            ["holders-database"], database="postgresql", **DEFAULTS_WITH_WAITERS),
+    Series("leases-restart", "leases survive restarts of all nodes", "clean", ["held-empty", "held-backup", "held-long-outage"],
+           nodes=3, only_processes=True, **UNDER_HOLDERS),
+    Series("leases-reshard", "leases survive long migrations of the only slot", "clean",
+           ["held-reshard", "held-reshard-mark-first"], slots=1, **UNDER_HOLDERS),
+    Series("leases-failover", "leases survive CLUSTER FAILOVER of the only slot", "clean", ["held-cluster-failover"],
+           slots=1, **UNDER_HOLDERS),
+    Series("leases-crash", "leases on one slot end safely when its master crashes", "clean", ["held-cluster-crash"],
+           slots=1, **UNDER_HOLDERS),
+    Series("leases-crash-five", "leases on five slots survive the crash of a master", "clean", ["held-cluster-crash"],
+           slots=5, **UNDER_HOLDERS),
+    *(Series(f"leases-{name}", f"leases on a Sentinel node with {name.replace('-', ' ')} survive a planned failover and {what}",
+             "clean", ["held-planned-failover", other], layout=Layout(1, count, max_lag_s=10, down_after_s=30), **UNDER_HOLDERS)
+      for name, count, what, other in (("one-replica", 1, "a restart", "held-master-restart"),
+                                       ("two-replicas", 2, "a crash", "held-master-crash"))),
+    Series("leases-standby", "leases survive the promotion of a PostgreSQL standby", "clean", ["held-standby"],
+           database="postgresql", **UNDER_HOLDERS),
     # The agent of 0.2.0 refuses a lock of max_ttl. After a slow answer it stops asking the nodes, so that faults of the
     # network would have no proof.
     Series("agent-old", "redis-py through two agents of 0.2.0, which refuse free locks", "broken", ["busy"], rounds=4,
@@ -138,7 +162,7 @@ ALL = [
     Series("cluster", "one slot of a Redis Cluster: failovers and resharding", "clean", slots=1, worker_options=HOLDING,
            **ON_A_CLUSTER),
     Series("cluster-five", "five slots on five masters, which grant locks all through these faults", "clean", slots=5,
-           worker_options=HOLDING, **ON_A_CLUSTER),
+           gapless=True, worker_options=HOLDING, **ON_A_CLUSTER),
     Series("plain-cluster", "SET NX on a Redis Cluster, under the same faults", "overlaps", slots=1, guard=False,
            worker_options=PLAIN, adapter="redis-py", adapter_options=f"cluster {ONLY_TAG}", **ON_A_PLAIN_CLUSTER),
     Series("plain-database", "without the guard, PostgreSQL loses its latest rows", "overlaps", ["database-restored"],
@@ -191,9 +215,9 @@ class Runner:
         if series.database:
             c.use_nodes([await DatabaseNode.start(self.databases[series.id], self.programs, c.settings)])
         if series.slots:
-            c.use_nodes(await start_slots(series.slots, not series.guard, c.settings, self.place))
-        if series.min_replicas:
-            c.use_nodes([await ReplicatedNode(series.min_replicas, c.settings, self.place).start()])
+            c.use_nodes(await start_slots(series.slots, not series.guard, series.cluster_timeout_s, c.settings, self.place))
+        if series.layout:
+            c.use_nodes([await ReplicatedNode(series.layout, c.settings, self.place).start()])
         used = c.nodes
         await self.fresh(series)
         c.poller.begin(c.events, series.guard, c.nodes)
@@ -212,7 +236,7 @@ class Runner:
         await self.look_for_keys(used)
         await c.workers.end_agents()
         await c.poller.stop()
-        if series.database or series.min_replicas:
+        if series.database or series.layout:
             await used[0].end()
         if series.slots:
             stop_slots(used)
@@ -227,7 +251,7 @@ class Runner:
             checked = checks(history, verdict) if series.alike else judged(verdict)
             verdict["missed"] = [f"{check.title}: {check.seen}" for check in checked if not check.holds]
             verdict["table"] = table(history, checked) + complaints(directory)
-        if series.slots > 1:
+        if series.gapless:
             verdict |= check_gaps(directory)
         return verdict
 

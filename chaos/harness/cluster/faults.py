@@ -40,7 +40,7 @@ async def offset(server: Server) -> int:
 
 
 @fault("cluster_crash", "a master is killed while its replica lags; the cluster promotes it, and the master comes back")
-async def cluster_crash(c: Any, f: Any) -> Lasting:
+async def cluster_crash(c: Any, f: Any, away_s: float = 0) -> Lasting:
     (slot,) = f.nodes
     p = await blocking(Parties, slot)
     slot.network.cut([p.old.name], [p.replica.name])
@@ -51,6 +51,7 @@ async def cluster_crash(c: Any, f: Any) -> Lasting:
     f.prove(lost > 0, f"{lost} bytes had not reached the replica")
     await p.wait_owner(f, p.replica)
     slot.network.heal()
+    await asyncio.sleep(away_s)
     p.old.start()
     await blocking(p.old.wait_up)
     yield
@@ -117,6 +118,27 @@ async def cluster_reshard(c: Any, f: Any, target: Server) -> Lasting:
     await blocking(migration.finish)
     f.prove(moved > 0, f"{moved} keys moved")
     await p.wait_owner(f, target)
+    yield
+
+
+@fault("cluster_slow_reshard", "a slot with many keys moves to another master, with one MIGRATE every 100 ms")
+async def cluster_slow_reshard(c: Any, f: Any, target: Server, seconds: int, mark_first: bool) -> Lasting:
+    """The order in which Redis lists the keys of a slot depends on its version, so the guard's mark has a fixed place here."""
+    (slot,) = f.nodes
+    p, mark = await blocking(Parties, slot), slot.key("redlock:guard")
+    ballast = [slot.key(f"chaos:ballast:{i}") for i in range(10 * seconds)]
+    await blocking(p.old.call, "MSET", *(word for key in ballast for word in (key, "x")))
+    migration = await blocking(slot.cluster.migration, slot.tag, target)
+    others = [key for key in await blocking(migration.keys) if key != mark and key not in ballast]
+    keys = [mark, *others, *ballast] if mark_first else [*others, *ballast, mark]
+    began_us, moved = c.now_us(), 0
+    for i, key in enumerate(keys):
+        await asyncio.sleep(seconds * i / len(keys) - (c.now_us() - began_us) / 1e6)
+        moved += await blocking(migration.move, [key])
+    await blocking(migration.finish)
+    f.prove(moved > len(ballast), f"{moved} keys moved in {(c.now_us() - began_us) / 1e6:.1f} s")
+    await p.wait_owner(f, target)
+    await blocking(target.call, "DEL", *ballast)
     yield
 
 

@@ -87,9 +87,9 @@ class Slot:
             line.close()
 
 
-async def start_slots(count: int, plain: bool, settings: Any, place: Path) -> list[Slot]:
+async def start_slots(count: int, plain: bool, node_timeout_s: int, settings: Any, place: Path) -> list[Slot]:
     """Starts three masters for one slot, or else a master for each slot. Each master has a replica."""
-    lines = [f"cluster-node-timeout {NODE_TIMEOUT_S * 1000}", "repl-ping-replica-period 1"]
+    lines = [f"cluster-node-timeout {node_timeout_s * 1000}", "repl-ping-replica-period 1"]
     lines += ["cluster-require-full-coverage no"] if count > 1 else []
     cluster = Cluster(max(3, count), replicas=1, settings=lines, place=place)
     network = Network(cluster.servers, settings.listeners, settings.usual_delay_us / 1e6)

@@ -1,5 +1,6 @@
 """Faults of a database that keeps the locks in a table, and their scenarios."""
 
+import asyncio
 import contextlib
 from collections.abc import AsyncIterator
 from typing import Any
@@ -21,13 +22,13 @@ async def database_killed(c: Any, f: Any) -> AsyncIterator[None]:
 
 
 @fault("database_promoted", "the server is killed, a replica that lags is promoted, and the address moves to it")
-async def database_promoted(c: Any, f: Any) -> AsyncIterator[None]:
+async def database_promoted(c: Any, f: Any, down_s: float = 0) -> AsyncIterator[None]:
     (node,) = f.nodes
     replica = await node.database.replica()
     yield  # locks granted during this time never reach the replica
     latest = await node.versions()
     await node.database.end()
-    await replica.promote()
+    await asyncio.gather(replica.promote(), asyncio.sleep(down_s))
     old, node.database = node.database, replica
     left = await node.versions()
     f.prove(left < latest, f"port {old.port} -> {replica.port}, the latest changes are lost: {left < latest}")

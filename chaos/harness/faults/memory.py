@@ -5,6 +5,7 @@ import shutil
 from contextlib import asynccontextmanager
 
 from . import fault
+from ..child import output
 from ..resp import RedisError
 
 
@@ -69,6 +70,16 @@ async def kill_restart_empty(c, f):
 async def kill_restart_old(c, f):
     async with killed(f, "old", "old"):
         yield
+
+
+@fault("backup", "redis-cli --rdb: after the next restart from a snapshot, the server looks like a promoted replica")
+async def backup(c, f):
+    for server in (node.master for node in f.nodes):
+        await output(["redis-cli", "-h", server.host, "-p", server.port, "--rdb", server.directory / "backup.snapshot"])
+    yield
+    for node in f.nodes:
+        former = (await node.master.redis.info("replication"))["master_replid2"]
+        f.prove(int(former, 16) != 0, f"{node.label}: the secondary replication ID is {former[:6]}")
 
 
 @fault("flushall", "FLUSHALL: everything is forgotten while the server runs on")

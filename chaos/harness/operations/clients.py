@@ -142,8 +142,9 @@ async def extra_worker(
     directory = c.directory if judged else c.directory / "unjudged"
     (directory / "events").mkdir(parents=True, exist_ok=True)
     argv = [c.programs["chaos_worker"], *config.options(c), "--ttl", duration(config.max_ttl_s(c)), *options]
-    argv += ["--names", ",".join(c.settings.names), "--grace", duration(c.settings.grace_s), "--long-percent", "0"]
-    argv += ["--min-node-timeout", NODE_TIMEOUT, "--seed", c.random.randrange(1 << 30)]
+    argv += ["--grace", duration(c.settings.grace_s), "--long-percent", "0", "--seed", c.random.randrange(1 << 30)]
+    for option, usual in (("--names", ",".join(c.settings.names)), ("--min-node-timeout", NODE_TIMEOUT)):
+        argv += [] if option in options else [option, usual]
     worker = Worker(c.workers.next_number(), 0, argv, directory)
     worker.env.update(env or {})
     outcomes = Outcomes(worker)

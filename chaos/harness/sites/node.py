@@ -1,8 +1,9 @@
-"""One node that consists of a master, three replicas and three Sentinels. They are plain processes, and reach each other
+"""One node that consists of a master, its replicas and three Sentinels. They are plain processes, and reach each other
 only through the relays of cluster/network.py, so that the network can be cut between any of them."""
 
 import asyncio
 import tempfile
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
@@ -16,9 +17,16 @@ from ..resp import Redis
 
 REPLICAS, SENTINELS = 3, 3
 MASTER_NAME = "locks"
-MAX_LAG_S = 3
-GRACE_S = 8.0  # the manual's minimum, which covers that lag
+GRACE_S = 8.0  # the manual's minimum, which covers the usual lag of a layout
 TIMEOUT_S = 90  # for Sentinels, which may need several elections
+
+
+@dataclass(frozen=True)
+class Layout:
+    min_replicas: int
+    replicas: int = REPLICAS
+    max_lag_s: int = 3
+    down_after_s: int = 3
 
 
 class SiteServer(Server):
@@ -27,12 +35,14 @@ class SiteServer(Server):
     def __init__(self, directory: Path, is_sentinel: bool) -> None:
         super().__init__("redis-server", directory, [], "")
         self._is_sentinel = is_sentinel
+        self.role: list[str] = []  # the settings that make it a replica
         self.redis = Redis(HOST, self.port)
 
     def server_line(self) -> list[str]:
         self.directory.mkdir(parents=True, exist_ok=True)
+        (self.directory / "dump.rdb").unlink(missing_ok=True)  # a replica stores its first copy there
         announce = "sentinel announce" if self._is_sentinel else "replica-announce"
-        lines = [f"bind {HOST}", f"port {self.port}", f'dir "{self.directory}"', *self.settings]
+        lines = [f"bind {HOST}", f"port {self.port}", f'dir "{self.directory}"', *self.settings, *self.role]
         lines += [f"{announce}-ip {HOST}", f"{announce}-port {self.announced_port}"]
         (self.directory / "redis.conf").write_text("\n".join(lines) + "\n", encoding="utf-8")
         return [self._program, str(self.directory / "redis.conf"), *(["--sentinel"] if self._is_sentinel else [])]
@@ -52,10 +62,10 @@ class ReplicatedNode:
     id, label = 0, "node 1"
     servers = ()  # no fault sets their clocks
 
-    def __init__(self, min_replicas: int, settings: Any, place: Path) -> None:
+    def __init__(self, layout: Layout, settings: Any, place: Path) -> None:
         directory = Path(tempfile.mkdtemp(prefix="sites-", dir=place))
-        self.min_replicas = min_replicas
-        self.group = [SiteServer(directory / f"server-{i + 1}", False) for i in range(REPLICAS + 1)]
+        self.layout = layout
+        self.group = [SiteServer(directory / f"server-{i + 1}", False) for i in range(layout.replicas + 1)]
         self.sentinels = [SiteServer(directory / f"sentinel-{i + 1}", True) for i in range(SENTINELS)]
         self.network = Network([*self.group, *self.sentinels], settings.listeners, settings.usual_delay_us / 1e6)
         self.master = self.group[0]
@@ -65,20 +75,28 @@ class ReplicatedNode:
         address = f"{HOST} {self.master.announced_port}"
         for server in self.group:
             server.settings += ['save ""', "repl-diskless-sync-delay 0"]
-            server.settings += [f"min-replicas-to-write {self.min_replicas}", f"min-replicas-max-lag {MAX_LAG_S}"]
-            server.settings += [] if server is self.master else [f"replicaof {address}"]
+            server.settings += [
+                f"min-replicas-to-write {self.layout.min_replicas}",
+                f"min-replicas-max-lag {self.layout.max_lag_s}",
+            ]
         for sentinel in self.sentinels:
             sentinel.settings += [
                 f"sentinel monitor {MASTER_NAME} {address} {SENTINELS // 2 + 1}",
-                f"sentinel down-after-milliseconds {MASTER_NAME} 3000",
+                f"sentinel down-after-milliseconds {MASTER_NAME} {self.layout.down_after_s * 1000}",
                 f"sentinel failover-timeout {MASTER_NAME} 5000",
             ]
         for server in (*self.group, *self.sentinels):
             await self.network.route(server.name, server.announced_port, server.port)
-            server.start()
-            await asyncio.to_thread(server.wait_up)
+            await self.start_server(server)
         await self.wait_healthy()
         return self
+
+    async def start_server(self, server: SiteServer) -> None:
+        """Starts it without data. A server other than the master becomes its replica."""
+        is_replica = server in self.group and server is not self.master
+        server.role = [f"replicaof {HOST} {self.master.announced_port}"] if is_replica else []
+        server.start()
+        await asyncio.to_thread(server.wait_up)
 
     async def end(self) -> None:
         self.network.close()
@@ -104,9 +122,9 @@ class ReplicatedNode:
             for sentinel in self.sentinels:
                 facts = await sentinel.watched()
                 known = int(facts["num-slaves"]), int(facts["num-other-sentinels"])
-                if facts["flags"] != "master" or known != (REPLICAS, SENTINELS - 1):
+                if facts["flags"] != "master" or known != (self.layout.replicas, SENTINELS - 1):
                     return False
-            return bool((await self.master.redis.info("replication")).get("min_slaves_good_slaves") == str(REPLICAS))
+            return bool((await self.master.redis.info("replication")).get("min_slaves_good_slaves") == str(self.layout.replicas))
         except OSError:  # a Sentinel disconnects the clients of a server that it reconfigures
             return False
 
@@ -129,6 +147,6 @@ class ReplicatedNode:
             mark, settling = await self.master.redis.call("MGET", "redlock:guard", "redlock:settling")
         except OSError:
             return "down", "master"
-        if int(facts.get("min_slaves_good_slaves", 0)) < self.min_replicas:
+        if int(facts.get("min_slaves_good_slaves", 0)) < self.layout.min_replicas:
             return "cut", "master"
         return "settling" if settling or facts["master_replid"][:32] not in (mark or "") else "up", "master"

@@ -11,14 +11,10 @@ from shared.polling import poll_async
 from ..child import Broken
 from ..cluster.network import user_of
 from ..faults import fault
-from ..nodes.node import PROBE
-from .node import REPLICAS, TIMEOUT_S, SiteServer
+from .faults import accepts_writes
+from .node import REPLICAS, TIMEOUT_S
 
 SENTINEL_POLL_S = 5  # clients ask the Sentinels for the master this often
-
-
-async def accepts_writes(server: SiteServer) -> bool:
-    return bool(await server.redis.pipeline(["SET", PROBE, server.name]) == ["OK"])
 
 
 @fault("site_split", "two sites lose contact; the Sentinels of one promote a replica while the other keeps the old master")
@@ -40,7 +36,7 @@ async def site_split(c: Any, f: Any, east_replicas: int) -> AsyncIterator[None]:
         for site, master, followers in (("east", old, east_replicas), ("west", node.master, REPLICAS - 1 - east_replicas)):
             role, writes = (await master.redis.info("replication"))["role"], await accepts_writes(master)
             f.prove(
-                role == "master" and writes == (followers >= node.min_replicas),
+                role == "master" and writes == (followers >= node.layout.min_replicas),
                 f"{master.name} in the {site} is a {role} with {followers} of the replicas, "
                 f"and {'accepts' if writes else 'refuses'} writes",
             )
@@ -62,7 +58,7 @@ async def split(c: Any, east_replicas: int) -> None:
         # By then the workers in the west have found their master, and it has finished settling if it can.
         await asyncio.sleep(SENTINEL_POLL_S + c.settings.grace_s + c.settings.max_ttl_s)
         await c.sleep(3 * c.settings.fault_s)
-        if max(east_replicas, REPLICAS - 1 - east_replicas) >= node.min_replicas:
+        if max(east_replicas, REPLICAS - 1 - east_replicas) >= node.layout.min_replicas:
             await expect_grants(c, "on the site that has enough replicas")
     await c.ready()
     await expect_grants(c, "after the sites were reconnected")
