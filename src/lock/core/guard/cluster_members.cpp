@@ -19,6 +19,10 @@ bool is_same_cluster(const Roster& one, const Roster& other) {
   return knows_most_masters(one, other) || knows_most_masters(other, one);
 }
 
+bool is_from_master(const Roster& roster) {
+  return std::ranges::find(roster.masters, roster.self, &Roster::Master::id) != roster.masters.end();
+}
+
 }  // namespace
 
 ClusterMembers::ClusterMembers(const std::vector<Address>& seeds) {
@@ -33,6 +37,8 @@ void ClusterMembers::answered(const Address& address, Roster roster) {
   // A server that restarts with a new IP address keeps reporting the old one for itself.
   for (Roster::Master& master : roster.masters)
     if (master.id == roster.self) master = {master.id, address, master.is_down};
+  contact->has_resigned =
+      roster.self == contact->roster.self && is_from_master(contact->roster) && !is_from_master(roster);
   contact->roster = std::move(roster);
   contact->status = Status::unformed;
   classify(*contact);
@@ -97,8 +103,11 @@ void ClusterMembers::choose_contacts(bool is_overdue) {
       if (!master.is_down && !master.address.host.empty()) add_addresses(master, is_overdue, wanted);
   };
   add_masters(latest_->roster);  // outlasts a time in which no member answers
-  for (const Contact& contact : contacts_)
-    if (contact.status == Status::member) add_masters(contact.roster);
+  for (Contact& contact : contacts_) {
+    if (contact.status != Status::member) continue;
+    add_masters(contact.roster);
+    if (std::exchange(contact.has_resigned, false)) wanted.push_back(contact.address);
+  }
   std::erase_if(contacts_, [&wanted](const Contact& contact) {
     return !contact.is_seed && std::ranges::find(wanted, contact.address) == wanted.end();
   });

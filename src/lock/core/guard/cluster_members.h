@@ -70,6 +70,9 @@ class ClusterMembers {
     bool is_seed = false;
     Status status = Status::pending;
     Roster roster{};
+    // Its latest answer is its first without slots. That confirms their transfer (C6), so it must still
+    // count.
+    bool has_resigned = false;
   };
 
   void classify(Contact& contact);

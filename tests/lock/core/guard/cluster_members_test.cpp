@@ -277,5 +277,18 @@ TEST(ClusterMembers, OnlyAFailedMasterWithAnAddressThatNobodyReachesIsSkipped) {
   EXPECT_TRUE(survey.members.skipped().empty());
 }
 
+TEST(ClusterMembers, AFormerMasterIsDismissedOnlyAfterItsConfirmationHasCounted) {  // C6
+  Surveyed cluster("a");
+  cluster.answer('a', Surveyed::roster("abc", "d"));
+  cluster.answer('c', Surveyed::roster("cab", "d"));
+  Roster failed_over = Surveyed::roster("abd", "c");
+  cluster.answer('a', failed_over);
+  failed_over.self = Surveyed::id('c');
+  cluster.answer('c', failed_over);
+  EXPECT_EQ(cluster.counted(), "ac");
+  cluster.members.update();
+  EXPECT_EQ(cluster.asked(), "abd");
+}
+
 }  // namespace
 }  // namespace redlock::core
