@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "tests/lock/client/node_host.h"
-#include "tests/model/sim/clients/agent_workload.h"
+#include "tests/model/sim/agents/agent_workload.h"
 #include "tests/model/sim/nodes/redis_model.h"
 
 namespace redlock::agents {

@@ -6,7 +6,7 @@
 #include <memory>
 #include <optional>
 
-#include "tests/model/sim/clients/agent_workload.h"
+#include "tests/model/sim/agents/agent_workload.h"
 #include "tests/model/sim/clients/contention.h"
 #include "tests/model/sim/clients/multi_workload.h"
 #include "tests/model/sim/clients/observer.h"

@@ -17,8 +17,8 @@
 
 #include "lock/client/client.h"
 #include "lock/client/interface/host.h"
-#include "tests/model/sim/checkers/cohort_checker.h"
-#include "tests/model/sim/checkers/liveness_checker.h"
+#include "tests/model/sim/clients/cohort_checker.h"
+#include "tests/model/sim/clients/liveness_checker.h"
 #include "tests/model/sim/world/clock.h"
 #include "tests/model/sim/world/world.h"
 #include "tests/support/verify/calls.h"

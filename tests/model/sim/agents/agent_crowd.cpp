@@ -1,4 +1,4 @@
-#include "tests/model/sim/clients/agent_crowd.h"
+#include "tests/model/sim/agents/agent_crowd.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,5 +1,5 @@
 // The limits are stated here again, so that a mistake in the core cannot hide itself.
-#include "tests/model/sim/checkers/cohort_checker.h"
+#include "tests/model/sim/clients/cohort_checker.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "tests/model/sim/clients/library_workload.h"
+#include "tests/model/sim/agents/library_workload.h"
 
 #include <algorithm>
 #include <utility>

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "agent/keeper/keeper.h"
-#include "tests/model/sim/clients/library_history.h"
+#include "tests/model/sim/agents/library_history.h"
 #include "tests/model/sim/clients/process.h"
 
 namespace redlock::sim {

@@ -13,9 +13,9 @@
 
 #include "agent/keeper/commands/operations.h"
 #include "agent/keeper/keeper.h"
-#include "tests/model/sim/clients/agent_crowd.h"
-#include "tests/model/sim/clients/agent_history.h"
-#include "tests/model/sim/clients/library_workload.h"
+#include "tests/model/sim/agents/agent_crowd.h"
+#include "tests/model/sim/agents/agent_history.h"
+#include "tests/model/sim/agents/library_workload.h"
 #include "tests/model/sim/clients/process.h"
 #include "tests/model/sim/nodes/ground_truth.h"
 

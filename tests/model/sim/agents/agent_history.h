@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/model/sim/clients/library_history.h"
+#include "tests/model/sim/agents/library_history.h"
 #include "tests/model/sim/nodes/ground_truth.h"
 #include "tests/model/sim/world/exemptions.h"
 #include "tests/model/sim/world/world.h"

@@ -1,4 +1,4 @@
-#include "tests/model/sim/clients/agent_history.h"
+#include "tests/model/sim/agents/agent_history.h"
 
 #include <algorithm>
 #include <optional>

@@ -1,4 +1,4 @@
-#include "tests/model/sim/clients/agent_workload.h"
+#include "tests/model/sim/agents/agent_workload.h"
 
 #include <algorithm>
 #include <utility>

@@ -10,7 +10,7 @@
 
 #include "agent/keeper/commands/operations.h"
 #include "agent/keeper/keeper.h"
-#include "tests/model/sim/clients/library_history.h"
+#include "tests/model/sim/agents/library_history.h"
 #include "tests/model/sim/clients/process.h"
 #include "tests/support/verify/one_redis.h"
 

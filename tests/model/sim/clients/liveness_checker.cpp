@@ -1,4 +1,4 @@
-#include "tests/model/sim/checkers/liveness_checker.h"
+#include "tests/model/sim/clients/liveness_checker.h"
 
 #include <algorithm>
 #include <utility>

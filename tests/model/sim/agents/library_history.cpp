@@ -1,4 +1,4 @@
-#include "tests/model/sim/clients/library_history.h"
+#include "tests/model/sim/agents/library_history.h"
 
 #include <algorithm>
 
