@@ -68,6 +68,6 @@ struct Reply {
 };
 
 // The request of an attempt was waiting for the first connection to a node that turns out to settle.
-inline constexpr Reply kSendAgain{.nothing_sent = true};
+inline constexpr Reply kSendAgain{.cause = Cause::settling, .nothing_sent = true};
 
 }  // namespace redlock::core
