@@ -38,7 +38,8 @@ bool Succession::is_unrivalled(const Reading& reading, bool is_sole, const Limit
     // A server that writes without replicas has no min-replicas-to-write, which is what the grace waits for.
     // Only the reading behind a vote shows that, so the next one is judged again.
     if (!grace_is_over && needs_grace(reading, limits, now))
-      return !last_.needs_grace && has_restarted_alone(reading);
+      return !last_.needs_grace && has_restarted_alone(reading) &&
+             tenure.identity.server != last_.identity.server;
   }
   // The owner of a slot may not have to settle at all, so keep what has_kept_slot() needs.
   if (reading.settling || !has_kept_slot(reading, limits, now)) last_ = tenure;

@@ -46,6 +46,7 @@ TEST_F(SuccessionTest, APromotionWithoutARestartNeedsTheGrace) {
   succession.voted(settling(kOld));
   Reading promoted = settling(kOld, true);
   promoted.history = kNew;
+  promoted.from_snapshot = true;  // its master was unreachable
   EXPECT_FALSE(renews(promoted, 0s));
 }
 
