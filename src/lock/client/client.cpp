@@ -270,8 +270,7 @@ void Client::on_node_down(core::Node node) {
 
 void Client::on_verified(core::Node node, const core::Verification* found) {
   guard_.on_verified(node, found);
-  if (found != nullptr)
-    context_.settling.record(node, guard_.verdict(node, found->reading), found->reading.sent);
+  if (found != nullptr) context_.settling.record(node, guard_.verdict(node, found->reading), found->reading);
   if (nodes_) {
     const bool votes = found != nullptr && guard_.votes(node, found->reading);
     nodes_->on_verified(
@@ -333,7 +332,7 @@ void Client::on_repaired(core::Node node, core::RepairResult result) {
 // requests sends none.
 void Client::on_check(core::Node node, const core::Reading& reading) {
   guard_.on_check(node, reading);
-  context_.settling.record(node, guard_.latest_verdict(node), reading.sent);
+  context_.settling.record(node, guard_.latest_verdict(node), reading);
   if (reading.failed == Cause::none)
     sessions_.on_node_time(node, reading.sent, reading.received, reading.node_time);
   if (!guard_.has_commands()) return;

@@ -45,6 +45,7 @@ void LockLog::check_outage(const SessionSlot& slot, core::Instant now) {
   const ErrorCode why = session.last_error();
   if (session.phase() != Phase::backing_off && !session.lacks_majority()) return;
   if (why != ErrorCode::no_quorum && why != ErrorCode::settling) return;
+  if (session.setup().once) return;  // its own error follows soon
   if (!outage_ || core::passed(outage_->seen + kOutageOver, now)) outage_ = {now, now + kMinOutage};
   outage_->seen = now;
   if (!core::passed(outage_->log_at, now)) return;

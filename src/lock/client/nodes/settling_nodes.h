@@ -16,10 +16,11 @@ namespace redlock::client {
 
 class SettlingNodes {
  public:
-  // `asked` is when the check was sent.
-  void record(core::Node node, const core::NodeVerdict& verdict, core::Instant asked) {
-    nodes_.set(node, verdict.cause == Cause::settling);
-    if (nodes_.has(node)) until_[static_cast<std::size_t>(core::index(node))] = asked + verdict.time_left;
+  // A node that has yet to begin settling may be refusing writes. Only a real attempt shows its error.
+  void record(core::Node node, const core::NodeVerdict& verdict, const core::Reading& check) {
+    nodes_.set(node, verdict.cause == Cause::settling && check.settling);
+    if (nodes_.has(node))
+      until_[static_cast<std::size_t>(core::index(node))] = check.sent + verdict.time_left;
   }
 
   // If this is true, at() is empty at any time, so the caller need not read the clock.
