@@ -102,7 +102,8 @@ class InPostgreSQL(WithServer):
 
     def test_slow_login_gets_the_whole_connect_timeout(self) -> None:
         slow = self.server.url() + "?options=-cpost_auth_delay%3D2"
-        self.expect(69, "connect timeout", slow)
+        self.expect(69, "connect timeout", slow, "status")
+        self.expect(0, "", slow)  # a lock call waits for a later attempt, which may take longer
         for kind in ("table", "session"):
             self.expect(0, "", f"{slow}&connect_timeout=15&lock={kind}")
 

@@ -29,10 +29,15 @@ class TakeWhileSettling : public client::test::ClientGuardTest {
       keeper.locks.make({Change::Kind::take, "n", "a", 10s}, [](const auto&) {});
     });
     host.finish_iteration();
-    EXPECT_EQ(host.sent.size(), 3U);
+    NodeSet asked;
     NodeSet setting;
-    for (const auto& one : host.sent)
-      setting.set(one.node, core::value_request(one.request).value().sets_key);
+    for (const auto& one : host.sent) {
+      const auto request = core::value_request(one.request);
+      if (!request || request->is_listing()) continue;
+      asked.add(one.node);
+      if (request->sets_key) setting.add(one.node);
+    }
+    EXPECT_EQ(asked, NodeSet::first(3));
     return setting;
   }
 

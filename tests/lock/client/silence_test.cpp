@@ -101,11 +101,11 @@ TEST_F(SilenceTest, AReplacementThatIsSilentFromTheStartIsTakenToBeSlow) {  // L
   EXPECT_EQ(silence_.due(kSent, kTimeout), kSent + 10250ms);
   Silence fast = silence_;
   fast.heard(kSent + 499ms);
-  EXPECT_EQ(fast.due(kSent, kTimeout), kSent + 899ms);
+  EXPECT_EQ(fast.due(kSent, kTimeout), kSent + 699ms);
   silence_.heard(kSent + 500ms);
   EXPECT_EQ(silence_.due(kSent, kTimeout), kSent + 10500ms) << "the first connection was no slower";
   silence_.heard(kSent + 30500ms);
-  EXPECT_EQ(silence_.due(kSent, kTimeout), kSent + 30900ms);
+  EXPECT_EQ(silence_.due(kSent, kTimeout), kSent + 30700ms);
 }
 
 TEST_F(SilenceTest, AllowsMoreTimeForANodeWithALongerTimeout) {

@@ -159,7 +159,13 @@ class TableSimulation {
     // The first holder can come back while the others are still joining the queue, all at once.
     const auto& arrivals = workload_.arrivals;
     const auto formed = std::ranges::find_if(arrivals, [&](Micros arrival) { return arrival > trip * 15; });
-    if (!std::is_sorted(formed, arrivals.end())) database_.fail("L5", "a waiter was overtaken");
+    Micros latest{0};
+    for (auto arrival = formed; arrival != arrivals.end(); ++arrival) {
+      if (*arrival < latest)
+        database_.fail("L5", "the call of " + verify::seconds(*arrival) + " was overtaken by that of " +
+                                 verify::seconds(latest));
+      latest = std::max(latest, *arrival);
+    }
     finish();
   }
 

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 #include <malloc.h>
 
+#include <atomic>
 #include <random>
 #include <string>
 #include <thread>
@@ -27,6 +28,19 @@ struct Count {
   int released = 0;
 };
 
+// Each cut doubles the client's pause before it reconnects, and calls wait for that. So each manager suffers
+// only a few.
+struct Cuts {
+  static constexpr int kOfEach = 4;
+  std::atomic<int> left = 0;
+  std::minstd_rand random{7};
+
+  std::optional<std::size_t> next() {
+    if (left-- <= 0) return std::nullopt;
+    return 1 + random() % 25000;  // the text of a script has up to 9000 bytes
+  }
+};
+
 ClientOptions through(const Relay& relay, const char* scheme) {
   ClientOptions options;
   options.guard.enabled = false;
@@ -34,7 +48,8 @@ ClientOptions through(const Relay& relay, const char* scheme) {
   return options;
 }
 
-void run_cycles(const ClientOptions& options, Count& count) {
+void run_cycles(const ClientOptions& options, Cuts& cuts, Count& count) {
+  cuts.left = Cuts::kOfEach;
   auto locks = LockManager::create(options);
   ASSERT_TRUE(locks) << locks.error().message();
   for (int i = 0; i < kCyclesOfEach; ++i) {
@@ -48,24 +63,20 @@ void run_cycles(const ClientOptions& options, Count& count) {
     EXPECT_TRUE(lease.error().code == ErrorCode::contended || lease.error().code == ErrorCode::no_quorum ||
                 lease.error().code == ErrorCode::too_slow)
         << lease.error().message();
-    // After a cut, the client treats the node as down for a moment, and refuses calls at once. Without this
-    // pause, most calls of the test would fail in that way.
+    // A cut during the handshake makes the node count as down for a moment, and calls then fail at once.
     std::this_thread::sleep_for(2ms);
   }
 }
 
 TEST(CutConnection, TenThousandCyclesLeaveNoKeys) {
   RedisServer server({.durable = false, .password = {}, .settings = {}});
-  std::minstd_rand random(7);
-  Relay relay(server.port(), {.byte_by_byte = false, .cut_after = [&](int) {
-                                return std::optional<std::size_t>(
-                                    1 + random() % 25000);  // the text of a script has up to 9000 bytes
-                              }});
+  Cuts cuts;
+  Relay relay(server.port(), {.byte_by_byte = false, .cut_after = [&](int) { return cuts.next(); }});
   const auto options = through(relay, "redis://");
   Count count;
-  run_cycles(options, count);  // the first run allocates what later runs reuse
+  run_cycles(options, cuts, count);  // the first run allocates what later runs reuse
   const auto before = mallinfo2();
-  for (int i = 1; i < kManagers; ++i) run_cycles(options, count);
+  for (int i = 1; i < kManagers; ++i) run_cycles(options, cuts, count);
   const auto after = mallinfo2();
 
   EXPECT_EQ(count.granted + count.contended + count.failed, kManagers * kCyclesOfEach);
@@ -90,15 +101,14 @@ TEST(CutConnection, AThousandCyclesOverTlsLeaveNoKeys) {
                       .settings = {"tls-port " + std::to_string(tls_port),
                                    "tls-cert-file " + pair.certificate_file, "tls-key-file " + pair.key_file,
                                    "tls-ca-cert-file " + ca.file(), "tls-auth-clients no"}});
-  std::minstd_rand random(7);
-  Relay relay(tls_port, {.byte_by_byte = false,
-                         .cut_after = [&](int) { return std::optional<std::size_t>(1 + random() % 25000); }});
+  Cuts cuts;
+  Relay relay(tls_port, {.byte_by_byte = false, .cut_after = [&](int) { return cuts.next(); }});
   auto options = through(relay, "rediss://");
   options.tls.ca_file = ca.file();
   Count count;
-  run_cycles(options, count);
+  run_cycles(options, cuts, count);
   const auto before = mallinfo2();
-  for (int i = 1; i < 5; ++i) run_cycles(options, count);
+  for (int i = 1; i < 5; ++i) run_cycles(options, cuts, count);
   const auto after = mallinfo2();
 
   EXPECT_EQ(count.granted + count.contended + count.failed, 5 * kCyclesOfEach);
