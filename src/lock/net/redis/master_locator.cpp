@@ -38,7 +38,7 @@ void MasterLocator::locate(Done done) {
   if (!has_sentinels()) return done(std::nullopt);
   address_.host.clear();
   asked_at_ = os::transport_clock();
-  query_.ask(asked_at_ + shared_.connect_timeout, [this, done = std::move(done)](SentinelAnswer found) {
+  query([this, done = std::move(done)](SentinelAnswer found) {
     if (!found.master) {
       const bool definite = found.cause == Cause::authentication || found.cause == Cause::permission;
       const auto kind = definite ? ReplyKind::failed : ReplyKind::unknown;
@@ -48,6 +48,17 @@ void MasterLocator::locate(Done done) {
     address_.host = std::move(found.master->host);
     address_.port = found.master->port;
     done(std::nullopt);
+  });
+}
+
+// After timeouts, the limit cycles through up to eight times the connect timeout, as in reconnect.h. It stays
+// there while the Sentinels are slow.
+void MasterLocator::query(SentinelQuery::Done done) {
+  const Micros limit = Micros{shared_.connect_timeout} * (1 << timeouts_);
+  query_.ask(asked_at_ + limit, [this, done = std::move(done)](SentinelAnswer found) {
+    if (found.cause == Cause::connecting && !found.master) timeouts_ = (timeouts_ + 1) % 4;
+    if (found.master && os::transport_clock() - asked_at_ < shared_.connect_timeout) timeouts_ = 0;
+    done(std::move(found));
   });
 }
 
@@ -115,7 +126,7 @@ void MasterLocator::expire(Micros now) {
 void MasterLocator::ask_again(Micros now) {
   asked_at_ = now;
   ask_at_ = now + shared_.ask_again;
-  query_.ask(now + shared_.connect_timeout, [this](const SentinelAnswer& found) {
+  query([this](const SentinelAnswer& found) {
     log_.warn_once(found.master ? "" : kNobodyKnows + found.error + "; keeping the current connection");
     if (!found.master || *found.master == NodeUrl::Endpoint{address_.host, address_.port})
       return events_.moved();

@@ -71,6 +71,7 @@ class MasterLocator {
   void cancel();
 
  private:
+  void query(SentinelQuery::Done done);
   void ask_again(core::Micros now);
   void ask_soon();
   void locate_owner(Done done);
@@ -86,6 +87,7 @@ class MasterLocator {
   NodeLog& log_;
   Events events_;
   SentinelQuery query_;
+  int timeouts_ = 0;  // of recent queries
   bool connected_ = false;
   bool is_replica_ = false;
   core::Micros asked_at_{0};  // when the Sentinels, or a cluster's masters, were last asked

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <atomic>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -89,6 +90,18 @@ TEST(Sentinel, HasItsOwnUserAndPassword) {
   EXPECT_EQ(sentinel.commands()[0], (Arguments{"AUTH", "hunter2"}));
   EXPECT_EQ(sentinel.commands()[2], (Arguments{"AUTH", "ann", "hunter2"}));
   EXPECT_EQ(master.count("AUTH"), 0);
+}
+
+TEST(Sentinel, GetsMoreTimeAfterATimeout) {  // L10
+  FakeServer master(redis("master"));
+  FakeServer sentinel([answer = address(master.port())](int, const Arguments&) -> Act {
+    std::this_thread::sleep_for(core::Millis{450});
+    return {.bytes = answer};
+  });
+  Transport transport(through({sentinel.port()}), {.connect_timeout = core::Millis{300}});
+  transport.connection->start();
+  ASSERT_TRUE(transport.run_until_up());
+  EXPECT_GT(sentinel.accepted(), 1);
 }
 
 TEST(Sentinel, MayAnswerWithAHostName) {
