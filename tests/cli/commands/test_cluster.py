@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+import time
 
 import support
 from cluster_support import LOGIN, ClusterTest
@@ -129,6 +130,48 @@ class AbortedMigration(ClusterTest):
         self.assertIsNone(self.redis.owner(tag).call("GET", f"{{{tag}}}lock:{self.name}"))
         result = self.expect(self.redlock("run", "--try", self.name, "--", "true", env=env), 69)
         self.assertIn("settl", result.stderr)
+
+
+class LongMigration(ClusterTest):
+    """Rule C8. A short max_ttl keeps the waits short."""
+
+    def begin(self, tag: str) -> tuple[dict[str, str], subprocess.Popen[str]]:
+        env = self.new_deployment(tag, REDLOCK_MAX_TTL="6s")
+        holder = self.start("run", "--ttl", "4s", self.name, "--", "sh", "-c", "echo; sleep 300", env=env)
+        holder.stdout.readline()
+        for number in range(100):
+            self.redis.owner(tag).call("SET", f"{{{tag}}}filler:{number}", "x")
+        return env, holder
+
+    def migrate(self, tag: str, seconds: int) -> None:
+        migration = self.redis.migration(tag, self.redis.owner(self.tags[2]))
+        migration.move([f"{{{tag}}}lock:{self.name}"])
+        for number in range(seconds * 10):
+            migration.move([f"{{{tag}}}filler:{number}"])
+            time.sleep(0.1)
+        migration.finish()
+
+    def test_holder_outlasts_max_ttl_without_its_key(self) -> None:
+        tag = self.tags[0]
+        _, holder = self.begin(tag)
+        self.migrate(tag, 8)
+        key = f"{{{tag}}}lock:{self.name}"
+        support.eventually(lambda: holder.poll() is not None or self.redis.owner(tag).call("GET", key), "the key is restored")
+        self.assertIsNone(holder.poll())
+
+    def test_break_starts_over_if_the_slot_has_migrated(self) -> None:
+        tag = self.tags[1]
+        env, holder = self.begin(tag)
+        key = f"{{{tag}}}lock:{self.name}"
+        token = self.redis.owner(tag).call("GET", key)
+        breaker = self.start("break", "--yes", self.name, env=env)
+        support.eventually(lambda: self.redis.owner(tag).call("GET", key) != token, "break has taken the key over")
+        began = time.monotonic()
+        self.migrate(tag, 1)
+        errors = breaker.communicate(timeout=support.LIMIT)[1]
+        self.assertEqual(breaker.returncode, 0, errors)
+        self.assertGreater(time.monotonic() - began, 6, "the holder may have renewed its vote for max_ttl")
+        self.assertEqual(holder.wait(support.LIMIT), 76)
 
 
 class LostLease(ClusterTest):

@@ -48,6 +48,18 @@ class BehindSentinel(ProgramTest):
         return (f"redis+sentinel://{hosts}/m0{query}, redis+sentinel://{hosts}/m1{query},"
                 f"{self.cluster.nodes[2].url()}")
 
+    def test_run_defaults_to_a_longer_ttl_with_a_single_node(self) -> None:
+        single = Cluster(1)
+        self.addCleanup(single.close)
+        single.init()
+        sentinel = Sentinel(single.directory, {"main": single.nodes[0]})
+        self.addCleanup(sentinel.kill)
+        env = self.env(REDLOCK_NODES=f"redis+sentinel://127.0.0.1:{sentinel.port}/main")
+        env.pop("REDLOCK_TTL", None)
+        show = ("--", "redis-cli", "-p", str(single.nodes[0].port), "PTTL", f"lock:{self.name}")
+        self.assertGreater(int(self.expect(self.redlock("run", self.name, *show, env=env), 0).stdout), 20000)
+        self.assertLessEqual(int(self.expect(self.redlock("run", "--ttl", "10s", self.name, *show, env=env), 0).stdout), 10000)
+
     def test_commands(self):
         env = self.env(REDLOCK_NODES=self.urls(self.open))
         label = f"@127.0.0.1:{self.open.port}"
