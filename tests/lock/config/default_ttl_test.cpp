@@ -1,3 +1,4 @@
+// Which TTL a call gets if it sets none.
 #include "lock/config/default_ttl.h"
 
 #include <gtest/gtest.h>

@@ -156,9 +156,10 @@ class TableSimulation {
     // connection.
     const int max_trips = database_.sends_messages || trip == 20ms ? 3 : 5;
     if (trips > max_trips || idle > trip * 15) database_.fail("L5", "hand-overs are slow");
-    // The first holder can come back while the others are still joining the queue, all at once.
+    // At the start, all clients join the queue at once, and their writes conflict.
     const auto& arrivals = workload_.arrivals;
-    const auto formed = std::ranges::find_if(arrivals, [&](Micros arrival) { return arrival > trip * 15; });
+    const auto formed = arrivals.begin() + static_cast<std::ptrdiff_t>(std::min(
+                                               first + static_cast<std::size_t>(waiters), arrivals.size()));
     Micros latest{0};
     for (auto arrival = formed; arrival != arrivals.end(); ++arrival) {
       if (*arrival < latest)
