@@ -13,13 +13,13 @@ std::vector<Space> without_queue() {
       // A connection breaks.
       {"break", false, "--ticks 3 --breaks 1", 348019, 17},
       // A vote times out.
-      {"timeout", true, "--ticks 3 --timeouts 1", 285129, 17},
+      {"timeout", true, "--ticks 3 --timeouts 1", 415542, 20},
       // Nothing fails, but a run lasts five ticks instead of three.
       {"calls", false, "--ticks 5", 626537, 21},
       // A lease is extended.
       {"extension", false, "--watchdogs 1 --ticks 4", 700136, 31},
       // The replies to an extension come after the client has stopped waiting for them.
-      {"late-extension", false, "--watchdogs 1 --timeouts 2 --ticks 3", 1482685, 24},
+      {"late-extension", false, "--watchdogs 1 --timeouts 2 --ticks 3", 2940621, 27},
       // A releases the lock and takes it a second time.
       {"again", false, "--calls 2,1 --ticks 3", 731017, 26},
       // A lease passes to another caller of the same client, or is released again with its token.
@@ -75,31 +75,31 @@ std::vector<Space> without_queue() {
 std::vector<Space> with_queue_or_readers() {
   return {
       // A and B use the wait queue, on two nodes.
-      {"line-two", false, "--line --prompt --nodes 2 --ticks 4", 1788589, 28},
+      {"line-two", false, "--line --prompt --nodes 2 --ticks 4", 2007947, 28},
       // A and B use the wait queue, on three nodes.
-      {"line-three", false, "--line --prompt --ticks 2", 101430, 14},
+      {"line-three", false, "--line --prompt --ticks 2", 100258, 14},
       // A and B use the wait queue, on four nodes.
       {"line-four", true, "--line --prompt --nodes 4 --ticks 1", 30144, 16},
       // Hand-over messages are lost or arrive twice.
-      {"line-notices", true, "--line --held --prompt --nodes 2 --ticks 3 --hushes 1 --echoes 1", 88525, 24},
+      {"line-notices", true, "--line --held --prompt --nodes 2 --ticks 3 --hushes 1 --echoes 1", 94175, 24},
       // The holder or the first waiter dies.
-      {"line-death", false, "--line --held --prompt --nodes 2 --ticks 4 --deaths 1", 740930, 25},
+      {"line-death", false, "--line --held --prompt --nodes 2 --ticks 4 --deaths 1", 718797, 25},
       // A node loses its data. The holder's extension sets the key again while another client waits.
       {"line-healing", false,
        "--line --held --guard --prompt --watchdogs 1 --ticks 4 --losses 1 --loss-kinds resync "
        "--repaired-at-once",
-       2414395, 34},
+       2392821, 34},
       // A lease that came from the queue passes to another caller of the same client.
-      {"line-cohort", false, "--line --prompt --nodes 2 --ticks 3 --passes 1", 114584, 27},
+      {"line-cohort", false, "--line --prompt --nodes 2 --ticks 3 --passes 1", 114514, 27},
       // Two readers and a writer.
       {"readers", false, "--calls 1,1,1 --readers 3 --ticks 3", 2113159, 20},
       // Two readers wait in the queue. A writer also tries to take the lock, but does not enter the queue.
-      {"readers-line", true, "--calls 1,1,1 --readers 3 --line --prompt --nodes 2 --ticks 3", 453891, 29},
+      {"readers-line", true, "--calls 1,1,1 --readers 3 --line --prompt --nodes 2 --ticks 3", 454127, 29},
       // A node loses its data. The extension sets a reader's share again.
       {"readers-healing", false,
        "--readers 1 --guard --prompt --watchdogs 1 --ticks 5 --losses 1 --loss-kinds resync", 1324552, 26},
       // A client stops waiting, and the request that removes its queue entry arrives late.
-      {"line-leave", true, "--line --prompt --nodes 2 --ticks 3 --cancels 1", 195826, 27},
+      {"line-leave", true, "--line --prompt --nodes 2 --ticks 3 --cancels 1", 195714, 27},
   };
 }
 

@@ -160,19 +160,24 @@ void Cluster::migrate(int slot) {
   if (owner.state() != Server::State::up) return;
   state(slot).is_migrating = true;
   const auto all = std::make_shared<const RedisModel::Data>(owner.redis().data);
-  owner.begin_migration(dice_.coin());
-  const bool is_long = dice_.chance(400000);
-  const Micros takes =
-      until_calm(is_long ? dice_.between(0us, 3 * Micros{world_.swarm.max_ttl})
-                         : dice_.skewed(dice_.coin() ? Micros{5ms} : world_.swarm.outage_max));
-  // A long migration may stall, or be aborted before its first key has moved.
-  const bool moves_keys = !is_long || dice_.chance(700000);
+  if (world_.swarm.long_migrations && dice_.coin()) return migrate_slowly(slot, owner, all);
+  owner.begin_migration(false, false);
+  owner.migrate_keys(dice_.chance(300000));
+  const Micros takes = dice_.skewed(dice_.coin() ? Micros{5ms} : world_.swarm.outage_max);
+  world_.queue.after(until_calm(takes), [this, slot, all] { end_migration(slot, *all); });
+}
+
+// Such a migration may stall, or be aborted before its first key has moved.
+void Cluster::migrate_slowly(int slot, Server& owner, const std::shared_ptr<const RedisModel::Data>& all) {
+  const bool splits_keys = dice_.coin();
+  owner.begin_migration(splits_keys, dice_.chance(300000));
+  const Micros takes = until_calm(dice_.between(0us, 3 * Micros{world_.swarm.max_ttl}));
+  if (dice_.chance(300000)) return world_.queue.after(takes, [this, slot, &owner] { cancel(slot, owner); });
   const Micros stalls_after = dice_.coin() ? takes : dice_.between(0us, takes);
-  if (moves_keys) owner.migrate_keys(dice_.chance(300000));
-  for (Micros after = 100ms; is_long && moves_keys && after < stalls_after; after += 100ms)
+  owner.migrate_keys(dice_.chance(300000));
+  for (Micros after = 100ms; after < stalls_after; after += 100ms)
     world_.queue.after(after, [&owner] { owner.migrate_keys(false); });
-  world_.queue.after(takes,
-                     [=, this, &owner] { moves_keys ? end_migration(slot, *all) : cancel(slot, owner); });
+  world_.queue.after(takes, [this, slot, all] { end_migration(slot, *all); });
 }
 
 void Cluster::cancel(int slot, Server& owner) {

@@ -70,6 +70,7 @@ class Cluster {
   void fail_over(int slot);
   void migrate(int slot);
   void end_migration(int slot, const RedisModel::Data& all);
+  void migrate_slowly(int slot, Server& owner, const std::shared_ptr<const RedisModel::Data>& all);
   void cancel(int slot, Server& owner);
   void give(int slot, int server);
   void learn(int slot, std::size_t witness, Tenure tenure);

@@ -295,15 +295,14 @@ void Server::replace(const Server& master, bool lags) {
   promote();
 }
 
-void Server::begin_migration(bool splits_keys) {
+void Server::begin_migration(bool splits_keys, bool moves_mark) {
   is_migrating_ = true;
   splits_keys_ = splits_keys;
-  has_moved_mark_ = false;
+  has_moved_mark_ = moves_mark;
 }
 
 // A real server keeps the connection for 10 s. Any time is enough that is longer than a verification counts.
 void Server::migrate_keys(bool fails) {
-  has_moved_mark_ = has_moved_mark_ || dice_.chance(50000);
   auto& self = redis_.identity;
   ++self.migrations.calls;
   self.migrations.failures += fails ? 1 : 0;

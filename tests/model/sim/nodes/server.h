@@ -80,7 +80,7 @@ class Server {
   // Takes the place of its master. If it `lags`, it lacks the keys of all locks.
   void replace(const Server& master, bool lags);
   // With `splits_keys`, some key of each script has moved, so that all requests are redirected.
-  void begin_migration(bool splits_keys);
+  void begin_migration(bool splits_keys, bool moves_mark);
   // Moves some keys away. If that `fails`, the connection to the target breaks afterwards.
   void migrate_keys(bool fails);
   void end_migration() { is_migrating_ = false; }

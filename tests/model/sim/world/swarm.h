@@ -131,7 +131,8 @@ struct Swarm {
   // ---- nodes that are slots of a cluster: see cluster.h
   int masters = 0;  // of the cluster; 0: there is none
   core::Millis named_for = core::kNamedFor;
-  core::Micros move_every{0};  // slots fail over or migrate
+  core::Micros move_every{0};    // slots fail over or migrate
+  bool long_migrations = false;  // half of them may outlast a TTL
   void use_cluster(std::uint64_t seed);
 
   // ---- holders while nodes settle

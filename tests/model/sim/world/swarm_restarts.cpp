@@ -106,6 +106,7 @@ void Swarm::use_restarts(std::uint64_t seed) {
   processes = std::clamp(processes, 2, 3);
   actors = std::min(actors, 2);
   calls_per_actor = 20;
+  long_migrations = masters > 0;
   if (masters > 0) max_ttl = dice.coin() ? 1s : 3s;
   ttl_high = max_ttl = std::clamp<core::Millis>(max_ttl, 1s, 3s);
   ttl_low = dice.coin() ? ttl_high : ttl_high / 4;
