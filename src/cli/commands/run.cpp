@@ -88,6 +88,8 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
     const char* const why = child.error() == EAGAIN ? os::kThreadLimit : std::strerror(child.error());
     return output.fail(internal(fmt::format("cannot start a process: {}", why)));
   }
+  // On slow nodes, the first extension of a short grant would come after the command has been terminated.
+  if (lease.valid_for() < arguments.lock.options.ttl / 2) static_cast<void>(lease.extend());
   // Check for signals once more. After this point, the CLI passes signals on to the command.
   const auto signal = end_requested(signals);
   const bool late = arguments.plan.due(lease.valid_for()) != EndPlan::Due::nothing;

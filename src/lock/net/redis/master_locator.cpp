@@ -183,7 +183,11 @@ void MasterLocator::follow_owner(core::Micros now) {
     address_.port = address->port;
     std::exchange(locating_, nullptr)(std::nullopt);
   } else if (now >= ask_at_ || (survey.is_complete() && survey.due() > now + std::chrono::seconds(1))) {
-    std::exchange(locating_, nullptr)(survey.failure(slot_->number));
+    Failure failure = survey.failure(slot_->number);
+    // Members that have yet to answer may still name the owner, so calls must go on waiting (L10).
+    if (failure.reply.cause == Cause::no_owner && !survey.is_complete())
+      failure.reply.cause = Cause::connecting;
+    std::exchange(locating_, nullptr)(std::move(failure));
   }
 }
 

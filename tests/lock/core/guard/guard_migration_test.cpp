@@ -31,7 +31,7 @@ class GuardMigration : public GuardTest {
   // For how many whole seconds a vote may be renewed.
   [[nodiscard]] int renewable() const {
     int seconds = 0;
-    while (guard.renews_without_key(kA, now + (seconds + 1) * 1s - 1ms, now)) ++seconds;
+    while (seconds < 100 && guard.renews_without_key(kA, now + (seconds + 1) * 1s - 1ms, now)) ++seconds;
     return seconds;
   }
 
