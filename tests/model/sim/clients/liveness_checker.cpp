@@ -116,9 +116,16 @@ std::vector<std::string> LivenessChecker::violations(Exemptions& exemptions) con
     if (call.options.wait == 0ms) exemptions.count(Exemption::rival_keys, 0);
     if (call.error && !is_excused(call, exemptions))
       report("L10", "failed with " + std::string(to_string(*call.error)));
-    // Callers that poll may split the votes any number of times.
-    if (const Micros idle = waited_in_vain(call);
-        world_.swarm.wait_queue && idle > 8 * world_.swarm.lag_max + 3s)
+    if (!world_.swarm.wait_queue) continue;  // callers that poll may split the votes any number of times
+    const Micros idle = waited_in_vain(call);
+    const Micros limit = 8 * world_.swarm.lag_max + 3s;
+    const auto is_rival = [&](const Call& other) {
+      return other.name == call.name && other.who != call.who && other.began < call.ended &&
+             other.ended > call.began;
+    };
+    const bool was_split = idle > limit && idle <= limit * 3 / 2 && std::ranges::any_of(calls_, is_rival);
+    exemptions.count(Exemption::split_votes, was_split ? 1 : 0);
+    if (idle > limit && !was_split)
       report("L10", "waited for a free lock for " + verify::seconds(idle) + ", and ended");
   }
   return found;

@@ -154,11 +154,11 @@ void Process::on_check(int node, const Outstanding& o, const Answer& found) {
       observer_.voted(link.voter, vote.token, vote.tag, vote.reply.share, vote.kept,
                       reading.failed == Cause::none &&
                           (found.may_vote || renews(link.voter) || (is_successor && renews(node))));
-    // The only slot may renew a vote without a key, but not beyond the settling that a MIGRATE causes (C8).
+    // The only slot may renew a vote without a key, but not beyond the settling that lost keys cause (C8).
     const bool is_redirected = vote.reply.cause == Cause::no_owner || reading.failed == Cause::no_owner;
     const bool must_settle =
-        world_.migrated_at &&
-        world_.queue.now() < *world_.migrated_at + world_.swarm.max_ttl + world_.swarm.grace;
+        world_.dropped_keys_at &&
+        world_.queue.now() < *world_.dropped_keys_at + world_.swarm.max_ttl + world_.swarm.grace;
     if (!is_agent_ && is_redirected && must_settle && links_.size() == 1 &&
         vote.reply.kind != ReplyKind::held)
       observer_.renewed_without_key(vote.token, vote.tag, reading.received);

@@ -303,7 +303,7 @@ void Server::begin_migration(bool splits_keys, bool moves_mark) {
 
 // A real server keeps the connection for 10 s. Any time is enough that is longer than a verification counts.
 void Server::migrate_keys(bool fails) {
-  world_.migrated_at = world_.queue.now();
+  world_.dropped_keys_at = world_.queue.now();
   auto& self = redis_.identity;
   ++self.migrations.calls;
   self.migrations.failures += fails ? 1 : 0;

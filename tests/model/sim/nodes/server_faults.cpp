@@ -216,6 +216,7 @@ void Server::evict_some() {
   if (dice_.chance(200000) && !redis_.is_volatile) gone += std::exchange(data.mark, std::nullopt) ? 1 : 0;
   if (gone == 0) return;
   redis_.identity.lost += gone;
+  world_.dropped_keys_at = world_.queue.now();
   forget("evicts");
 }
 

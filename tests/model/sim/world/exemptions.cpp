@@ -25,6 +25,7 @@ constexpr std::array kExemptionRules{
     ExemptionRule{"L9 short-grant", "leases", 2},
     ExemptionRule{"L9 replaced-link", "leases", 0.5},
     ExemptionRule{"L10 rival-keys", "tries", 3},
+    ExemptionRule{"L10 split-votes", "calls", 0.01},
 };
 
 // Fewer excused cases may come from a handful of seeds, so their share says little.

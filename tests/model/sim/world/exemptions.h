@@ -22,7 +22,8 @@ enum class Exemption : std::uint8_t {
   expiry_in_script,
   short_grant,
   replaced_connection,
-  rival_keys
+  rival_keys,
+  split_votes
 };
 
 class Exemptions {

@@ -50,7 +50,7 @@ struct World {
   std::uint64_t connections = 0;
   std::uint64_t server_ids = 0;
   int lost_leases = 0;
-  std::optional<core::Micros> migrated_at{};  // when a server last ran MIGRATE
+  std::optional<core::Micros> dropped_keys_at{};  // when a server last migrated or evicted keys
   core::Micros lag{0};  // slows down the whole network, in each direction; jitter takes up to a third off
   // Tokens that may still have a key or a queue entry on a node, although their clients have removed it. That
   // is no fault: the key or entry expires by itself. So the check for leftovers (verify/rest.h) ignores these
