@@ -1,6 +1,9 @@
 """Slots of a real Redis Cluster as nodes. What has to wait until a slot has settled is in agent/soak_cluster.py."""
 
+import contextlib
 import json
+import os
+import signal
 import subprocess
 import time
 
@@ -130,6 +133,19 @@ class AbortedMigration(ClusterTest):
         self.assertIsNone(self.redis.owner(tag).call("GET", f"{{{tag}}}lock:{self.name}"))
         result = self.expect(self.redlock("run", "--try", self.name, "--", "true", env=env), 69)
         self.assertIn("settl", result.stderr)
+
+
+class StalledMembers(ClusterTest):
+    def test_a_try_waits_for_them(self) -> None:  # L10
+        env = self.new_deployment(self.tags[0])
+        with contextlib.ExitStack() as stall:
+            for server in self.redis.servers:
+                os.kill(server.process.pid, signal.SIGSTOP)
+                stall.callback(os.kill, server.process.pid, signal.SIGCONT)
+            call = self.start("acquire", "--try", "--ttl", "30s", self.name, env=env)
+            time.sleep(3)
+        errors = call.communicate(timeout=support.LIMIT)[1]
+        self.assertEqual(call.returncode, 0, errors)
 
 
 class LongMigration(ClusterTest):

@@ -201,6 +201,11 @@ bool ClusterSurvey::is_complete() const {
          std::ranges::none_of(witnesses_, [](const auto& witness) { return witness->is_asked; });
 }
 
+bool ClusterSurvey::has_late_witness() const {
+  return std::ranges::any_of(
+      witnesses_, [](const auto& witness) { return witness->is_asked || witness->connection->is_late(); });
+}
+
 std::string ClusterSurvey::delay() const {
   for (const auto& witness : witnesses_)
     if (auto why = witness->connection->delay(); witness->is_asked && !why.empty()) return why;

@@ -44,6 +44,8 @@ class ClusterSurvey {
   [[nodiscard]] NodeUrl::Endpoint name_of(const NodeUrl::Endpoint& address) const;
   // Whether every witness has answered or failed, since it was asked last.
   [[nodiscard]] bool is_complete() const;
+  // Whether a witness may still answer, or may only be slow.
+  [[nodiscard]] bool has_late_witness() const;
   // See NodeLink::delay(). Counts only witnesses that have not answered or failed yet.
   [[nodiscard]] std::string delay() const;
   // False while the first survey waits for more answers, and while it is unclear which cluster the URL means.

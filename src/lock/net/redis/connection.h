@@ -96,6 +96,8 @@ class Connection {
   // Commands for raw() must already have this tag on their keys.
   [[nodiscard]] const redis::Tag& tag() const { return pipeline_.tag(); }
   [[nodiscard]] bool is_up() const { return state_ == State::up; }
+  // Whether the last attempt to connect has only timed out, so that the server may just be slow.
+  [[nodiscard]] bool is_late() const { return !is_up() && down_reply_.cause == Cause::connecting; }
   [[nodiscard]] bool is_local() const { return is_up() && stream_.is_local(); }
   [[nodiscard]] std::optional<std::chrono::sys_seconds> certificate_expiry() const {
     return is_up() ? stream_.certificate_expiry() : std::nullopt;

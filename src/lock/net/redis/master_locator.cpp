@@ -185,8 +185,9 @@ void MasterLocator::follow_owner(core::Micros now) {
   } else if (now >= ask_at_ || (survey.is_complete() && survey.due() > now + std::chrono::seconds(1))) {
     Failure failure = survey.failure(slot_->number);
     // Members that have yet to answer may still name the owner, so calls must go on waiting (L10).
-    if (failure.reply.cause == Cause::no_owner && !survey.is_complete())
-      failure.reply.cause = Cause::connecting;
+    Cause& cause = failure.reply.cause;
+    if ((cause == Cause::no_owner || cause == Cause::not_connected) && survey.has_late_witness())
+      cause = Cause::connecting;
     std::exchange(locating_, nullptr)(std::move(failure));
   }
 }
