@@ -140,8 +140,9 @@ class StalledMembers(ClusterTest):
         env = self.new_deployment(self.tags[0])
         with contextlib.ExitStack() as stall:
             for server in self.redis.servers:
-                os.kill(server.process.pid, signal.SIGSTOP)
-                stall.callback(os.kill, server.process.pid, signal.SIGCONT)
+                pid = int(server.facts("INFO", "server")["process_id"])
+                os.kill(pid, signal.SIGSTOP)
+                stall.callback(os.kill, pid, signal.SIGCONT)
             call = self.start("acquire", "--try", "--ttl", "30s", self.name, env=env)
             time.sleep(3)
         errors = call.communicate(timeout=support.LIMIT)[1]

@@ -36,7 +36,7 @@ class Exemptions {
   [[nodiscard]] bool exceed_a_bound() const;
 
  private:
-  static constexpr std::size_t kKinds = static_cast<std::size_t>(Exemption::rival_keys) + 1;
+  static constexpr std::size_t kKinds = static_cast<std::size_t>(Exemption::split_votes) + 1;
   [[nodiscard]] double percent(std::size_t kind) const;
   [[nodiscard]] bool exceeds(std::size_t kind) const;
 
