@@ -75,10 +75,10 @@ class REDLOCK_API AsyncLease {
   [[nodiscard]] std::chrono::milliseconds valid_for() const;         // 0 once the lease is over or lost
   [[nodiscard]] const std::vector<NodeReport>& nodes() const;
 
-  // Returns a stop token that fires when the lease is lost, at the latest when its validity ends. It does not
-  // fire if you end the lease yourself, by release(), detach() or the destructor. Callbacks that you register
-  // on the token run on the loop. If the client is destroyed, they run inside its destructor, because that
-  // ends all leases.
+  // Returns a stop token that fires when the lease is lost or expires, before anybody else gets the lock. It
+  // does not fire if you end the lease yourself, by release(), detach() or the destructor. Callbacks that you
+  // register on the token run on the loop. If the client is destroyed, they run inside its destructor,
+  // because that ends all leases.
   [[nodiscard]] std::stop_token lost() const;
 
   // Extends the lease to `ttl` from now, and never shortens it. If `ttl` is empty, the ttl with which the
