@@ -40,8 +40,14 @@ void Connection::start() {
   pause_or_go_on();
 }
 
+bool Connection::is_held_up() const {
+  return !answers_.empty() && !answers_.front().reply &&
+         answers_.front().began == Journal::Clock::time_point{};
+}
+
 bool Connection::is_full() const {
   if (server_.is_short() && pending_ + unread_ >= kSureBytes) return true;
+  if (is_held_up()) return pending_ >= kMaxBytes || unread_ >= kMaxHeldUp;
   return answers_.size() >= kMaxUnanswered || pending_ >= kMaxBytes || unread_ >= kMaxUnread;
 }
 
@@ -178,6 +184,7 @@ void Connection::write() {
   count();
   if (over_ && answers_.empty() && unread_ == 0) return close();
   if (!reading_ && !over_ && !executing_ && !is_full()) execute_all();
+  session_->set_full(!reading_ && !over_ && is_held_up());
 }
 
 // Most answers fit into the socket's buffer. The others wait for the client to read.

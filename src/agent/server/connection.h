@@ -23,6 +23,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   static constexpr std::size_t kMaxUnanswered = 1000;
   static constexpr std::size_t kMaxBytes = 32U << 20U;  // memory of unanswered commands, by cost_of()
   static constexpr std::size_t kMaxUnread = 1U << 20U;  // bytes of answers that the client has not read
+  // Behind a command that waits, kMaxUnanswered does not apply, and this replaces kMaxUnread. The client
+  // cannot read those answers, and its next command may be the release that ends the wait.
+  static constexpr std::size_t kMaxHeldUp = 4 * kMaxUnread;
   // The memory that a connection may still use while the agent is short of memory (Server::is_short()). It is
   // plenty for commands on locks.
   static constexpr std::size_t kSureBytes = 12U << 10U;
@@ -65,6 +68,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void write_later();
   // Sends `output_`. Returns false if the client has gone.
   bool send();
+  // Whether the next answer is that of a command that waits.
+  [[nodiscard]] bool is_held_up() const;
   [[nodiscard]] bool is_full() const;
   void pause_or_go_on();
 

@@ -1,6 +1,7 @@
 #include "agent/server/own_commands.h"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <optional>
 #include <utility>
@@ -11,6 +12,16 @@
 namespace redlock::agent {
 namespace {
 
+// For Caller::times_out: the longest wait, and the latest grant that is sure to arrive in time.
+constexpr Millis kClientTimeout{5000};
+constexpr Millis kMaxTimedWait{4500};
+constexpr Millis kMaxTimedGrant{4800};
+constexpr const char* kTimesOut =
+    "ERR no lock within 4.5 s, and StackExchange.Redis drops replies after 5 s; use REDLOCK.REQUEST, or "
+    "raise its "
+    "timeouts and connect with setlib=false";
+constexpr std::size_t kMaxIdBytes = 256;  // also for the channel
+
 std::optional<Millis> read_time(std::string_view text) {
   constexpr std::int64_t kMaxMillis = 1'000'000'000'000;
   const auto value = read_number<std::int64_t>(text);
@@ -18,22 +29,59 @@ std::optional<Millis> read_time(std::string_view text) {
   return Millis{*value};
 }
 
-struct Wanted {
+// Returns the minimum size of the command, including its name; 0 if there is no such command.
+std::size_t min_size_of(const std::string& command) {
+  if (command == "REDLOCK.INSPECT" || command == "INCR") return 2;
+  if (command == "REDLOCK.REQUEST") return 4;
+  return command == "REDLOCK.ACQUIRE" || command == "REDLOCK.RELEASE" || command == "REDLOCK.FENCE" ||
+                 command == "REDLOCK.CANCEL"
+             ? 3
+             : 0;
+}
+
+bool has_options(const std::string& command) {
+  return command == "REDLOCK.ACQUIRE" || command == "REDLOCK.REQUEST";
+}
+
+keeper::Leases::Released reply_to_release(OnReply answer) {
+  return [answer = std::move(answer)](const expected<bool, std::string>& had) {
+    answer(had ? Reply::integer(*had ? 1 : 0) : Reply::error(had.error()));
+  };
+}
+
+Reply reply_of(const keeper::Requests::Status& status) {
+  constexpr std::array kStates{"waiting", "held", "timeout", "lost", "cancelled"};
+  Reply state = Reply::bulk(kStates.at(static_cast<std::size_t>(status.state)));
+  if (status.state != keeper::Requests::State::held) return Reply::array({std::move(state)});
+  return Reply::array({std::move(state), Reply::bulk(status.token.to_string()),
+                       status.fencing == core::kNoFencing ? Reply::nil() : Reply::integer(status.fencing),
+                       Reply::integer(status.valid_for.count())});
+}
+
+}  // namespace
+
+struct OwnCommands::Wanted {
   AcquireOptions options{};
   Arguments keys{};
   bool shared = false;
   std::optional<int> permits{};
+  std::optional<std::string> channel{};
 };
 
-expected<Wanted, std::string> read_wanted(const Arguments& args) {
+// For REDLOCK.ACQUIRE and REDLOCK.REQUEST.
+expected<OwnCommands::Wanted, std::string> OwnCommands::read_wanted(const Arguments& args) {
   using Wrong = unexpected<std::string>;
-  const auto ttl = read_time(args[2]);
+  const std::string command = upper(args.front());
+  const std::size_t first_option = min_size_of(command);
+  if (!has_options(command) || args.size() < first_option) return Wrong(wrong_number(args).text);
+  const bool is_request = command == "REDLOCK.REQUEST";
+  const auto ttl = read_time(args[first_option - 1]);
   if (!ttl) return Wrong("ERR the TTL must be a number of milliseconds");
   Wanted wanted;
   wanted.keys.push_back(args[1]);
   wanted.options.ttl = *ttl;
   wanted.options.wait = Millis{0};
-  for (std::size_t i = 3; i < args.size(); ++i) {
+  for (std::size_t i = first_option; i < args.size(); ++i) {
     const std::string option = upper(args[i]);
     const bool has_value = i + 1 < args.size();
     if (option == "FENCE") {
@@ -48,24 +96,18 @@ expected<Wanted, std::string> read_wanted(const Arguments& args) {
       wanted.options.wait = read_time(args[++i]);
     } else if (option == "NOTE" && has_value) {
       wanted.options.note = args[++i];
+    } else if (option == "NOTIFY" && has_value && is_request) {
+      wanted.channel = args[++i];
     } else {
-      return Wrong(
-          "ERR syntax error; REDLOCK.ACQUIRE name ttl [WAIT ms] [FENCE] [NOTE text] [SHARED | PERMITS n | "
-          "AND name ...]");
+      return Wrong("ERR syntax error; " + command +
+                   (is_request ? " name id ttl [NOTIFY channel]" : " name ttl") +
+                   " [WAIT ms] [FENCE] [NOTE text] [SHARED | PERMITS n | AND name ...]");
     }
   }
   if (int{wanted.shared} + int{wanted.permits.has_value()} + int{wanted.keys.size() > 1} > 1)
     return Wrong("ERR use only one of these options: SHARED, PERMITS, AND");
   return wanted;
 }
-
-// Returns the minimum size of the command, including its name; 0 if there is no such command.
-std::size_t min_size_of(const std::string& command) {
-  if (command == "REDLOCK.INSPECT" || command == "INCR") return 2;
-  return command == "REDLOCK.ACQUIRE" || command == "REDLOCK.RELEASE" || command == "REDLOCK.FENCE" ? 3 : 0;
-}
-
-}  // namespace
 
 bool OwnCommands::waits(const Arguments& args) {
   if (args.size() < 3 || args.front().size() > 16) return false;
@@ -76,49 +118,115 @@ bool OwnCommands::waits(const Arguments& args) {
 }
 
 Arguments OwnCommands::keys_of(const Arguments& args) {
-  if (args.size() > 3 && upper(args.front()) == "REDLOCK.ACQUIRE")
-    if (auto wanted = read_wanted(args)) return std::move(wanted->keys);
+  if (auto wanted = read_wanted(args)) return std::move(wanted->keys);
   return {args[1]};
 }
 
-void OwnCommands::execute(Caller caller, const Arguments& args, OnReply answer) {
+CommandOrder::Traits OwnCommands::traits_of(std::uint32_t database, const Arguments& args) const {
+  const auto wanted = read_wanted(args);
+  if (!wanted) return {};
+  const std::string name = LockPlace{database, args[1]}.name();
+  if (upper(args.front()) == "REDLOCK.REQUEST") return {.takes = !requests_.knows(name, args[2])};
+  const bool is_plain = wanted->keys.size() == 1 && !wanted->shared && !wanted->permits;
+  return {.waits = wanted->options.wait != Millis{0}, .takes = true, .queue = is_plain ? name : ""};
+}
+
+CommandOrder::Abort OwnCommands::execute(const Caller& caller, const Arguments& args, OnReply answer) {
   const std::string command = upper(args.front());
   const std::size_t min_size = min_size_of(command);
-  if (min_size == 0)
-    return answer(
-        Reply::error("ERR unknown command '" + args.front() +
-                     "'; expected REDLOCK.ACQUIRE, REDLOCK.RELEASE, REDLOCK.FENCE or REDLOCK.INSPECT"));
-  if (args.size() < min_size || (args.size() > min_size && command != "REDLOCK.ACQUIRE"))
-    return answer(wrong_number(args));
+  if (min_size == 0) {
+    answer(Reply::error("ERR unknown command '" + args.front() +
+                        "'; expected REDLOCK.ACQUIRE, REDLOCK.RELEASE, REDLOCK.REQUEST, REDLOCK.CANCEL, "
+                        "REDLOCK.FENCE or REDLOCK.INSPECT"));
+  } else if (args.size() < min_size || (args.size() > min_size && !has_options(command))) {
+    answer(wrong_number(args));
+  } else if (!has_options(command)) {
+    on_one_lock(caller, command, args, std::move(answer));
+  } else if (old_server_) {
+    answer(Reply::error("ERR " + command +
+                        " is not available with --also; use SET until all clients have "
+                        "migrated, then restart the agent without --also"));
+  } else if (command == "REDLOCK.REQUEST") {
+    answer(request(caller, args));
+  } else {
+    return acquire(caller, args, answer);
+  }
+  return {};
+}
+
+void OwnCommands::on_one_lock(const Caller& caller, const std::string& command, const Arguments& args,
+                              OnReply answer) {
   const auto name = LockName::make(LockPlace{caller.database, args[1]}.name());
   if (!name) return answer(Reply::error(keeper::error_text(name.error())));
-  if (command == "REDLOCK.ACQUIRE") return acquire(caller, args, std::move(answer));
   if (command == "REDLOCK.RELEASE") return release(*name, args[2], std::move(answer));
+  if (command == "REDLOCK.CANCEL")
+    return requests_.cancel(*name, args[2], reply_to_release(std::move(answer)));
   command == "REDLOCK.INSPECT" ? inspect(*name, std::move(answer)) : fence(*name, args, answer);
 }
 
-void OwnCommands::acquire(Caller caller, const Arguments& args, OnReply answer) {
-  if (old_server_)
-    return answer(
-        Reply::error("ERR REDLOCK.ACQUIRE is not available with --also; use SET until all clients have "
-                     "migrated, then restart the agent without --also"));
-  auto wanted = read_wanted(args);
-  if (!wanted) return answer(Reply::error(std::move(wanted.error())));
-  if (const auto error = validate(wanted->options, options_))
-    return answer(Reply::error(keeper::error_text(*error)));
-  for (std::string& key : wanted->keys) key = LockPlace{caller.database, key}.name();
-  auto names = core::distinct_names(wanted->keys);
-  const auto sharing = core::sharing_of(wanted->shared, wanted->permits);
-  if (!names || !sharing)
-    return answer(Reply::error(keeper::error_text(names ? sharing.error() : names.error())));
-  keeper_.leases.acquire(
-      caller.client, {std::move(*names), wanted->options, *sharing},
-      [answer = std::move(answer), fenced = wanted->options.fencing](const auto& lease) {
-        if (!lease) return answer(Reply::error(lease.error()));
-        if (!*lease) return answer(Reply::nil());
-        Reply token = Reply::bulk((*lease)->token.to_string());
-        answer(fenced ? Reply::array({std::move(token), Reply::integer((*lease)->fencing)}) : token);
-      });
+expected<keeper::Leases::Request, std::string> OwnCommands::lease_for(const Wanted& wanted,
+                                                                      std::uint32_t database) const {
+  using Wrong = unexpected<std::string>;
+  Arguments keys = wanted.keys;
+  for (std::string& key : keys) key = LockPlace{database, key}.name();
+  if (const auto first = LockName::make(keys.front()); !first)
+    return Wrong(keeper::error_text(first.error()));
+  if (const auto error = validate(wanted.options, options_)) return Wrong(keeper::error_text(*error));
+  auto names = core::distinct_names(keys);
+  const auto sharing = core::sharing_of(wanted.shared, wanted.permits);
+  if (!names || !sharing) return Wrong(keeper::error_text(names ? sharing.error() : names.error()));
+  return keeper::Leases::Request{std::move(*names), wanted.options, *sharing};
+}
+
+// The agent cannot tell a client that has timed out from one that holds the lock in silence, so it must never
+// end such a lease. Instead it grants none that may come too late.
+CommandOrder::Abort OwnCommands::acquire(const Caller& caller, const Arguments& args, const OnReply& answer) {
+  auto request =
+      read_wanted(args).and_then([&](const Wanted& wanted) { return lease_for(wanted, caller.database); });
+  if (!request) {
+    answer(Reply::error(std::move(request.error())));
+    return {};
+  }
+  const auto age = [this, arrived = caller.arrived] {
+    return std::chrono::floor<Millis>(core::elapsed(arrived, keeper_.nodes.now()));
+  };
+  const Millis wait = request->options.wait.value_or(Millis{0});
+  request->options.wait =
+      std::max((caller.times_out ? std::min(wait, kMaxTimedWait) : wait) - age(), Millis{0});
+  const auto done = [=, this, name = request->names.front(),
+                     fenced = request->options.fencing](const auto& lease) {
+    if (!lease) return answer(Reply::error(lease.error()));
+    if (!*lease)
+      return answer(caller.times_out && wait > kClientTimeout ? Reply::error(kTimesOut) : Reply::nil());
+    if (caller.times_out && age() > kMaxTimedGrant) {
+      keeper_.leases.release(name, (*lease)->token, [](const auto&) {});
+      return answer(Reply::error(kTimesOut));
+    }
+    Reply token = Reply::bulk((*lease)->token.to_string());
+    answer(fenced ? Reply::array({std::move(token), Reply::integer((*lease)->fencing)}) : token);
+  };
+  const std::uint64_t call = keeper_.leases.acquire(caller.client, std::move(*request), done);
+  return [this, client = caller.client, call] { keeper_.leases.cancel(client, call); };
+}
+
+Reply OwnCommands::request(const Caller& caller, const Arguments& args) {
+  const auto wanted = read_wanted(args);
+  if (!wanted) return Reply::error(wanted.error());
+  const std::string& id = args[2];
+  if (id.empty() || id.size() > kMaxIdBytes)
+    return Reply::error("ERR the request ID has " + std::to_string(id.size()) +
+                        " bytes; use a unique string of 1 to " + std::to_string(kMaxIdBytes) +
+                        " bytes, such as a UUID");
+  if (wanted->channel && wanted->channel->size() > kMaxIdBytes)
+    return Reply::error("ERR the channel after NOTIFY has " + std::to_string(wanted->channel->size()) +
+                        " bytes; the maximum is " + std::to_string(kMaxIdBytes));
+  auto lease = lease_for(*wanted, caller.database);
+  if (!lease) return Reply::error(std::move(lease.error()));
+  std::function<void()> notify;
+  if (wanted->channel)
+    notify = [this, message = keeper::Message{*wanted->channel, id}] { publish_(message); };
+  const auto status = requests_.ask(caller.client, id, std::move(*lease), std::move(notify));
+  return status ? reply_of(*status) : Reply::error(status.error());
 }
 
 // For REDLOCK.FENCE, and for INCR, which has no owner argument.
@@ -137,9 +245,7 @@ void OwnCommands::fence(const LockName& name, const Arguments& args, const OnRep
 void OwnCommands::release(const LockName& name, const std::string& token, OnReply answer) {
   const auto parsed = Token::parse(token);
   if (!parsed) return answer(Reply::error("ERR " + parsed.error()));
-  keeper_.leases.release(name, *parsed, [answer = std::move(answer)](const expected<bool, std::string>& had) {
-    answer(had ? Reply::integer(*had ? 1 : 0) : Reply::error(had.error()));
-  });
+  keeper_.leases.release(name, *parsed, reply_to_release(std::move(answer)));
 }
 
 void OwnCommands::inspect(const LockName& name, OnReply answer) {

@@ -130,16 +130,12 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
       moving_(old ? std::make_unique<MovingLocks>(keeper_, std::move(old)) : nullptr),
       operations_(keeper_.nodes, moving_ ? static_cast<keeper::Store&>(*moving_) : keeper_.locks,
                   options.strict_ttl),
-      own_(keeper_, client, moving_ != nullptr),
+      own_(keeper_, client, moving_ != nullptr,
+           [this](const keeper::Message& message) { channels_.publish(message); }),
       signals_(keeper_.nodes, operations_),
       channels_(keeper_, signals_, std::bind_front(&Server::announce, this)),
-      shared_{operations_,
-              keeper_.leases,
-              own_,
-              channels_,
-              signals_,
-              journal_,
-              KeyPolicy(options.keys, journal_)} {
+      shared_{keeper_.nodes, operations_, keeper_.leases, own_,
+              channels_,     signals_,    journal_,       KeyPolicy(options.keys, journal_)} {
   operations_.publish = [this](const keeper::Message& message) { channels_.publish(message); };
   redis::install_value_codec();
   keeper_.leases.released_for_another = std::bind_front(&Channels::announce_release, &channels_);

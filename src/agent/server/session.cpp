@@ -1,6 +1,6 @@
 #include "agent/server/session.h"
 
-#include <algorithm>
+#include <map>
 #include <string_view>
 #include <utility>
 
@@ -30,10 +30,14 @@ Session::Session(Shared& shared, std::function<void(Reply)> push)
       push_(std::move(push)),
       id_(++shared.clients),
       logged_in_(shared.password.empty()),
-      multi_(shared.keys, std::bind_front(&Session::run, this)) {}
+      order_(std::make_shared<CommandOrder>(shared.nodes, shared.operations)),
+      multi_(shared.keys, [this](Program program, Respond answer) {
+        order_->run(std::move(program), std::move(answer));
+      }) {}
 
 Session::~Session() {
   shared_.leases.end(id_);
+  shared_.own.end(id_);
   shared_.channels.end(id_);
   shared_.signals.end(id_);
 }
@@ -56,34 +60,32 @@ void Session::execute(Arguments args, Respond answer) {
   if (name.starts_with("REDLOCK.") || name == "INCR" || name == "BLPOP" || name == "BRPOP")
     return execute_own(name, args, std::move(answer));
   if (name == "PUBLISH" && args.size() == 3 && args[1].size() + args[2].size() <= keeper::Message::kMaxBytes)
-    return after_programs([this, args = std::move(args), answer = std::move(answer)] {
+    return order_->after_programs([this, args = std::move(args), answer = std::move(answer)] {
       answer(Reply::integer(static_cast<std::int64_t>(shared_.channels.publish({args[1], args[2]}))), {});
     });
   auto program = program_of(std::move(args));
   if (!program) return answer(std::move(program.error()), {});
-  run(std::move(*program), std::move(answer));
+  order_->run(std::move(*program), std::move(answer));
 }
 
 void Session::execute_own(const std::string& name, const Arguments& args, Respond answer) {
-  const bool counts = name == "INCR" && args.size() == 2;
-  const std::uint64_t number = counts || OwnCommands::waits(args) ? *waiting_.insert(++waits_).first : 0;
-  if (counts) counting_.emplace(number, args[1]);
-  const auto answered = [weak = weak_from_this(), number, answer = std::move(answer)](Reply reply) {
-    answer(std::move(reply), {});
-    const auto self = weak.lock();
-    if (!self || self->waiting_.erase(number) == 0) return;
-    self->counting_.erase(number);
-    auto& deferred = self->deferred_;
-    for (; !deferred.empty() && self->waiting_.begin() == self->waiting_.upper_bound(deferred.front().after);
-         deferred.pop_front())
-      self->shared_.operations.start(std::move(deferred.front().program), std::move(deferred.front().answer));
+  OnReply reply_to = [answer = std::move(answer)](Reply reply) { answer(std::move(reply), {}); };
+  if (name == "BLPOP" || name == "BRPOP") {
+    const auto wait = [&shared = shared_, id = id_, database = database_, args](OnReply done) {
+      shared.signals.wait(id, database, args, std::move(done));
+      return [&shared, id] { shared.signals.end(id); };
+    };
+    return order_->run({.waits = true}, wait, std::move(reply_to));
+  }
+  const OwnCommands::Caller caller{id_, database_, shared_.nodes.now(), times_out_};
+  auto start = [&own = shared_.own, caller, args](OnReply done) {
+    return own.execute(caller, args, std::move(done));
   };
-  if (name == "BLPOP" || name == "BRPOP") return shared_.signals.wait(id_, database_, args, answered);
-  const OwnCommands::Caller caller{id_, database_};
   // A fencing token must come after the take that the client has sent before.
-  if (name == "INCR" || name == "REDLOCK.FENCE")
-    return after_programs([=, this] { shared_.own.execute(caller, args, answered); });
-  shared_.own.execute(caller, args, answered);
+  if (name == "INCR" && args.size() == 2)
+    return order_->count(args[1], std::move(start), std::move(reply_to));
+  if (name == "REDLOCK.FENCE") return order_->after_programs([start, reply_to] { start(reply_to); });
+  order_->run(shared_.own.traits_of(database_, args), std::move(start), std::move(reply_to));
 }
 
 expected<Program, Reply> Session::program_of(Arguments args) {
@@ -103,42 +105,6 @@ expected<Program, Reply> Session::program_of(Arguments args) {
         transaction.reveal_by([&args](const std::string& noted) { return value_among(args, noted); });
         return transaction.execute(args);
       }};
-}
-
-void Session::after_programs(std::function<void()> work) {
-  running_.empty() ? work() : void(following_.emplace_back(programs_, std::move(work)));
-}
-
-void Session::on_program_ended(std::uint64_t number) {
-  running_.erase(number);
-  while (!following_.empty() && (running_.empty() || *running_.begin() > following_.front().first)) {
-    const auto work = std::move(following_.front().second);
-    following_.pop_front();
-    work();
-  }
-}
-
-// Answers are sent in order. So if an earlier command still waits for a lock, a lock taken now could expire
-// before the client gets the answer. Therefore postpone a program that would take a lock, and all later
-// programs on its keys. Programs that extend or release other locks run at once. A program on the key of an
-// earlier INCR is postponed too, since it must find the counter.
-void Session::run(Program program, Respond answer) {
-  running_.insert(++programs_);
-  answer = [weak = weak_from_this(), number = programs_, inner = std::move(answer)](Reply reply,
-                                                                                    auto good_until) {
-    inner(std::move(reply), good_until);
-    if (const auto self = weak.lock()) self->on_program_ended(number);
-  };
-  const auto shares_a_key = [&](const Deferred& other) {
-    return std::ranges::find_first_of(program.keys, other.program.keys) != program.keys.end();
-  };
-  const auto is_counted = [&](const auto& count) {
-    return std::ranges::find(program.keys, count.second) != program.keys.end();
-  };
-  if (std::ranges::any_of(deferred_, shares_a_key) || std::ranges::any_of(counting_, is_counted) ||
-      (waiting_.size() > counting_.size() && shared_.operations.would_take(program)))
-    return deferred_.push_back({waits_, std::move(program), std::move(answer)});
-  shared_.operations.start(std::move(program), std::move(answer));
 }
 
 // ---- commands that need no lock
@@ -236,6 +202,8 @@ Reply Session::client(const Arguments& args) {
   if (what == "GETNAME") return name_.empty() ? Reply::nil() : Reply::bulk(name_);
   if (what == "ID") return Reply::integer(static_cast<std::int64_t>(id_));
   if (what == "INFO") return Reply::bulk("id=" + std::to_string(id_) + " name=" + name_ + "\n");
+  if (what == "SETINFO" && args.size() == 4 && upper(args[2]) == "LIB-NAME")
+    times_out_ = args[3].starts_with("SE.Redis");
   if (what == "SETINFO" || what == "NO-EVICT" || what == "NO-TOUCH") return Reply::ok();
   return Reply::error("ERR Unknown subcommand or wrong number of arguments for 'client'");
 }

@@ -30,15 +30,17 @@ Leases::Leases(Nodes& nodes, Locks& locks, Lost lost) : nodes_(nodes), locks_(lo
   };
 }
 
-void Leases::acquire(std::uint64_t client, Request request, const Acquired& done) {
-  if (leases_.size() + *further_names_ + request.names.size() > kMaxLeases)
-    return done(unexpected<std::string>("ERR this agent has reached its limit of " +
-                                        std::to_string(kMaxLeases) + " leases"));
+std::uint64_t Leases::acquire(std::uint64_t client, Request request, const Acquired& done) {
+  const std::uint64_t number = ++calls_;
+  if (leases_.size() + *further_names_ + request.names.size() > kMaxLeases) {
+    done(unexpected<std::string>("ERR this agent has reached its limit of " + std::to_string(kMaxLeases) +
+                                 " leases"));
+    return number;
+  }
   const bool is_plain = request.names.size() == 1 && request.sharing == core::Sharing::exclusive;
   AcquireOptions& options = request.options;
   options.watchdog = !is_plain;
   options.min_validity = options.ttl / 3;  // with less, its first extension might come too late
-  const std::uint64_t number = ++calls_;
   const Change extension{Change::Kind::extend, request.names.front().str(), std::string(options.note.view()),
                          options.ttl};
   // The callbacks below keep this until the call has failed or its lease has ended.
@@ -48,13 +50,12 @@ void Leases::acquire(std::uint64_t client, Request request, const Acquired& done
                                        *all -= own;
                                        delete gone;
                                      });
-  const auto granted = [=, this](expected<client::Granted, Error> lease) {
+  const auto granted = [=, this, ended = std::move(request.ended)](expected<client::Granted, Error> lease) {
     const auto holder = holders_.find(client);
-    if (holder == holders_.end()) {
+    if (holder == holders_.end() || holder->second.calls.erase(number) == 0) {
       if (lease) nodes_.client().release(lease->call, nullptr);
       return;
     }
-    holder->second.calls.erase(number);
     if (!lease && lease.error().code == ErrorCode::contended) return done(std::nullopt);
     if (!lease) return done(unexpected<std::string>(error_text(lease.error())));
     if (!keep(client, extension, *lease, is_plain))
@@ -64,18 +65,31 @@ void Leases::acquire(std::uint64_t client, Request request, const Acquired& done
       return done(unexpected<std::string>("NOQUORUM the lock was lost right after it was acquired"));
     }
     *token = lease->token;
+    leases_.at(*token).ended = ended;
     done(std::move(*lease));
   };
   client::LeaseEvents events;
-  if (!is_plain)
+  if (!is_plain) {
+    events.extended = [this, token](Instant valid_until) {
+      if (const auto lease = leases_.find(*token); lease != leases_.end())
+        lease->second.valid_until = valid_until;
+    };
     events.lost = [this, token](const Error& why) {
       if (leases_.contains(*token)) lost_(drop(*token), *token, why.message());
     };
+  }
   core::LockRequest wanted{request.names.front(), options, request.sharing};
   if (request.names.size() > 1) wanted.all = std::move(request.names);
   const auto call = nodes_.client().acquire(wanted, granted, events);
-  if (!call) return done(unexpected<std::string>(error_text(call.error())));
-  holders_[client].calls.emplace(number, *call);
+  if (call) holders_[client].calls.emplace(number, *call);
+  if (!call) done(unexpected<std::string>(error_text(call.error())));
+  return number;
+}
+
+void Leases::cancel(std::uint64_t client, std::uint64_t number) {
+  const auto holder = holders_.find(client);
+  if (holder == holders_.end()) return;
+  if (const auto call = holder->second.calls.extract(number)) nodes_.client().cancel(call.mapped());
 }
 
 // Returns false if the lease is lost already.
@@ -97,6 +111,7 @@ bool Leases::keep(std::uint64_t client, const Change& extension, const client::G
     hold(lease.token, lease.valid_until);
   } else {
     held.call = lease.call;
+    held.valid_until = lease.valid_until;
   }
   return true;
 }
@@ -168,6 +183,7 @@ std::string Leases::drop(Token token) {
   const auto lease = leases_.extract(token);
   if (const auto holder = holders_.find(lease.mapped().client); holder != holders_.end())
     holder->second.tokens.erase(token);
+  if (lease.mapped().ended) lease.mapped().ended();
   return lease.mapped().change.name;
 }
 

@@ -37,10 +37,17 @@ class Leases {
     std::vector<LockName> names;  // all different. The lease is known by the first name and its token
     AcquireOptions options{};     // must be valid
     core::Sharing sharing = core::Sharing::exclusive;  // only for one name
+    std::function<void()> ended{};                     // called when the lease is lost or released
   };
 
-  // `client` identifies a connection. `done` is not called once the client has gone.
-  void acquire(std::uint64_t client, Request request, const Acquired& done);
+  // `client` identifies a connection. `done` is not called once the client has gone. Returns the number
+  // of the call.
+  std::uint64_t acquire(std::uint64_t client, Request request, const Acquired& done);
+  // Ends a call unless it has its result. `done` is then not called, and a grant that is under way is
+  // released.
+  void cancel(std::uint64_t client, std::uint64_t number);
+  // The lease must exist.
+  [[nodiscard]] Instant valid_until(Token token) const { return leases_.at(token).valid_until; }
   // Gets a number that is larger than all that any agent has given for this name before. It is the fencing
   // token of a lock that is taken and released for this purpose. Also marks the name as a counter
   // (jobs/counter_job.h).
@@ -67,6 +74,7 @@ class Leases {
     std::shared_ptr<Renewal> renewal;    // otherwise
     bool is_renewing = false;            // its latest extension came from `renewal`
     Instant valid_until;
+    std::function<void()> ended;
     Nodes::Alarm extension;
     Nodes::Alarm end;
   };
