@@ -131,7 +131,10 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
       operations_(keeper_.nodes, moving_ ? static_cast<keeper::Store&>(*moving_) : keeper_.locks,
                   options.strict_ttl),
       own_(keeper_, client, moving_ != nullptr,
-           [this](const keeper::Message& message) { channels_.publish(message); }),
+           [this](const keeper::Message& message) {
+             // Behind a load balancer, a client's subscription may be at another agent.
+             if (channels_.deliver(message) == 0) channels_.publish(message);
+           }),
       signals_(keeper_.nodes, operations_),
       channels_(keeper_, signals_, std::bind_front(&Server::announce, this)),
       shared_{keeper_.nodes, operations_, keeper_.leases, own_,

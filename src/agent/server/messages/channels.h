@@ -39,6 +39,8 @@ class Channels {
 
   // Returns how many clients of this agent get the message.
   std::size_t publish(const keeper::Message& message);
+  // Like publish(), but other agents get nothing.
+  std::size_t deliver(const keeper::Message& message);
   // Tells this agent's subscribers of redlock:lost.
   void report_loss(const std::string& name, const std::string& owner);
   void signal(const std::string& name);
@@ -57,7 +59,6 @@ class Channels {
   [[nodiscard]] std::optional<std::string> refusal(std::uint64_t client, By by, const Arguments& args) const;
   void leave(std::uint64_t client, By by, const std::string& name);
   void announce(char kind, const std::string& name, const std::string& text);
-  std::size_t deliver(const keeper::Message& message);
   void dispatch(const Notice& notice);
   void expire_gaps();
   Clients& clients(By by) { return by == By::name ? by_name_ : by_pattern_; }
