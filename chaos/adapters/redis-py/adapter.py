@@ -208,6 +208,35 @@ class TwoNamesLock(PermitLock):
         return ["AND", f"{self.name}:{random.randrange(2)}"]
 
 
+class RequestLock(CountedLock):
+    """The same two names through REDLOCK.REQUEST. The agent says how long the lock may be trusted."""
+
+    def ask(self) -> Any:
+        """Returns the lock's token, or else the request's state."""
+        sent = now_us()
+        state, *facts = agents[0].execute_command(*self.request)
+        if state == b"held":
+            self.until_us = valid_until(sent, min(facts[2] * 1000, round(self.timeout * 1e6)))
+        return facts[0] if facts else state
+
+    def do_acquire(self, token: Any) -> bool:
+        further = f"{self.name}:{random.randrange(2)}"
+        self.request = ("REDLOCK.REQUEST", self.name, uuid.uuid4().hex, round(self.timeout * 1000), "AND", further)
+        while (state := self.ask()) == b"waiting":
+            time.sleep(0.002)
+        self.lease = state
+        return state not in (b"timeout", b"lost")
+
+    def command(self, kind: str, token: bytes, send: Callable[[], object]) -> bool:
+        return bool(send())
+
+    def extend(self, *_: Any, **__: Any) -> bool:
+        return bool(self.ask() == self.lease)
+
+    def do_release(self, token: Any) -> Any:
+        return agents[0].execute_command("REDLOCK.CANCEL", *self.request[1:3])
+
+
 class QueuedLock(PermitLock):
     def options(self) -> list[str]:
         return ["FENCE", *(["WAIT", str(self.wait_ms)] if self.wait_ms else [])]
@@ -272,7 +301,8 @@ WAYS = {
 
 def lock_for(name: str, ttl_s: float) -> Lock:
     """All workers lock a name in the same way, since a key has one type."""
-    return WAYS[zlib.adler32(name.encode()) % len(WAYS)](agents[0], name, timeout=ttl_s, thread_local=False)
+    way = WAYS[zlib.adler32(name.encode()) % len(WAYS)]
+    return (random.choice((way, RequestLock)) if way is TwoNamesLock else way)(agents[0], name, timeout=ttl_s, thread_local=False)
 
 
 held: dict[str, Lock] = {}
