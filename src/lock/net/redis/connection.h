@@ -79,6 +79,13 @@ class Connection {
   // Call this when the client ends. Requests may still wait for the first connection. They are dropped if
   // together they would leave the node unchanged: a request for a lock and its release, for instance.
   void drop_needless();
+  // Sets whether requests wait for the next attempt to connect while the connection is down, which then comes
+  // sooner. Otherwise they fail at once.
+  void await_next_attempt(bool awaits) {
+    awaits_attempt_ = awaits;
+    if (awaits && state_ == State::waiting && hurried_retry_at_ < retry_at_)
+      arm(retry_at_ = hurried_retry_at_);
+  }
   void withdraw(const NodeLink::RequestFilter& remove) { pipeline_.withdraw(remove); }
   // After this call, none of the Events is called. libuv still uses the memory of this object, so keep it
   // until the host's Lifetime (lifetime.h) is over.
@@ -109,7 +116,7 @@ class Connection {
  private:
   enum class State : std::uint8_t { idle, locating, awaiting_credentials, connecting, up, waiting, closed };
 
-  [[nodiscard]] bool keeps_requests() const { return state_ == State::up || !tried_; }
+  [[nodiscard]] bool keeps_requests() const { return state_ == State::up || !tried_ || awaits_attempt_; }
   void answer_later(LocalAnswer answer);
   void attempt();
   void connect(std::optional<Failure> failure);
@@ -134,6 +141,7 @@ class Connection {
   NodeLog log_;
   State state_ = State::idle;
   bool tried_ = false;  // the first attempt to connect has ended
+  bool awaits_attempt_ = false;
   MasterLocator locator_;
   Handshake handshake_;
   Pipeline pipeline_;

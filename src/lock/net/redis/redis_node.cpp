@@ -60,6 +60,7 @@ Connection::Events RedisNode::connection_events() {
   events.up = [this](core::ServerId run_id, const core::Verification* found) {
     subscription_.on_up();
     notices_.on_up();
+    if (publisher_) publisher_->follow_main();
     if (found != nullptr && found->reading.failed == Cause::none && !slot_)
       check_other_databases(shared_, connection_, run_id);
     const core::ServerId server = slot_ ? slot_->watch.node_id(run_id) : run_id;
@@ -216,26 +217,39 @@ void RedisNode::listen(const std::string& channel, const std::function<void(std:
   notices_.want_notices(channel, heard);
 }
 
-// Drops the notice if the node is behind, so that notices never take the room of requests for locks.
 void RedisNode::announce(std::string_view notice) {
-  constexpr int kMaxUnanswered = 4096;
-  if (unanswered_notices_ == kMaxUnanswered) return;
-  ++unanswered_notices_;
-  std::string resp;
-  redis::append_command(resp, {tag().publish_command(), tag().key(notice_channel_), notice});
-  raw(resp, 1, core::Guard::kVerifyEvery, [this](const RawAnswer&) { --unanswered_notices_; });
+  if (closed_) return;
+  if (!publisher_)
+    publisher_ = std::make_unique<Publisher>(shared_, connection_, slot_ ? &slot_->survey : nullptr);
+  publisher_->publish(notice_channel_, notice);
+}
+
+bool RedisNode::idle() const {
+  return connection_.unanswered() == 0 && (!publisher_ || publisher_->connection().unanswered() == 0);
+}
+
+void RedisNode::check_timers() {
+  connection_.check_timers();
+  if (publisher_) publisher_->connection().check_timers();
 }
 
 void RedisNode::deliver() {
   connection_.deliver();
   if (closed_) return;
+  if (publisher_) publisher_->connection().deliver();
   subscription_.end_iteration();
   notices_.end_iteration();
+}
+
+void RedisNode::flush() {
+  connection_.flush();
+  if (publisher_) publisher_->connection().flush();
 }
 
 void RedisNode::close() {
   closed_ = true;
   connection_.close();
+  if (publisher_) publisher_->connection().close();
 }
 
 }  // namespace redlock::net

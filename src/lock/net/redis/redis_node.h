@@ -9,6 +9,7 @@
 
 #include "lock/net/link/node_link.h"
 #include "lock/net/redis/connection.h"
+#include "lock/net/redis/publisher.h"
 #include "lock/net/redis/slot.h"
 #include "lock/net/redis/subscription.h"
 #include "lock/redis/replication/former_master.h"
@@ -45,16 +46,16 @@ class RedisNode final : public NodeLink {
   }
   void drop_needless() override { connection_.drop_needless(); }
   [[nodiscard]] std::string delay() const override { return connection_.delay(); }
-  [[nodiscard]] bool idle() const override { return connection_.unanswered() == 0; }
+  [[nodiscard]] bool idle() const override;
   [[nodiscard]] bool is_local() const override { return connection_.is_local(); }
   [[nodiscard]] std::optional<std::chrono::sys_seconds> certificate_expiry() const {
     return connection_.certificate_expiry();
   }
   void close() override;
 
-  void check_timers() override { connection_.check_timers(); }
+  void check_timers() override;
   void deliver() override;
-  void flush() override { connection_.flush(); }
+  void flush() override;
 
  private:
   void withdraw(const RequestFilter& remove) override { connection_.withdraw(remove); }
@@ -75,10 +76,10 @@ class RedisNode final : public NodeLink {
   Subscription subscription_;
   Subscription notices_;
   std::string notice_channel_;
-  int unanswered_notices_ = 0;
   redis::ReplicaCheck replica_check_;
   redis::FormerMaster former_master_;
   Connection connection_;
+  std::unique_ptr<Publisher> publisher_;  // null until the first notice, since many agents never send one
 };
 
 }  // namespace redlock::net
