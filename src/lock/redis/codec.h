@@ -30,16 +30,18 @@ const Script* script_of(const core::Request& request);
 core::CountRequest count_alone(const core::AcquireRequest& acquire);
 
 // Appends a request's commands to `out`. A script is sent by its hash (EVALSHA), or in full (EVAL) if
-// `full_script` is set. If the last request was the same, its bytes are copied.
+// `full_script` is set. If the last request was the same, its bytes are copied. `subscriber` is the client
+// whose hand-over messages this connection receives, if any; see take_own_message() in hand_over_message.h.
 class Encoder {
  public:
   void append(const core::Request& request, std::string_view key, bool full_script, std::string& out,
-              const Tag& tag);
+              const Tag& tag, core::Waiter subscriber = core::kNobody);
 
  private:
   core::Request last_request_;
   std::string last_key_;
   bool last_full_script_ = false;
+  core::Waiter last_subscriber_ = core::kNobody;
   std::string last_bytes_;
 };
 

@@ -1,6 +1,7 @@
 #include "lock/redis/hand_over_message.h"
 
 #include <array>
+#include <utility>
 #include <vector>
 
 #include "lock/core/vote/fencing.h"
@@ -110,6 +111,15 @@ std::optional<HeardHandOver> read_hand_over(std::string_view message) {
   if (!heard.reading) return std::nullopt;
   heard.receipted_spaces = receipted_spaces(values.back().text);
   return heard;
+}
+
+std::optional<std::string> take_own_message(Value& reply) {
+  if (reply.type != Value::Type::array || reply.items.size() != 3 ||
+      reply.items[0].type != Value::Type::bulk || reply.items[0].text != "own")
+    return std::nullopt;
+  std::vector<Value> items = std::move(reply.items);
+  reply = std::move(items[1]);
+  return std::move(items[2].text);
 }
 
 }  // namespace redlock::redis

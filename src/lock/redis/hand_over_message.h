@@ -46,4 +46,9 @@ struct HeardHandOver {
 // Returns nothing if `message` is not valid: every client that may publish can write to the channel.
 std::optional<HeardHandOver> read_hand_over(std::string_view message);
 
+struct Value;
+// A script never publishes to the connection that runs it, but adds that message to its reply. Removes it
+// from `reply`, which then has the script's ordinary result, and returns it.
+std::optional<std::string> take_own_message(Value& reply);
+
 }  // namespace redlock::redis

@@ -53,7 +53,7 @@ void append_value(const core::GuestRequest& guest, const Target& to) {
           Digits(core::renewal_overdue(request.max_ttl)), flag(request.unconfirmed), Digits(request.rest),
           request.rest > core::Millis{0} ? version + ' ' + core::escape_key(to.name) : "");
     case ValueStep::release:
-      return append_script(to, script, token, WaiterDigits(core::kNobody), Digits(request.proposal),
+      return append_script(to, script, token, to.excluded(core::kNobody), Digits(request.proposal),
                            Digits(request.max_ttl),
                            Text(request.hand_over == core::HandOver::ours ? "2" : "0"), version,
                            request.tombstone ? Text(request.texts->body) : Text(), stay, bucket_of(request));

@@ -75,6 +75,9 @@ class Connection {
   // looks for the new one. You may call this inside a callback of this connection, since the connection lasts
   // until the end of the loop iteration.
   void on_replica() { locator_.on_replica(); }
+  void set_subscriber(core::Waiter waiter, Pipeline::OnMessage heard) {
+    pipeline_.set_subscriber(waiter, std::move(heard));
+  }
   void doubt_owner() { locator_.doubt_owner(); }
   // Call this when the client ends. Requests may still wait for the first connection. They are dropped if
   // together they would leave the node unchanged: a request for a lock and its release, for instance.

@@ -61,7 +61,7 @@ void Pipeline::encode(Pending& pending, std::string_view key) {
   const redis::Script* script = redis::script_of(pending.request);
   pending.full_script = script != nullptr && !note_script(script);
   pending.begin = out_.size();
-  encoder_.append(pending.request, key, pending.full_script, out_, tag_);
+  encoder_.append(pending.request, key, pending.full_script, out_, tag_, subscriber_);
   pending.end = out_.size();
 }
 
@@ -203,7 +203,7 @@ void Pipeline::send_again(bool full_script) {
   Pending& back = pending_.push_back();
   std::swap(back, again);
   ++unsent_;
-  encoder_.append(back.request, back.key, full_script, out_, tag_);
+  encoder_.append(back.request, back.key, full_script, out_, tag_, subscriber_);
 }
 
 // Measures one round trip for each write. Requests that were written together have the same send time, so
@@ -289,6 +289,7 @@ void Pipeline::clear() {
   vote_cap_.reset();
   ask_by(redis::Sections::apart);
   unsent_ = timed_out_ = have_ = 0;
+  subscriber_ = core::kNobody;
   known_.clear();
   out_ = {};
   batch_ = {};

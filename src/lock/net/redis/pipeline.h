@@ -67,6 +67,14 @@ class Pipeline {
   }
   [[nodiscard]] const redis::Tag& tag() const { return tag_; }
 
+  // Call this when SUBSCRIBE for the hand-over messages of `waiter` is sent, and with kNobody when that
+  // subscription fails or ends. clear() resets it. `heard` gets the messages that arrive inside replies.
+  using OnMessage = std::function<void(std::string_view)>;
+  void set_subscriber(core::Waiter waiter, OnMessage heard) {
+    subscriber_ = waiter;
+    on_message_ = std::move(heard);
+  }
+
   [[nodiscard]] bool has_room(const core::Request& request) const;
   [[nodiscard]] bool has_room_for_raw() const { return pending_.size() < kBacklog; }
   void push(const client::RequestTag& tag, const core::Request& request, std::string_view key,
@@ -139,6 +147,7 @@ class Pipeline {
   void push_check();
   void finish_batch(core::Micros now);
   void finish_request(core::Micros now);
+  void finish_request_with_message(core::Micros now);
   void finish_check();
   [[nodiscard]] std::optional<core::Verification> read_check();
   void expire_votes();
@@ -157,6 +166,8 @@ class Pipeline {
   OnReply on_reply_;
   OnCheck on_check_;
   OnVerified on_verified_;
+  core::Waiter subscriber_ = core::kNobody;
+  OnMessage on_message_;
   core::Instant verified_at_{};
   PendingRing pending_;
   std::size_t unsent_ = 0;     // number of requests not sent yet, the last ones in pending_

@@ -4,6 +4,7 @@
 
 #include "lock/net/redis/pipeline.h"
 #include "lock/os/clocks.h"
+#include "lock/redis/hand_over_message.h"
 #include "lock/redis/scripts.h"
 
 namespace redlock::net {
@@ -40,7 +41,8 @@ bool Pipeline::accept(Micros now) {
       finish_raw(now);
       break;
     case Pending::Kind::request:
-      finish_request(now);
+      values_.front().type == redis::Value::Type::array ? finish_request_with_message(now)
+                                                        : finish_request(now);
       break;
   }
   return problem_.empty();
@@ -67,6 +69,13 @@ void Pipeline::finish_request(Micros now) {
   } else {
     on_reply_(tag, answer.reply, answer.text);
   }
+}
+
+// A message follows the reply, as a published one does. It is dropped if a callback has ended the connection.
+void Pipeline::finish_request_with_message(Micros now) {
+  const auto message = redis::take_own_message(values_.front());
+  finish_request(now);
+  if (message && problem_.empty() && subscriber_ != core::kNobody) on_message_(*message);
 }
 
 void Pipeline::finish_batch(Micros now) {

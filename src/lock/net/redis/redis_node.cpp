@@ -108,6 +108,9 @@ Subscription::Events RedisNode::subscription_events() {
   events.ask = [this](const std::string& resp, core::Micros timeout, std::function<void(RawAnswer)> done) {
     connection_.raw(resp, 1, timeout, std::move(done));
   };
+  events.subscriber = [this](core::Waiter waiter) {
+    connection_.set_subscriber(waiter, [this](std::string_view text) { subscription_.on_hand_over(text); });
+  };
   events.hand_over = [this](redis::HeardHandOver heard) {
     if (heard.reading) heard.reading->received = os::read_clocks();
     if (heard.reading && slot_) slot_->watch.complete(*heard.reading);

@@ -38,6 +38,7 @@ void Subscription::want(core::Waiter waiter) {
   REDLOCK_ASSERT(channel_.empty() || channel_ == channel);
   if (!channel_.empty()) return;
   channel_ = channel;
+  waiter_ = waiter;
   ask();
 }
 
@@ -58,6 +59,7 @@ void Subscription::ask() {
 }
 
 void Subscription::subscribe() {
+  name_subscriber(waiter_);
   events_.ask(command({tag_.subscribe_command(), tag_.key(channel_)}), kAskAgain,
               [this](const RawAnswer& answer) {
                 if (answer.cause != Cause::none || answer.values.front().type != redis::Value::Type::push)
@@ -72,6 +74,7 @@ void Subscription::subscribe() {
 // next connection tries again.
 void Subscription::on_refusal(const RawAnswer& answer, std::string_view what) {
   asked_ = false;
+  name_subscriber(core::kNobody);
   if (!ask_again_at_) ask_again_at_ = os::transport_clock() + kAskAgain;
   if (answer.cause != Cause::none) return;
   const redis::Value& said = answer.values.front();
@@ -103,6 +106,7 @@ bool Subscription::on_push(const redis::Value& value) {
   const auto& items = value.items;
   if (items.size() != 3 || channel_.empty() || redis::without_tag(items[1].text) != channel_) return false;
   if (items[0].text == "sunsubscribe") {  // the slot has left this server, and may come back
+    name_subscriber(core::kNobody);
     set(false);
     ask_again_at_ = os::transport_clock();
     return true;
@@ -113,8 +117,16 @@ bool Subscription::on_push(const redis::Value& value) {
     return true;
   }
   if (--hand_overs_left_ < 0) return false;
-  if (auto hand_over = redis::read_hand_over(items[2].text)) events_.hand_over(std::move(*hand_over));
+  on_hand_over(items[2].text);
   return true;
+}
+
+void Subscription::on_hand_over(std::string_view message) const {
+  if (auto hand_over = redis::read_hand_over(message)) events_.hand_over(std::move(*hand_over));
+}
+
+void Subscription::name_subscriber(core::Waiter waiter) const {
+  if (!notice_ && events_.subscriber) events_.subscriber(waiter);
 }
 
 void Subscription::end_iteration() {

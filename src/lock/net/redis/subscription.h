@@ -32,6 +32,8 @@ class Subscription {
   struct Events {
     // Sends one command. `done` gets its reply, and is never called before `ask` has returned.
     std::function<void(std::string resp, core::Micros timeout, std::function<void(RawAnswer)> done)> ask;
+    // Gets the client's id when SUBSCRIBE is sent, and kNobody when that has failed or ended. May be empty.
+    std::function<void(core::Waiter)> subscriber;
     // The functions below are never called from inside want().
     std::function<void(redis::HeardHandOver)> hand_over;
     std::function<void(bool subscribed)> changed;
@@ -56,6 +58,8 @@ class Subscription {
   // Call this when the node sent an unsolicited push message. Returns false if the message is invalid, or if
   // the node has sent too many. The connection must then end.
   bool on_push(const redis::Value& value);
+  // Call this with a hand-over message that has arrived inside a reply.
+  void on_hand_over(std::string_view message) const;
   // Call this at the end of each loop iteration. If the node has refused the subscription, this asks again
   // after a while, since the user's permissions may have changed.
   void end_iteration();
@@ -65,11 +69,13 @@ class Subscription {
   void subscribe();
   void on_refusal(const RawAnswer& answer, std::string_view what);
   void set(bool subscribed);
+  void name_subscriber(core::Waiter waiter) const;
 
   std::string label_;
   redis::Tag tag_;
   Events events_;
   std::string channel_;  // empty until a caller waits
+  core::Waiter waiter_ = core::kNobody;
   std::function<void(std::string_view)> notice_;
   bool up_ = false;
   bool asked_ = false;

@@ -89,7 +89,7 @@ std::string_view digit_of(HandOver hand_over) {
 void append(const core::RemoveRequest& request, const Target& to) {
   const TokenDigits token(request.token);
   if (request.hand_over == HandOver::not_queued) return append_script(to, kRemoveScript, token);
-  append_script(to, kReleaseScript, token, WaiterDigits(request.waiter), Digits(request.proposal),
+  append_script(to, kReleaseScript, token, to.excluded(request.waiter), Digits(request.proposal),
                 Digits(request.max_ttl), digit_of(request.hand_over));
 }
 
@@ -158,19 +158,20 @@ core::CountRequest count_alone(const core::AcquireRequest& acquire) {
 // A client usually sends the same request to every node. So its bytes are made once, and copied for the other
 // nodes. Each slot of a cluster needs other bytes.
 void Encoder::append(const core::Request& request, std::string_view key, bool full_script, std::string& out,
-                     const Tag& tag) {
+                     const Tag& tag, core::Waiter subscriber) {
   const auto encode_into = [&](std::string& bytes) {
-    const Target to{bytes, tag, key, full_script};
+    const Target to{bytes, tag, key, full_script, subscriber};
     std::visit([&to](const auto& one) { redis::append(one, to); }, request);
   };
   if (!tag.empty()) return encode_into(out);
   if (last_bytes_.empty() || request != last_request_ || full_script != last_full_script_ ||
-      key != last_key_) {
+      key != last_key_ || subscriber != last_subscriber_) {
     last_bytes_.clear();
     encode_into(last_bytes_);
     last_request_ = request;
     last_full_script_ = full_script;
     last_key_ = key;
+    last_subscriber_ = subscriber;
   }
   out += last_bytes_;
 }

@@ -2,6 +2,7 @@
 -- removed in any case.
 --
 -- Returns DONE if the key had our token, or the token had a share or a reservation. Otherwise returns MISSING or HELD.
+-- See own_reply in parts/message.lua for the reply if the lock goes to our own client.
 local TOKEN = ARGV[1]
 local WAITER = ARGV[2]  -- the id of the client that must not get the lock, normally ours
 local PROPOSAL = ARGV[3]  -- the proposed fencing token for the client that gets the lock
@@ -47,7 +48,7 @@ if is_usual then
       local listeners = publish(waiter, token, heartbeat, 0, WHOLE_LOCK, nil, guard_check(guard, time))
       if type(listeners) == 'number' and listeners > 0 then
         write_queue(queue_key, string.sub(stored, ENTRIES_FROM))
-        return DONE
+        return own_reply or DONE
       end
     end
   end
@@ -82,5 +83,8 @@ if is_ours and HAND_OVER ~= NEVER or not owner and HAND_OVER == IF_OURS_OR_FREE 
 end
 store_queue(queue)
 
-if not is_ours then return refusal end
-return owner and not is_given and not has_others and redis.call('DEL', LOCK_KEY) or DONE
+if not is_ours then
+  if own_reply then own_reply[2] = refusal end
+  return own_reply or refusal
+end
+return owner and not is_given and not has_others and redis.call('DEL', LOCK_KEY) or own_reply or DONE

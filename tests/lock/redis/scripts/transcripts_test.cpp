@@ -212,10 +212,13 @@ class ServerTranscripts : public testing::TestWithParam<Transcript> {
   std::string observe(const Texts& call, bool counts_commands) {
     const Keys before = keys();
     const std::int64_t commands = counts_commands ? commands_so_far() : 0;
-    std::string text = "  " + reply_text(run(call));
+    Value reply = run(call);
+    const auto own_message = take_own_message(reply);
+    std::string text = "  " + reply_text(reply);
     // One INFO and the EVAL are the test's own.
     if (counts_commands) text += " with " + std::to_string(commands_so_far() - commands - 2) + " commands";
     text += "\n";
+    if (own_message) text += "  in the reply: " + message_text(*own_message) + "\n";
     const Keys after = keys();
     for (const auto& [key, now] : after) {
       const auto old = before.find(key);

@@ -16,7 +16,8 @@ local reply = owner == TOKEN and {DONE, 0, now} or found(TOKEN, owner, record, n
 local function release()
   --include lock/redis/scripts/release.lua
 end
-release()
+local released = release()
+if type(released) == 'table' then released[2], reply = reply, released end  -- own_reply of parts/message.lua
 
 if TOMBSTONE == '' then
   redis.call('DEL', record_key, NOTE_PREFIX .. TOKEN)
