@@ -21,22 +21,22 @@
 //
 // If the takeover succeeds on fewer nodes than a quorum, the holder may still rely on the keys that were
 // replaced. Deleting them could give another client a majority, so they are left to expire.
+//
+// Many locks go through these steps in batches. Each has its own deadline, so their waits overlap.
 #include <algorithm>
 #include <chrono>
+#include <deque>
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "admin/access/key_probe.h"
-#include "admin/access/node_admin.h"
-#include "admin/access/node_probe.h"
 #include "admin/access/one_shot.h"
-#include "admin/base/unanswered.h"
-#include "admin/base/verdict.h"
+#include "admin/access/silent_nodes.h"
+#include "admin/locks/revocation.h"
 #include "lock/core/vote/validity.h"
-#include "redlock/admin.h"
 #include "redlock/node_url.h"
 
 namespace redlock::admin {
@@ -51,127 +51,90 @@ constexpr Millis kMargin{2000};
 // How often `progress` is called and `stop` is checked during the wait.
 constexpr Millis kTick{100};
 constexpr int kMaxTakeovers = 3;
-constexpr const char* kHolderChanged = "the holder has changed, so the lock was not broken; inspect it again";
+// A database commits each takeover by itself, and a batch must take much less time than kMargin.
+constexpr std::size_t kLocksPerBatch = 50;
 
 Millis with_drift(Millis ttl) {
   return std::chrono::ceil<Millis>(ttl + core::drift(ttl));
 }
 
-bool has_key(const NodeKey& key) {
-  return key.state == KeyState::held || key.state == KeyState::no_expiry || key.state == KeyState::wrong_type;
-}
-
 class Breaker {
  public:
-  Breaker(OneShot& shot, ClientOptions options, const LockName& name, const BreakOptions& call)
-      : shot_(shot), options_(std::move(options)), name_(name), call_(call) {}
+  Breaker(OneShot& shot, ClientOptions options, const BreakOptions& call, bool has_several)
+      : shot_(shot), options_(std::move(options)), call_(call), silent_(shot, has_several) {}
 
-  expected<Break, Error> run();
+  void run(std::vector<Revocation>& locks, const std::function<void(std::size_t)>& started);
 
  private:
-  [[nodiscard]] std::size_t quorum() const { return shot_.engine().labels().size() / 2 + 1; }
-  [[nodiscard]] Millis holders_time(const NodeKey& key) const;
-  [[nodiscard]] Millis longest() const;
-  [[nodiscard]] std::size_t number_broken() const;
-  [[nodiscard]] std::vector<NodeReport> reports() const;
-  std::optional<Error> probe_first();
+  using Batch = std::vector<Revocation*>;
+
+  static Batch take_batch(std::deque<Revocation*>& queue);
+  void start(const Batch& batch);
   std::optional<Error> doubt_absence();
   void read_marks();
-  bool may_have_lost_keys();
-  bool has_kept_keys();
   std::optional<core::Mark> state_of_only_slot();
-  void take_over(Millis ttl);
-  void read(TakenOver taken, BrokenKey& key);
-  [[nodiscard]] Error not_enough() const;
-  bool wait(Millis time);
-  std::vector<bool> give_up(bool lease_is_over);
-  void finish(bool waited);
+  void revoke(const Batch& batch);
+  void take_over(const Batch& batch);
+  void set_deadlines();
+  void verify_due();
+  void wait();
+  void give_up(const Batch& batch, bool lease_is_over);
+  std::vector<Inspection> probe(const Batch& batch);
 
   OneShot& shot_;
   ClientOptions options_;
-  std::vector<bool> aliases_;
-  const LockName& name_;
   const BreakOptions& call_;
-  TakeOver request_;
-  Clock::time_point taken_;
-  Break result_;
-  std::set<std::string> of_agents_;  // owners that have an agent's record
+  std::vector<bool> aliases_;  // empty until the marks were read
+  SilentNodes silent_;
+  // The locks whose keys were taken over:
+  Batch revoked_;                                          // they have no deadline yet
+  std::multimap<Clock::time_point, Revocation*> waiting_;  // by the end of the wait
+  std::deque<Revocation*> repeated_;                       // the nodes have lost their new keys
+  std::deque<Revocation*> ended_;                          // their keys can be deleted
 };
 
-// How long the owner of this key may still rely on the lock. Clients always set a key with an expiry. If the
-// key has none, somebody else has removed the expiry. Then assume the longest possible lease, max_ttl.
-Millis Breaker::holders_time(const NodeKey& key) const {
-  if (key.state == KeyState::no_expiry) return options_.max_ttl;
-  const Millis left = key.state == KeyState::held ? key.time_left.value_or(Millis{0}) : Millis{0};
-  return of_agents_.contains(key.owner) ? std::min(left, options_.max_ttl) : left;
+Breaker::Batch Breaker::take_batch(std::deque<Revocation*>& queue) {
+  Batch batch;
+  for (; !queue.empty() && batch.size() < kLocksPerBatch; queue.pop_front()) batch.push_back(queue.front());
+  return batch;
 }
 
-Millis Breaker::longest() const {
-  Millis ttl{0};
-  // A key that was not taken over may be a long lock's. The quorum of the others shows any longer lease.
-  for (const auto& [found, broken] : result_.nodes)
-    ttl = std::max(ttl, broken ? holders_time(found) : std::min(holders_time(found), options_.max_ttl));
-  return ttl;
+std::vector<Inspection> Breaker::probe(const Batch& batch) {
+  std::vector<LockName> names;
+  for (const Revocation* lock : batch) names.push_back(lock->name);
+  const LeftOut silent = silent_.left_out();
+  auto seen = probe_keys(shot_, options_, names, silent);
+  for (std::size_t n = 0; n < silent.size(); ++n)
+    if (!silent[n]) silent_.note(n, seen.back().nodes[n]);
+  return seen;
 }
 
-std::size_t Breaker::number_broken() const {
-  return static_cast<std::size_t>(std::ranges::count_if(result_.nodes, &BrokenKey::broken));
-}
-
-std::vector<NodeReport> Breaker::reports() const {
-  std::vector<NodeReport> reports;
-  for (const auto& [found, broken] : result_.nodes) {
-    NodeReport report{found.node, Vote::granted, Cause::none, found.text, found.elapsed, found.time_left};
-    if (!broken) {
-      report.vote = found.state == KeyState::unreachable ? Vote::unknown : Vote::refused;
-      report.cause = found.cause == Cause::none ? Cause::held : found.cause;
-    }
-    reports.push_back(std::move(report));
+void Breaker::start(const Batch& batch) {
+  auto seen = probe(batch);
+  Batch held;
+  Batch absent;
+  for (std::size_t i = 0; i < batch.size(); ++i) {
+    batch[i]->on_probed(std::move(seen[i]));
+    if (!batch[i]->error)
+      (batch[i]->result.result == BreakResult::broken ? held : absent).push_back(batch[i]);
   }
-  return reports;
-}
-
-Error Breaker::not_enough() const {
-  auto nodes = reports();
-  const auto foreign = static_cast<std::size_t>(std::ranges::count(nodes, Cause::held, &NodeReport::cause));
-  if (foreign == 0 || number_broken() + foreign < quorum()) return unanswered(std::move(nodes));
-  return Error{ErrorCode::contended, kHolderChanged, std::move(nodes), {}};
-}
-
-// Finds the owners whose keys will be taken over. Returns an error if the lock cannot be broken. Leaves
-// `result_.result` at `nothing` if nobody holds the lock.
-std::optional<Error> Breaker::probe_first() {
-  Inspection seen = std::move(probe_keys(shot_, options_, {&name_, 1}).front());
-  std::size_t answered = 0;
-  bool any = false;
-  bool expected = true;
-  for (auto& key : seen.nodes) {
-    answered += key.cause == Cause::none || has_key(key) ? 1 : 0;
-    any = any || has_key(key);
-    if (key.state == KeyState::held || key.state == KeyState::no_expiry) {
-      expected = expected && (!call_.owners || expected_owner(key, *call_.owners));
-      request_.owners.push_back(key.owner);
-    }
-    result_.nodes.push_back({std::move(key), false});
+  const auto doubt = absent.empty() ? std::nullopt : doubt_absence();
+  for (Revocation* lock : absent) lock->error = doubt;
+  if (held.empty()) return;
+  if (aliases_.empty()) read_marks();
+  const bool is_stopped = call_.stop.stop_requested();
+  for (Revocation* lock : held) {
+    lock->request.token = shot_.engine().host().random().token;
+    if (is_stopped) lock->error = Error{ErrorCode::cancelled, {}, {}, {}};
   }
-  std::sort(request_.owners.begin(), request_.owners.end());
-  request_.owners.erase(std::unique(request_.owners.begin(), request_.owners.end()), request_.owners.end());
-  if (answered < quorum()) {
-    // reports() counts a node as answered only if `broken` is set.
-    for (auto& key : result_.nodes) key.broken = key.found.state == KeyState::free || has_key(key.found);
-    return unanswered(reports());
-  }
-  if (!any) return doubt_absence();
-  if (!expected) return Error{ErrorCode::contended, kHolderChanged, reports(), {}};
-  result_.result = BreakResult::broken;
-  return std::nullopt;
+  if (!is_stopped) revoke(held);
 }
 
 // After a restart, a held lock has no keys until its holder's next extension.
 std::optional<Error> Breaker::doubt_absence() {
   const auto probes = probe_nodes(shot_, options_);
   const auto settling = std::ranges::count(probes, GuardState::settling, &NodeProbe::state);
-  if (static_cast<std::size_t>(settling) < quorum()) return std::nullopt;
+  if (static_cast<std::size_t>(settling) <= shot_.size() / 2) return std::nullopt;
   return Error{ErrorCode::settling,
                "no key was found, but the lock may still be held, because a holder does not restore lost "
                "keys until it next extends its lease",
@@ -195,28 +158,6 @@ void Breaker::read_marks() {
   if (options_.guard.enabled && !marked.empty()) options_.max_ttl = marked[marked.size() / 2];
 }
 
-// Whether too few of the nodes that were taken over are known to remember their votes.
-bool Breaker::may_have_lost_keys() {
-  const auto probes = probe_nodes(shot_, options_);
-  std::size_t reliable = 0;
-  for (std::size_t n = 0; n < probes.size(); ++n) {
-    const core::Reading& reading = probes[n].found.reading;
-    const bool remembers = probes[n].known() && !reading.settling &&
-                           reading.mark.server == probes[n].found.server &&
-                           probes[n].state != GuardState::changed;
-    reliable += remembers && result_.nodes[n].broken ? 1 : 0;
-  }
-  return options_.guard.enabled && reliable < quorum();
-}
-
-bool Breaker::has_kept_keys() {
-  const Inspection seen = std::move(probe_keys(shot_, options_, {&name_, 1}).front());
-  std::size_t kept = 0;
-  for (std::size_t n = 0; n < seen.nodes.size(); ++n)
-    kept += result_.nodes[n].broken && seen.nodes[n].owner == request_.token.to_string() ? 1 : 0;
-  return kept >= quorum();
-}
-
 // Changes with every migration. None if the nodes are of another kind.
 std::optional<core::Mark> Breaker::state_of_only_slot() {
   const auto url = parse_node_url(options_.nodes.size() == 1 ? options_.nodes.front() : "");
@@ -225,96 +166,168 @@ std::optional<core::Mark> Breaker::state_of_only_slot() {
   return core::Mark{found.server, found.reading.history, found.reading.lost, {}};
 }
 
-void Breaker::read(TakenOver taken, BrokenKey& key) {
-  // The first takeover of this key succeeded, and only the second one failed. The second one only makes the
-  // key live longer. So the key still counts as taken over.
-  if (key.broken && taken.before.cause != Cause::none) return;
-  if (key.broken && taken.before.owner == request_.token.to_string()) return;
-  key.broken = taken.done;
-  if (taken.of_agent) of_agents_.insert(taken.before.owner);
-  taken.before.node = std::move(key.found.node);
-  key.found = std::move(taken.before);
-}
-
-void Breaker::take_over(Millis ttl) {
-  request_.ttl = ttl;
-  auto taken = shot_.ask_all<TakenOver>([&](std::size_t n, auto done) {
-    if (aliases_[n]) {
-      TakenOver skipped;
-      skipped.before.cause = Cause::same_server;
-      return done(std::move(skipped));
-    }
-    shot_.node(n).take_over(options_.prefix + name_.str(), request_, std::move(done));
-  });
-  for (std::size_t n = 0; n < taken.size(); ++n) read(std::move(taken[n]), result_.nodes[n]);
-  taken_ = Clock::now();
-}
-
-// Waits until `time` has passed since the takeover. Returns false if `stop` was requested.
-bool Breaker::wait(Millis time) {
-  const auto end = taken_ + time;
-  while (true) {
-    const auto left = std::chrono::ceil<Millis>(end - Clock::now());
-    if (left <= Millis{0}) return true;
-    if (call_.stop.stop_requested()) return false;
-    if (call_.progress) call_.progress(left);
-    shot_.run_for(std::min(left, kTick));
-  }
-}
-
-// Deletes the keys that take_over() has set. Returns for each node whether its key is certainly gone. The
-// deletion uses the same connection as the takeover, so each node executes the takeover first. If the
-// connection is broken, the key stays until it expires.
-std::vector<bool> Breaker::give_up(bool lease_is_over) {
-  return shot_.ask_all<bool>([&](std::size_t n, auto done) {
-    if (!lease_is_over && result_.nodes[n].found.state != KeyState::free) return done(false);
-    shot_.node(n).remove(options_.prefix + name_.str(), request_.token, std::move(done));
-  });
-}
-
-void Breaker::finish(bool waited) {
-  result_.waited = std::chrono::duration_cast<Millis>(Clock::now() - taken_);
-  if (!waited) result_.result = BreakResult::interrupted;
-  const auto clean = waited ? give_up(true) : std::vector<bool>(result_.nodes.size());
-  for (std::size_t n = 0; n < clean.size(); ++n) {
-    const auto& [found, broken] = result_.nodes[n];
-    if (!broken || clean[n]) continue;
-    const Millis ttl = std::max(request_.ttl, holders_time(found)) - result_.waited;
-    result_.expires_in = std::max(result_.expires_in, ttl);
-  }
-}
-
-expected<Break, Error> Breaker::run() {
-  if (auto error = probe_first()) return unexpected<Error>(std::move(*error));
-  if (result_.result == BreakResult::nothing) return std::move(result_);
-  read_marks();
-  if (call_.stop.stop_requested()) return failure(ErrorCode::cancelled, {});
-  request_.token = shot_.engine().host().random().token;
+void Breaker::revoke(const Batch& batch) {
   const Millis ttl = with_drift(options_.max_ttl) + kMargin;
-  for (int takeovers = 0; takeovers < kMaxTakeovers; ++takeovers) {
-    const auto slot = state_of_only_slot();
-    take_over(ttl);
-    // The new keys must outlive the holder's lease. The holder may have other settings than this client, and
-    // a TTL above our max_ttl. Then take the keys over again, with a longer TTL.
-    if (!call_.now && with_drift(longest()) + kMargin > ttl) take_over(with_drift(longest()) + kMargin);
-    if (number_broken() < quorum()) {
-      Error error = not_enough();
-      give_up(false);
-      shot_.drain();
-      return unexpected<Error>(std::move(error));
-    }
-    const bool waited =
-        call_.now ||
-        wait(with_drift(may_have_lost_keys() ? std::max(longest(), options_.max_ttl) : longest()));
-    if (call_.now || !waited || (has_kept_keys() && state_of_only_slot() == slot && slot != core::Mark{})) {
-      finish(waited);
-      shot_.drain();
-      return std::move(result_);
-    }
-    for (BrokenKey& key : result_.nodes) key.broken = false;
+  const auto slot = state_of_only_slot();
+  for (Revocation* lock : batch) {
+    ++lock->takeovers;
+    lock->slot = slot;
+    lock->request.ttl = ttl;
   }
-  return failure(ErrorCode::no_quorum,
-                 "the lock may still be held, because the nodes lost data during every attempt to break it");
+  take_over(batch);
+  // The new keys must outlive the holder's lease. The holder may have other settings than this client, and
+  // a TTL above our max_ttl. Then take the keys over again, with a longer TTL.
+  Batch longer;
+  for (Revocation* lock : batch) {
+    const Millis needed = with_drift(lock->longest(options_.max_ttl)) + kMargin;
+    if (call_.now || needed <= ttl) continue;
+    lock->request.ttl = needed;
+    longer.push_back(lock);
+  }
+  take_over(longer);
+  Batch failed;
+  for (Revocation* lock : batch) {
+    lock->require_quorum();
+    if (lock->error) {
+      failed.push_back(lock);
+    } else {
+      call_.now ? ended_.push_back(lock) : revoked_.push_back(lock);
+    }
+  }
+  give_up(failed, false);
+}
+
+void Breaker::take_over(const Batch& batch) {
+  if (batch.empty()) return;
+  const LeftOut silent = silent_.left_out();
+  std::size_t missing = 0;
+  for (Revocation* lock : batch) {
+    for (std::size_t n = 0; n < shot_.size(); ++n) {
+      if (aliases_[n] || silent[n]) {
+        TakenOver skipped{false, silent[n].value_or(NodeKey{})};
+        if (aliases_[n]) skipped.before.cause = Cause::same_server;
+        lock->on_taken_over(n, std::move(skipped));
+        continue;
+      }
+      ++missing;
+      shot_.node(n).take_over(options_.prefix + lock->name.str(), lock->request,
+                              [&, lock, n](TakenOver taken) {
+                                --missing;
+                                silent_.note(n, taken.before);
+                                lock->on_taken_over(n, std::move(taken));
+                              });
+    }
+  }
+  shot_.run_until([&missing] { return missing == 0; });
+  for (Revocation* lock : batch) lock->taken_at = Clock::now();
+}
+
+// One probe serves all earlier takeovers. If a node has finished settling since, the leases that it forgot
+// have ended.
+void Breaker::set_deadlines() {
+  const auto probes = probe_nodes(shot_, options_);
+  for (Revocation* lock : std::exchange(revoked_, {})) {
+    const Millis longest = lock->longest(options_.max_ttl);
+    const bool is_unsure = options_.guard.enabled && lock->may_have_lost_keys(probes);
+    waiting_.emplace(lock->taken_at + with_drift(is_unsure ? std::max(longest, options_.max_ttl) : longest),
+                     lock);
+  }
+}
+
+void Breaker::verify_due() {
+  Batch batch;
+  const auto now = Clock::now();
+  for (auto at = waiting_.begin(); at != waiting_.end() && at->first <= now && batch.size() < kLocksPerBatch;
+       at = waiting_.erase(at))
+    batch.push_back(at->second);
+  const auto seen = probe(batch);
+  const auto slot = state_of_only_slot();
+  for (std::size_t i = 0; i < batch.size(); ++i) {
+    Revocation& lock = *batch[i];
+    if (lock.has_kept_keys(seen[i]) && slot == lock.slot && slot != core::Mark{}) {
+      ended_.push_back(&lock);
+    } else if (lock.takeovers < kMaxTakeovers) {
+      for (BrokenKey& key : lock.result.nodes) key.broken = false;
+      repeated_.push_back(&lock);
+    } else {
+      lock.error =
+          Error{ErrorCode::no_quorum,
+                "the lock may still be held, because the nodes lost data during every attempt to break it",
+                {},
+                {}};
+    }
+  }
+}
+
+// Waits for a moment. After `stop`, leaves the keys of all waiting locks to expire.
+void Breaker::wait() {
+  const auto now = Clock::now();
+  const auto until = [now](Clock::time_point end) {
+    return std::max(std::chrono::ceil<Millis>(end - now), Millis{1});
+  };
+  if (!call_.stop.stop_requested()) {
+    if (call_.progress) call_.progress(until(waiting_.rbegin()->first));
+    return shot_.run_for(std::min(until(waiting_.begin()->first), kTick));
+  }
+  for (const auto& [end, lock] : std::exchange(waiting_, {})) {
+    lock->result.result = BreakResult::interrupted;
+    lock->result.waited = std::chrono::duration_cast<Millis>(now - lock->taken_at);
+    lock->finish(std::vector<bool>(shot_.size()), options_.max_ttl);
+  }
+}
+
+// Deletes the keys that take_over() has set. The deletion uses the same connection as the takeover, so each
+// node executes the takeover first. If the connection is broken, the key stays until it expires.
+void Breaker::give_up(const Batch& batch, bool lease_is_over) {
+  if (batch.empty()) return;
+  const LeftOut silent = silent_.left_out();
+  std::vector<std::vector<bool>> deleted(batch.size(), std::vector<bool>(shot_.size()));
+  std::size_t missing = 0;
+  for (std::size_t i = 0; i < batch.size(); ++i) {
+    Revocation& lock = *batch[i];
+    lock.result.waited = std::chrono::duration_cast<Millis>(Clock::now() - lock.taken_at);
+    for (std::size_t n = 0; n < shot_.size(); ++n) {
+      if (silent[n] || (!lease_is_over && lock.result.nodes[n].found.state != KeyState::free)) continue;
+      ++missing;
+      shot_.node(n).remove(options_.prefix + lock.name.str(), lock.request.token, [&, i, n](bool is_gone) {
+        --missing;
+        deleted[i][n] = is_gone;
+        if (!is_gone) silent_.note(n, failed_key(Cause::timed_out, {}));
+      });
+    }
+  }
+  shot_.run_until([&missing] { return missing == 0; });
+  for (std::size_t i = 0; i < batch.size(); ++i) batch[i]->finish(deleted[i], options_.max_ttl);
+}
+
+// The check after a wait comes first, because the new keys expire soon after it is due. Deleting them comes
+// last for the same reason.
+void Breaker::run(std::vector<Revocation>& locks, const std::function<void(std::size_t)>& started) {
+  std::deque<Revocation*> fresh;
+  for (Revocation& lock : locks) fresh.push_back(&lock);
+  while (true) {
+    const auto now = Clock::now();
+    if (!waiting_.empty() && waiting_.begin()->first <= now) {
+      verify_due();
+    } else if (!revoked_.empty() &&
+               (fresh.empty() || now - revoked_.front()->taken_at > options_.max_ttl / 2)) {
+      set_deadlines();
+    } else if (!repeated_.empty()) {
+      revoke(take_batch(repeated_));
+    } else if (!fresh.empty()) {
+      start(take_batch(fresh));
+      if (started) started(locks.size() - fresh.size());
+      if (!call_.stop.stop_requested()) continue;
+      for (Revocation* lock : std::exchange(fresh, {})) lock->error = Error{ErrorCode::cancelled, {}, {}, {}};
+    } else if (!ended_.empty()) {
+      give_up(take_batch(ended_), true);
+    } else if (!waiting_.empty()) {
+      wait();
+    } else {
+      break;
+    }
+  }
+  if (!aliases_.empty()) shot_.drain();
 }
 
 // Returns an error if the only node is a database without redlock's tables. Otherwise a mistyped URL would
@@ -328,14 +341,38 @@ std::optional<Error> missing_tables(const ClientOptions& options) {
   return Error{ErrorCode::no_quorum, probe.node + ": " + probe.text, {}, {}};
 }
 
+expected<std::vector<expected<Break, Error>>, Error> break_all(
+    const ClientOptions& options, std::vector<Revocation> locks, const BreakOptions& call,
+    const std::function<void(std::size_t)>& started) {
+  if (auto missing = missing_tables(options)) return unexpected<Error>(std::move(*missing));
+  auto shot = OneShot::open(without_guard(options));
+  if (!shot) return unexpected<Error>(std::move(shot.error()));
+  Breaker(*shot, options, call, locks.size() > 1).run(locks, started);
+  std::vector<expected<Break, Error>> results;
+  results.reserve(locks.size());
+  for (Revocation& lock : locks)
+    lock.error ? results.emplace_back(unexpected<Error>(std::move(*lock.error)))
+               : results.emplace_back(std::move(lock.result));
+  return results;
+}
+
 }  // namespace
 
 expected<Break, Error> break_lock(const ClientOptions& options, const LockName& name,
                                   const BreakOptions& call) {
-  if (auto missing = missing_tables(options)) return unexpected<Error>(std::move(*missing));
-  auto shot = OneShot::open(without_guard(options));
-  if (!shot) return unexpected<Error>(std::move(shot.error()));
-  return Breaker(*shot, options, name, call).run();
+  auto results =
+      break_all(options, {Revocation(name, call.owners ? &*call.owners : nullptr, nullptr)}, call, {});
+  if (!results) return unexpected<Error>(std::move(results.error()));
+  return std::move(results->front());
+}
+
+expected<std::vector<expected<Break, Error>>, Error> break_locks(
+    const ClientOptions& options, std::span<const BreakTarget> targets, const BreakOptions& call,
+    const std::function<void(std::size_t)>& started) {
+  std::vector<Revocation> locks;
+  locks.reserve(targets.size());
+  for (const BreakTarget& target : targets) locks.emplace_back(target.name, &target.owners, &target.holders);
+  return break_all(options, std::move(locks), call, started);
 }
 
 std::string_view to_string(BreakResult result) {
