@@ -1,22 +1,18 @@
 // `redlock break`: shows the holder and asks whether to break the lock. Then it shows how long the break
-// still takes. The library's call blocks, so it runs in a thread of its own. Meanwhile the main thread reads
-// signals.
+// still takes. cli/break has the form for several locks.
 #include <fmt/format.h>
-#include <poll.h>
-#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <atomic>
-#include <cerrno>
 #include <optional>
 #include <string>
-#include <thread>
 
 #include "cli/acquire/refusal.h"
+#include "cli/break/bulk.h"
+#include "cli/break/dialog.h"
 #include "cli/display/lock_table.h"
+#include "cli/list/given_names.h"
 #include "cli/output/json.h"
-#include "cli/output/progress.h"
 #include "cli/parse/command.h"
 #include "cli/system/text.h"
 #include "redlock/admin.h"
@@ -27,8 +23,8 @@ namespace {
 
 using std::chrono::milliseconds;
 
-struct BreakArguments {
-  LockName name;
+struct OneBreak {
+  GivenName lock;
   bool yes = false;
   bool now = false;
 };
@@ -45,31 +41,6 @@ std::string break_json(std::string_view name, const admin::Break& broken) {
                {"waited_ms", broken.waited.count()},
                {"expires_in_ms", broken.expires_in.count()},
                {"nodes", nodes}});
-}
-
-struct Confirmation {
-  bool yes = false;
-  int signal = 0;
-};
-
-// Asks the question and reads the reply from the terminal. ^C must end the wait for the reply, but signals
-// are blocked and do not interrupt read(). So poll() waits for a signal or a byte of the reply.
-Confirmation ask_to_confirm(std::string_view question, Signals& signals) {
-  Output::prompt(question);
-  std::string line;
-  pollfd events[] = {{STDIN_FILENO, POLLIN, 0}, {signals.descriptor(), POLLIN, 0}};
-  while (true) {
-    ::poll(events, 2, -1);
-    if (const auto signal = end_requested(signals)) return {false, *signal};
-    if (events[0].revents == 0) continue;
-    char byte = 0;
-    const ssize_t got = ::read(STDIN_FILENO, &byte, 1);
-    if (got < 0 && (errno == EINTR || errno == EAGAIN)) continue;
-    if (got <= 0 || byte == '\n') break;
-    if (line.size() < 80) line += byte;
-  }
-  const std::string_view reply = trimmed(line);
-  return {reply == "y" || reply == "Y" || reply == "yes", 0};
 }
 
 std::string question(const admin::Inspection& seen, bool now, milliseconds max_ttl) {
@@ -90,37 +61,27 @@ struct BreakAttempt {
   int signal = 0;
 };
 
-BreakAttempt break_and_wait(const ClientOptions& client, const BreakArguments& arguments,
+BreakAttempt break_and_wait(const ClientOptions& client, const OneBreak& arguments,
                             admin::BreakOptions options, Signals& signals, const Output& output) {
-  const Descriptor done = opened(::eventfd(0, EFD_CLOEXEC), "eventfd");
   BreakAttempt attempt;
-  std::stop_source stop;
-  std::atomic<milliseconds> left{milliseconds{0}};
-  options.stop = stop.get_token();
-  options.progress = [&left](milliseconds time) { left = time; };
-  std::jthread worker([&] {
-    attempt.result = admin::break_lock(client, arguments.name, options);
-    ::eventfd_write(done.number(), 1);
-  });
-  Progress progress(output);
-  pollfd events[] = {{done.number(), POLLIN, 0}, {signals.descriptor(), POLLIN, 0}};
-  while (true) {
-    ::poll(events, 2, progress.seen() ? 1000 : -1);
-    if (const auto signal = end_requested(signals)) attempt.signal = *signal;
-    if (attempt.signal != 0 || (events[0].revents & POLLIN) != 0) break;
-    if (left.load() > milliseconds{0})
-      progress.show(fmt::format("'{}' is revoked; the lease expires in {} (^C to stop waiting)",
-                                arguments.name.str(), time_text(left)));
-  }
-  if (attempt.signal != 0) stop.request_stop();
-  worker.join();
+  attempt.signal = work_until_signal(
+      [&](const std::stop_token& stop, const ShowProgress& show) {
+        options.stop = stop;
+        options.progress = [&](milliseconds left) {
+          show(fmt::format("'{}' is revoked; the lease expires in {} (^C to stop waiting)",
+                           arguments.lock.label, time_text(left)));
+        };
+        attempt.result = admin::break_lock(client, arguments.lock.name, options);
+      },
+      signals, output);
   return attempt;
 }
 
-int report_not_held(const BreakArguments& arguments, const admin::Break& broken, Output& output) {
-  const std::string& name = arguments.name.str();
+int report_not_held(const OneBreak& arguments, const admin::Break& broken, Output& output) {
+  const std::string& name = arguments.lock.label;
   if (output.json && !output.print(break_json(name, broken))) return number(Exit::internal);
-  output.note(fmt::format("'{}' is not held: its key was not found on any node that responded", name));
+  output.note(fmt::format("'{}' is not held: its key was not found on any node that responded{}", name,
+                          pattern_advice(name)));
   return number(Exit::already_gone);
 }
 
@@ -134,8 +95,8 @@ std::string what_the_holder_knows(const admin::Break& broken, bool now) {
   return fmt::format("waited {} for the holder's lease to expire", time_text(broken.waited));
 }
 
-int report(const BreakArguments& arguments, const admin::Break& broken, Output& output) {
-  const std::string& name = arguments.name.str();
+int report(const OneBreak& arguments, const admin::Break& broken, Output& output) {
+  const std::string& name = arguments.lock.label;
   std::string text;
   if (output.json) {
     text = break_json(name, broken);
@@ -162,12 +123,12 @@ int report(const BreakArguments& arguments, const admin::Break& broken, Output& 
 
 // Shows the owners of the lock and asks whether to break it, unless --yes is given. Returns these owners. If
 // the lock is not to be broken, the error is the exit code of the CLI.
-expected<std::vector<std::string>, int> look_and_ask(const ClientOptions& client,
-                                                     const BreakArguments& arguments, Signals& signals,
-                                                     Output& output) {
-  const auto all = admin::inspect(client, {arguments.name});
-  if (!all) return unexpected<int>(output.fail(failure(client, all.error(), arguments.name.str())));
-  const admin::Inspection& seen = all->front();
+expected<std::vector<std::string>, int> look_and_ask(const ClientOptions& client, const OneBreak& arguments,
+                                                     Signals& signals, Output& output) {
+  auto all = admin::inspect(client, {arguments.lock.name});
+  if (!all) return unexpected<int>(output.fail(failure(client, all.error(), arguments.lock.label)));
+  admin::Inspection& seen = all->front();
+  seen.name = arguments.lock.label;
   std::vector<std::string> owners;
   for (const admin::NodeKey& key : seen.nodes)
     if (key.state == admin::KeyState::held) owners.push_back(key.owner);
@@ -184,12 +145,11 @@ expected<std::vector<std::string>, int> look_and_ask(const ClientOptions& client
                   fmt::format("interrupted by {}; the lock was not broken", signal_name(answer.signal)))));
   if (!answer.yes)
     return unexpected<int>(output.fail(cancelled(
-        number(Exit::held), fmt::format("'{}' was not broken; answer y to confirm", arguments.name.str()))));
+        number(Exit::held), fmt::format("'{}' was not broken; answer y to confirm", arguments.lock.label))));
   return owners;
 }
 
-int break_lock(const ClientOptions& client, const BreakArguments& arguments, Signals& signals,
-               Output& output) {
+int break_lock(const ClientOptions& client, const OneBreak& arguments, Signals& signals, Output& output) {
   admin::BreakOptions options;
   options.now = arguments.now;
   auto owners = look_and_ask(client, arguments, signals, output);
@@ -197,7 +157,7 @@ int break_lock(const ClientOptions& client, const BreakArguments& arguments, Sig
   if (!arguments.yes) options.owners = std::move(*owners);
   const BreakAttempt attempt = break_and_wait(client, arguments, std::move(options), signals, output);
   const auto& result = *attempt.result;
-  const std::string& name = arguments.name.str();
+  const std::string& name = arguments.lock.label;
   if (!result && attempt.signal != 0)
     return output.fail(
         cancelled(kSignalBase + attempt.signal,
@@ -213,10 +173,26 @@ int break_lock(const ClientOptions& client, const BreakArguments& arguments, Sig
   return report(arguments, *result, output);
 }
 
+int break_named(const ClientOptions& client, const BreakArguments& arguments, Signals& signals,
+                Output& output) {
+  const auto given = resolve_names(client, arguments.names, output);
+  if (!given) return output.fail(given.error());
+  if (given->size() != 1 || arguments.pattern || arguments.dry_run)
+    return break_in_bulk(client, arguments, *given, signals, output);
+  return break_lock(client, {given->front(), arguments.yes, arguments.now}, signals, output);
+}
+
 Action prepare_break(const Input& input) {
-  LockName name = input.lock_name();
-  input.require_terminal_or_yes();
-  return action(break_lock, {std::move(name), input.line.has("yes"), input.line.has("now")});
+  BreakArguments arguments{read_names(input), input.line.text("match"), input.line.has("yes"),
+                           input.line.has("now"), input.line.has("dry-run")};
+  if (arguments.names.empty() && !arguments.pattern)
+    reject("break: NAME is missing; name the locks, or select them with --match PATTERN");
+  if (arguments.pattern && arguments.pattern->empty())
+    reject("--match: the pattern is empty; '*' matches all locks");
+  if (first_unprintable(arguments.pattern.value_or("")))
+    reject("--match: the pattern is not printable UTF-8; use ? to match unprintable bytes");
+  if (!arguments.dry_run) input.require_terminal_or_yes();
+  return action(break_named, std::move(arguments));
 }
 
 }  // namespace
@@ -224,14 +200,19 @@ Action prepare_break(const Input& input) {
 extern const Command kBreakCommand{
     .name = "break",
     .task = Task::inspection,
-    .arguments = "NAME",
-    .summary = "forcibly release a lock",
+    .arguments = "[NAME...]",
+    .summary = "forcibly release locks",
     .description =
-        "Forcibly releases a lock on every node. After showing the holder and asking for confirmation, "
-        "redlock revokes the lease, waits until the lease would have expired, and frees the lock. The "
-        "holder is notified when it next tries to extend the lock. Exits with 1 if the lock was not held.",
+        "Forcibly releases locks on every node. After showing the holders and asking for confirmation, "
+        "redlock revokes the leases, waits until they would have expired, and frees the locks. A "
+        "holder is notified when it next tries to extend its lock. Exits with 1 if no lock was held."
+        "\n\n  redlock break --match 'task_*' --dry-run",
+    .footer =
+        "NAME can be any name as 'redlock list' shows it. Put -- before a name that begins with a dash.",
     .prepare = prepare_break,
+    .counts_arguments = true,
     // A script may answer the question through a terminal, and then needs the exit code.
-    .exits_on_interrupt = true};
+    .exits_on_interrupt = true,
+    .takes_listed_names = true};
 
 }  // namespace redlock::cli

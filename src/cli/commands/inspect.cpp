@@ -6,15 +6,18 @@
 #include <algorithm>
 
 #include "cli/display/lock_table.h"
+#include "cli/list/given_names.h"
 #include "cli/output/json.h"
 #include "cli/parse/command.h"
+#include "cli/system/name_text.h"
+#include "cli/system/text.h"
 
 namespace redlock::cli {
 
 namespace {
 
 struct InspectArguments {
-  std::vector<LockName> names;
+  std::vector<std::string> names;
   bool held = false;  // answer by the exit code whether all are held
 };
 
@@ -69,9 +72,34 @@ int answer_held(const std::vector<admin::Inspection>& inspections, Output& outpu
   return number(not_permitted(*unknown) ? Exit::denied : Exit::no_quorum);
 }
 
+// `run` reads "[a,b]" as the names a and b. So does `inspect`, unless a lock has that very name.
+std::vector<std::string> with_lists_expanded(const ClientOptions& client,
+                                             const std::vector<std::string>& texts) {
+  const auto is_free = [&client](const std::string& text) {
+    const auto name = LockName::make(text);
+    if (!name) return false;
+    const auto seen = admin::inspect(client, {*name});
+    return seen && seen->front().verdict == admin::Verdict::free;
+  };
+  std::vector<std::string> names;
+  for (const std::string& text : texts) {
+    const std::size_t before = names.size();
+    if (text.starts_with('[') && text.ends_with(']') && !unescaped_name(text) && is_free(text))
+      for (const std::string_view part : split(std::string_view(text).substr(1, text.size() - 2), ','))
+        if (!part.empty()) names.emplace_back(part);
+    if (names.size() == before) names.push_back(text);
+  }
+  return names;
+}
+
 int inspect(const ClientOptions& client, const InspectArguments& arguments, Output& output) {
-  const auto inspections = admin::inspect(client, arguments.names);
+  const auto given = resolve_names(client, with_lists_expanded(client, arguments.names), output);
+  if (!given) return output.fail(given.error());
+  std::vector<LockName> names;
+  for (const GivenName& one : *given) names.push_back(one.name);
+  auto inspections = admin::inspect(client, names);
   if (!inspections) return output.fail(failure(client, inspections.error()));
+  for (std::size_t i = 0; i < names.size(); ++i) (*inspections)[i].name = (*given)[i].label;
   if (arguments.held) return answer_held(*inspections, output);
   const std::string text = output.json ? inspection_json(*inspections)
                                        : inspection_table(*inspections, output.colored(STDOUT_FILENO));
@@ -79,9 +107,7 @@ int inspect(const ClientOptions& client, const InspectArguments& arguments, Outp
 }
 
 Action prepare_inspect(const Input& input) {
-  InspectArguments arguments{{}, input.line.has("held")};
-  for (const std::string& text : input.line.repeated) arguments.names.push_back(or_reject(parse_name(text)));
-  return action(inspect, std::move(arguments));
+  return action(inspect, {read_names(input), input.line.has("held")});
 }
 
 }  // namespace
@@ -96,6 +122,9 @@ extern const Command kInspectCommand{
         "on a holder. Exits with 65 if a lock's key never expires or contains something other than a lock. "
         "Also exits with 65 if a lock is stuck because no owner holds it on a majority of the nodes and too "
         "few nodes are free to grant it.",
-    .prepare = prepare_inspect};
+    .footer =
+        "NAME can be any name as 'redlock list' shows it. Put -- before a name that begins with a dash.",
+    .prepare = prepare_inspect,
+    .takes_listed_names = true};
 
 }  // namespace redlock::cli

@@ -13,6 +13,7 @@
 #include "cli/output/json.h"
 #include "cli/output/progress.h"
 #include "cli/parse/command.h"
+#include "cli/system/name_text.h"
 #include "cli/system/text.h"
 
 namespace redlock::cli {
@@ -21,13 +22,13 @@ namespace {
 
 Json shown_names(const std::vector<std::string>& all) {
   Json array = Json::array();
-  for (const std::string& name : all) array.push_back(visible(name));
+  for (const std::string& name : all) array.push_back(shown_name(name));
   return array;
 }
 
 // The fields are those of `inspect`.
 Json lock_json(const HeldLock& lock) {
-  return {{"name", visible(lock.name)},
+  return {{"name", shown_name(lock.name)},
           {"owner", visible(lock.token)},
           {"time_left_ms", time_or_null(lock.left)},
           {"holder", lock.holders.empty() ? holder(lock.holder) : Json(nullptr)},

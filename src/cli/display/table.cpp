@@ -15,31 +15,6 @@ namespace {
 
 constexpr std::size_t kIndent = 2, kGap = 2;
 
-// Returns the text with "…" in place of its middle, or of its end, so that it takes at most `width` columns.
-std::string shortened(const std::string& text, std::size_t width, bool loses_end) {
-  if (columns_of(text) <= width) return text;
-  std::vector<std::string_view> characters;
-  for (std::size_t at = 0; at < text.size();) {
-    std::size_t end = at + 1;
-    while (end < text.size() && (text[end] & 0xC0) == 0x80) ++end;
-    characters.push_back(std::string_view(text).substr(at, end - at));
-    at = end;
-  }
-  std::string begin;
-  std::string end;
-  std::size_t left = width - 1;
-  // Take characters from the front, or from both ends in turn, until the next one has no room.
-  std::size_t taken = 0;
-  for (std::size_t i = 0; i < characters.size(); ++i) {
-    const bool front = loses_end || i % 2 == 0;
-    const std::string_view next = front ? characters[taken++] : characters[characters.size() - taken];
-    if (columns_of(next) > left) break;
-    left -= columns_of(next);
-    front ? begin.append(next) : end.insert(0, next);
-  }
-  return begin + "…" + end;
-}
-
 std::vector<std::size_t> widths(const std::vector<Column>& columns,
                                 const std::vector<std::vector<Cell>>& rows) {
   std::vector<std::size_t> width;
@@ -84,6 +59,30 @@ winsize size_of(int descriptor) {
 // bytes. So the text is padded to as many columns as it has bytes, and what was added is the difference.
 std::size_t columns_of(std::string_view text) {
   return 2 * text.size() - fmt::formatted_size("{:<{}}", text, text.size());
+}
+
+std::string shortened(const std::string& text, std::size_t width, bool loses_end) {
+  if (columns_of(text) <= width) return text;
+  std::vector<std::string_view> characters;
+  for (std::size_t at = 0; at < text.size();) {
+    std::size_t end = at + 1;
+    while (end < text.size() && (text[end] & 0xC0) == 0x80) ++end;
+    characters.push_back(std::string_view(text).substr(at, end - at));
+    at = end;
+  }
+  std::string begin;
+  std::string end;
+  std::size_t left = width - 1;
+  // Take characters from the front, or from both ends in turn, until the next one has no room.
+  std::size_t taken = 0;
+  for (std::size_t i = 0; i < characters.size(); ++i) {
+    const bool front = loses_end || i % 2 == 0;
+    const std::string_view next = front ? characters[taken++] : characters[characters.size() - taken];
+    if (columns_of(next) > left) break;
+    left -= columns_of(next);
+    front ? begin.append(next) : end.insert(0, next);
+  }
+  return begin + "…" + end;
 }
 
 std::string painted(std::string_view text, Paint paint, bool colored) {

@@ -29,6 +29,9 @@ struct Column {
 // Returns how many columns of a terminal the text takes. Chinese characters, for example, take two.
 std::size_t columns_of(std::string_view text);
 
+// Returns the text with "…" in place of its middle, or of its end, so that it takes at most `width` columns.
+std::string shortened(const std::string& text, std::size_t width, bool loses_end);
+
 std::string painted(std::string_view text, Paint paint, bool colored);
 
 // Returns the table, indented by two spaces. `width` is that of the terminal; 0 means no limit.

@@ -9,20 +9,12 @@
 #include "cli/display/lock_table.h"
 #include "cli/display/status_table.h"
 #include "cli/display/table.h"
+#include "cli/system/name_text.h"
 #include "cli/system/text.h"
 
 namespace redlock::cli {
 
 namespace {
-
-// Shorter than the text that `inspect` shows, since the table has little room.
-std::string who(const HeldLock& lock) {
-  if (!lock.state.empty()) return std::string(lock.state);
-  std::string text = lock.holder ? fmt::format("{} {}[{}]", visible(lock.holder->host),
-                                               visible(lock.holder->program), lock.holder->process_id)
-                                 : fmt::format("token {}", visible(lock.token.substr(0, 8)));
-  return lock.holders.empty() ? text : holders_text(lock.holders) + ": " + text;
-}
 
 std::string waiting_text(const HeldLock& lock) {
   return lock.waiting ? fmt::format("{}", *lock.waiting) : "-";
@@ -39,15 +31,27 @@ std::string some_of(const std::vector<std::string>& names) {
   constexpr std::size_t kMax = 5;
   std::string text;
   for (std::size_t i = 0; i < std::min(names.size(), kMax); ++i)
-    text += (text.empty() ? "" : ", ") + visible(names[i]);
+    text += (text.empty() ? "" : ", ") + name_in_table(names[i]);
   return names.size() > kMax ? fmt::format("{} and {} more", text, names.size() - kMax) : text;
 }
 
 }  // namespace
 
+std::string holder_cell(const HeldLock& lock) {
+  if (!lock.state.empty()) return std::string(lock.state);
+  std::string text = lock.holder ? fmt::format("{} {}[{}]", visible(lock.holder->host),
+                                               visible(lock.holder->program), lock.holder->process_id)
+                                 : fmt::format("token {}", visible(lock.token.substr(0, 8)));
+  return lock.holders.empty() ? text : holders_text(lock.holders) + ": " + text;
+}
+
+std::string age_cell(const HeldLock& lock) {
+  return lock.age ? long_time(std::chrono::duration_cast<std::chrono::seconds>(*lock.age)) : "-";
+}
+
 std::string locks_table(const std::vector<HeldLock>& locks, std::size_t width, bool colored) {
   // NAME, HOLDER and AGE have no rank, so they stay even on a narrow terminal.
-  std::vector<Column> columns = {{.title = "NAME", .min_width = 20},
+  std::vector<Column> columns = {{.title = "NAME", .min_width = kMinNameWidth},
                                  {.title = "HOLDER", .min_width = 18},
                                  {.title = "AGE", .right = true},
                                  {.title = "LEFT", .rank = 2, .right = true},
@@ -58,9 +62,9 @@ std::string locks_table(const std::vector<HeldLock>& locks, std::size_t width, b
   std::vector<std::vector<Cell>> rows;
   for (const HeldLock& lock : locks) {
     auto& row = rows.emplace_back();
-    row = {{visible(lock.name)},
-           {who(lock), lock.holder ? Paint::none : Paint::dim},
-           {lock.age ? long_time(std::chrono::duration_cast<std::chrono::seconds>(*lock.age)) : "-"},
+    row = {{name_in_table(lock.name)},
+           {holder_cell(lock), lock.holder ? Paint::none : Paint::dim},
+           {age_cell(lock)},
            {lock.left ? time_text(*lock.left) : "-"},
            {waiting_text(lock), lock.waiting.value_or(0) > 0 ? Paint::yellow : Paint::none}};
     if (notes) row.push_back({lock.holder ? visible(lock.holder->note) : ""});

@@ -9,6 +9,13 @@
 
 namespace redlock::cli {
 
+// On a narrow terminal, long names are shortened to no less than this.
+inline constexpr std::size_t kMinNameWidth = 20;
+
+// Shorter than the text that `inspect` shows, since a table has little room.
+std::string holder_cell(const HeldLock& lock);
+std::string age_cell(const HeldLock& lock);
+
 // Returns the table, with a row for each lock. `width` is that of the terminal; 0 means no limit.
 std::string locks_table(const std::vector<HeldLock>& locks, std::size_t width, bool colored);
 

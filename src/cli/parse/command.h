@@ -75,6 +75,7 @@ struct Command {
   std::string (*choices)() = nullptr;  // what the shell completions offer as arguments, separated by spaces
   bool counts_arguments = false;       // prepare() gets any number of them in CommandLine::repeated
   bool exits_on_interrupt = false;     // after ^C, return the exit code instead of dying of the signal
+  bool takes_listed_names = false;     // an argument in brackets is one name, not a list
 
   [[nodiscard]] bool starts_program() const { return arguments.find(" -- ") != std::string_view::npos; }
 };

@@ -111,9 +111,7 @@ std::string describe(const CLI::App& app, const std::string& name, const CLI::Pa
   return fmt::format("{}; {}", printable(what.substr(0, what.find('\n'))), hint);
 }
 
-}  // namespace
-
-ParseResult parse_arguments(const std::vector<std::string>& arguments) {
+ParseResult parse_once(const std::vector<std::string>& arguments) {
   ParseResult result;
   CLI::App app;
   app.require_subcommand(1);
@@ -137,6 +135,24 @@ ParseResult parse_arguments(const std::vector<std::string>& arguments) {
   }
   result.line.command = name();
   result.command = find_command(result.line.command);
+  return result;
+}
+
+}  // namespace
+
+// Among repeated arguments, CLI11 reads "[a,b]" as the two values a and b. A NUL at the end prevents that,
+// and cannot be part of an argument. `run` must go on locking the same names as older versions.
+ParseResult parse_arguments(const std::vector<std::string>& arguments) {
+  ParseResult result = parse_once(arguments);
+  if (result.command == nullptr || !result.command->takes_listed_names) return result;
+  std::vector<std::string> marked = arguments;
+  for (std::string& argument : marked)
+    if (argument.starts_with('[') && argument.ends_with(']')) argument += '\0';
+  if (marked == arguments) return result;
+  ParseResult whole = parse_once(marked);
+  for (std::string& name : whole.line.repeated) std::erase(name, '\0');
+  result.line.repeated = std::move(whole.line.repeated);
+  if (whole.error.empty()) result.error.clear();  // "[]" has counted as no argument
   return result;
 }
 

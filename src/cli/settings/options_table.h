@@ -196,6 +196,9 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "few nodes respond",
    .more = "Another client may acquire or release the lock right after the check. To run a command only if a lock is "
            "free, use 'redlock run' with --try."},
+  {.name = "match", .kind = Kind::text, .value = "PATTERN", .commands = "break",
+   .help = "break all locks whose names match PATTERN, as in 'redlock list'. Requires the ACL permission +scan"},
+  {.name = "dry-run", .commands = "break", .help = "show which locks would be broken, and change nothing"},
   {.name = "now", .commands = "break",
    .help = "free the lock without waiting for the holder to notice. Use this only if the holder is dead: a live "
            "holder would keep working and recreate the lock on the nodes"},

@@ -8,7 +8,7 @@ if(TARGET redlock_program)
   list(APPEND targets password_output)
 endif()
 list(TRANSFORM targets APPEND _target.cpp OUTPUT_VARIABLE target_sources)
-list(APPEND target_sources "${PROJECT_SOURCE_DIR}/src/cli/health/http.cpp")
+list(APPEND target_sources "${PROJECT_SOURCE_DIR}/src/cli/health/http.cpp" "${PROJECT_SOURCE_DIR}/src/cli/system/name_text.cpp")
 if(TARGET redlock_program) # one source of the CLI, so that the others need not be built
   list(APPEND target_sources "${PROJECT_SOURCE_DIR}/src/cli/password/password_output.cpp")
 endif()

@@ -1,6 +1,7 @@
 // Parses tokens and lock names, and escapes bytes for messages.
 #include <string>
 
+#include "cli/system/name_text.h"
 #include "lock/redis/codec.h"
 #include "redlock/name.h"
 #include "redlock/token.h"
@@ -25,6 +26,10 @@ void token_and_name(const std::uint8_t* data, std::size_t size) {
   FUZZ_CHECK(is_clean_line(printable(text), 4 * size));
   FUZZ_CHECK(is_clean_line(redis::clean_text(text), 200));
   redis::cause_of_error(text);
+  FUZZ_CHECK(cli::unescaped_name(text).value_or("").size() <= size);
+  for (const std::string& shown : {cli::shown_name(text), cli::name_in_table(text)})
+    FUZZ_CHECK(shown == text || (cli::unescaped_name(shown) == text &&
+                                 cli::unescaped_name(cli::other_spelling(text)) == text));
 }
 
 }  // namespace redlock::fuzz

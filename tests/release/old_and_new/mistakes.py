@@ -1,4 +1,4 @@
-"""Wrong usage in the tests of 4ac4e93 that today's CLI accepts.
+"""Wrong usage in the released tests, mostly those of 4ac4e93, that today's CLI accepts.
 
 The CLI would then contact the named nodes, which the tests did not start: the default port of this machine, or
 whatever host the network calls "a". So these tests are left out.
@@ -18,6 +18,7 @@ VERSION = "4ac4e93"
 NODES = ("redis://a,,redis://b", '"redis://a,"', '"127.0.0.1:6379"')
 DURATIONS = ('"1.5s"', '"10 s"')
 SEVERAL_LOCKS = ('"run", "n", "true", "--", "x"',)
+SEVERAL_BREAKS = ('"break", "--yes", "a", "b"',)  # in every version
 
 
 def asks_strangers(words: list[str]) -> bool:
@@ -30,7 +31,7 @@ def released_module(file: Path, version: str) -> ModuleType:
     """Loads one file of the released tests without the wrong usage that today's CLI accepts. Each such case has its
     own line."""
     lines = adapted(version, file, file.read_text(encoding="utf-8")).split("\n")
-    accepted = NODES + DURATIONS + SEVERAL_LOCKS if version == VERSION else ()
+    accepted = SEVERAL_BREAKS + (NODES + DURATIONS + SEVERAL_LOCKS if version == VERSION else ())
     kept = ["" if any(part in line for part in accepted) else line for line in lines]
     module = ModuleType(file.stem)
     module.__file__ = str(file)
