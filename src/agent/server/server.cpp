@@ -137,8 +137,10 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
            }),
       signals_(keeper_.nodes, operations_),
       channels_(keeper_, signals_, std::bind_front(&Server::announce, this)),
-      shared_{keeper_.nodes, operations_, keeper_.leases, own_,
-              channels_,     signals_,    journal_,       KeyPolicy(options.keys, journal_)} {
+      scans_(keeper_.nodes, operations_, host_, client, moving_ != nullptr),
+      shared_{keeper_.nodes, operations_, keeper_.leases,
+              own_,          channels_,   signals_,
+              scans_,        journal_,    KeyPolicy(options.keys, journal_)} {
   operations_.publish = [this](const keeper::Message& message) { channels_.publish(message); };
   redis::install_value_codec();
   keeper_.leases.released_for_another = std::bind_front(&Channels::announce_release, &channels_);

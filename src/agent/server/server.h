@@ -84,6 +84,7 @@ class Server {
   OwnCommands own_;
   SignalWaits signals_;
   Channels channels_;
+  Scans scans_;
   Shared shared_;
   std::optional<Readiness> readiness_;
   std::vector<Address> addresses_;

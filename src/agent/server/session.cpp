@@ -63,6 +63,11 @@ void Session::execute(Arguments args, Respond answer) {
     return order_->after_programs([this, args = std::move(args), answer = std::move(answer)] {
       answer(Reply::integer(static_cast<std::int64_t>(shared_.channels.publish({args[1], args[2]}))), {});
     });
+  if (name == "SCAN")
+    return order_->after_programs([&shared = shared_, database = database_, args, answer] {
+      shared.scans.execute(args, database, shared.keys,
+                           [answer](Reply reply) { answer(std::move(reply), {}); });
+    });
   auto program = program_of(std::move(args));
   if (!program) return answer(std::move(program.error()), {});
   order_->run(std::move(*program), std::move(answer));

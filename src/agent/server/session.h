@@ -17,6 +17,7 @@
 #include "agent/server/messages/signal_waits.h"
 #include "agent/server/multi.h"
 #include "agent/server/own_commands.h"
+#include "agent/server/scans.h"
 
 namespace redlock::agent {
 
@@ -28,6 +29,7 @@ struct Shared {
   OwnCommands& own;
   Channels& channels;
   SignalWaits& signals;
+  Scans& scans;
   Journal& journal;
   KeyPolicy keys;
   Scripts scripts{};
