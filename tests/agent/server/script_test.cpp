@@ -18,11 +18,10 @@ constexpr std::chrono::seconds kNow{1000};
 
 Reply run(const std::string& text, const States& states = {},
           const std::vector<std::string>& arguments = {}) {
-  auto script = Script::compile(text);
-  if (!script) return Reply::error(script.error());
+  Script script(text);
   Transaction transaction(states, 0, kNow);
-  std::int64_t steps = Script::kMaxSteps;
-  return (*script)->run(transaction, Arguments{"k"}, arguments, steps);
+  std::int64_t steps = Allowance::kMaxSteps;
+  return script.run(transaction, Arguments{"k"}, arguments, steps);
 }
 
 TEST(AgentScript, ValuesAreConvertedAsInRedis) {
@@ -48,6 +47,21 @@ TEST(AgentScript, ErrorsReachTheClientOrTheScript) {
   EXPECT_TRUE(run("return nothing.at.all").is_error());
   EXPECT_TRUE(run("return redis.call({})").is_error());
   EXPECT_TRUE(run("\x1bLua").is_error());
+}
+
+TEST(AgentScript, ProtectedFunctionsReturnTheirResultsAndErrors) {
+  EXPECT_EQ(run("return {math.random(7, 7), select('#', math.randomseed(1))}"),
+            Reply::array({Reply::integer(7), Reply::integer(0)}));
+  EXPECT_EQ(run("return pcall(math.random, 2, 1) or pcall(cjson.decode, '{') or 'caught'"),
+            Reply::bulk("caught"));
+  EXPECT_EQ(run("return select(2, xpcall(error, function() return 'handled' end))"), Reply::bulk("handled"));
+}
+
+TEST(AgentScript, CommandHasAtMostAThousandKeys) {
+  const std::string script =
+      "local t = {} for i = 1, ARGV[1] do t[i] = 'k' end return redis.call('exists', unpack(t))";
+  EXPECT_EQ(run(script, {}, {"1000"}), Reply::integer(0));
+  EXPECT_TRUE(mentions(run(script, {}, {"1001"}).text, {"ERR", "1000 keys"}));
 }
 
 TEST(AgentScript, CannotLeaveItsInterpreter) {
@@ -83,26 +97,25 @@ TEST(AgentScript, JsonStaysWithinTheLimits) {
 }
 
 TEST(AgentScript, RunThatTookTooMuchDoesNotHarmTheNext) {
-  const auto script =
-      Script::compile("kept = {} for i = 1, tonumber(ARGV[1]) do kept[i] = {} end return #kept");
+  Script script("kept = {} for i = 1, tonumber(ARGV[1]) do kept[i] = {} end return #kept");
   const States none;
   Transaction one(none, 0, kNow);
-  std::int64_t steps = Script::kMaxSteps;
-  EXPECT_EQ((*script)->run(one, {}, Arguments{"20000"}, steps), Reply::integer(20000));
-  for (int i = 0; i < 2; ++i) EXPECT_TRUE((*script)->run(one, {}, Arguments{"1e9"}, steps).is_error());
+  std::int64_t steps = Allowance::kMaxSteps;
+  EXPECT_EQ(script.run(one, {}, Arguments{"20000"}, steps), Reply::integer(20000));
+  for (int i = 0; i < 2; ++i) EXPECT_TRUE(script.run(one, {}, Arguments{"1e9"}, steps).is_error());
   EXPECT_LE(steps, 0);
-  EXPECT_TRUE((*script)->run(one, {}, Arguments{"20000"}, steps).is_error());
-  EXPECT_EQ((*script)->run(one, {}, Arguments{"3"}, steps), Reply::integer(3));
+  EXPECT_TRUE(script.run(one, {}, Arguments{"20000"}, steps).is_error());
+  EXPECT_EQ(script.run(one, {}, Arguments{"3"}, steps), Reply::integer(3));
 }
 
 TEST(AgentScript, RunsDoNotSeeEachOther) {
-  const auto script = Script::compile("return {#KEYS, ARGV[1]}");
+  Script script("return {#KEYS, ARGV[1]}");
   const States none;
   Transaction one(none, 0, kNow);
   std::int64_t steps = 0;
-  EXPECT_EQ((*script)->run(one, Arguments{"a", "b"}, Arguments{"x"}, steps),
+  EXPECT_EQ(script.run(one, Arguments{"a", "b"}, Arguments{"x"}, steps),
             Reply::array({Reply::integer(2), Reply::bulk("x")}));
-  EXPECT_EQ((*script)->run(one, {}, {}, steps), Reply::array({Reply::integer(0)}));
+  EXPECT_EQ(script.run(one, {}, {}, steps), Reply::array({Reply::integer(0)}));
 }
 
 TEST(AgentScripts, AreFoundByTheirSha) {

@@ -2,7 +2,7 @@
 # is also a libFuzzer program fuzz_<target>, and ctest runs it for a short while.
 set(targets node_url duration token_and_name detached decoder guard hand_over record_text sql_texts health_http cluster_view)
 if(redlock_with_agent)
-  list(APPEND targets agent_requests agent_script)
+  list(APPEND targets agent_requests agent_script agent_script_time)
 endif()
 if(TARGET redlock_program)
   list(APPEND targets password_output)
@@ -50,7 +50,8 @@ target_link_libraries(redlock_fuzzed PUBLIC tl::expected PkgConfig::libuv OpenSS
 if(redlock_with_agent)
   foreach(file keeper/commands/lock_place keeper/commands/reply keeper/commands/transaction keeper/commands/key_commands
       keeper/commands/member_commands keeper/commands/string_commands keeper/state/contents keeper/state/value
-      server/request_parser server/base/digest server/lua/json server/lua/lua_values server/lua/script)
+      server/request_parser server/base/digest server/lua/cpu_ticks server/lua/heap server/lua/json server/lua/libraries
+      server/lua/lua_values server/lua/script)
     target_sources(redlock_fuzzed PRIVATE "${PROJECT_SOURCE_DIR}/src/agent/${file}.cpp")
   endforeach()
   target_link_libraries(redlock_fuzzed PUBLIC PkgConfig::lua)

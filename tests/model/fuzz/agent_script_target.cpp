@@ -13,8 +13,8 @@ void agent_script(const std::uint8_t* data, std::size_t size) {
   using Kind = agent::KeyState::Kind;
   const keeper::Contents contents = keeper::read_contents(text_of(data, size));
   FUZZ_CHECK(keeper::read_contents(keeper::stored_text(contents)) == contents);
-  const auto script = agent::Script::compile(std::string(text_of(data, size)));
-  if (!script) return;
+  agent::Script script{std::string(text_of(data, size))};
+  if (std::int64_t steps = 0; script.compile(steps)) return;
   using Type = keeper::Contents::Type;
   const std::pair<Kind, std::string> locks[] = {
       {Kind::assumed, ""},
@@ -29,8 +29,7 @@ void agent_script(const std::uint8_t* data, std::size_t size) {
     transaction.is_in_script = true;
     std::string answer;
     std::int64_t steps = 0;
-    append(answer, (*script)->run(transaction, agent::Arguments{"k"}, agent::Arguments{"me", "5000"}, steps),
-           2);
+    append(answer, script.run(transaction, agent::Arguments{"k"}, agent::Arguments{"me", "5000"}, steps), 2);
     FUZZ_CHECK(answer.size() >= 3);
     FUZZ_CHECK(kind != Kind::taken || transaction.changes().empty() || transaction.wanted().empty());
   }

@@ -62,6 +62,9 @@ TEST(Corpus, AgentRequests) {
 TEST(Corpus, AgentScript) {
   replay("agent_script", agent_script);
 }
+TEST(Corpus, AgentScriptTime) {
+  replay("agent_script_time", agent_script_time);
+}
 #endif
 #ifdef REDLOCK_HAS_PROGRAM
 TEST(Corpus, PasswordOutput) {

@@ -21,5 +21,6 @@ void health_http(const std::uint8_t* data, std::size_t size);
 void password_output(const std::uint8_t* data, std::size_t size);
 void agent_requests(const std::uint8_t* data, std::size_t size);
 void agent_script(const std::uint8_t* data, std::size_t size);
+void agent_script_time(const std::uint8_t* data, std::size_t size);
 
 }  // namespace redlock::fuzz

@@ -6,7 +6,8 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
+
+#include "agent/server/lua/cpu_ticks.h"
 
 namespace redlock::agent {
 namespace {
@@ -36,46 +37,58 @@ std::optional<std::string_view> field(lua_State* state, int place, const char* n
   return found;
 }
 
+// A reply without parts. Its text belongs to Lua.
+struct Single {
+  Reply::Kind kind = Reply::Kind::nil;
+  std::int64_t number = 0;
+  std::string_view text{};
+};
+
+void assign(Reply& out, Single single) {
+  uninterrupted([&] { out = {single.kind, single.number, std::string(single.text)}; });
+}
+
 // Returns nothing for a table that is a list.
-std::optional<Reply> read_single(lua_State* state, int place) {
+std::optional<Single> read_single(lua_State* state, int place) {
+  using Kind = Reply::Kind;
   switch (lua_type(state, place)) {
     case LUA_TSTRING: {
       std::size_t size = 0;
       const char* const text = lua_tolstring(state, place, &size);
-      return Reply::bulk(std::string(text, size));
+      return Single{Kind::bulk, 0, {text, size}};
     }
     case LUA_TNUMBER: {
       const double value = lua_tonumber(state, place);
       constexpr double kLimit = 9.2e18;
-      return Reply::integer(std::abs(value) < kLimit ? static_cast<std::int64_t>(value) : 0);
+      return Single{Kind::integer, std::abs(value) < kLimit ? static_cast<std::int64_t>(value) : 0};
     }
     case LUA_TBOOLEAN:
-      return lua_toboolean(state, place) != 0 ? Reply::integer(1) : Reply::nil();
+      return lua_toboolean(state, place) != 0 ? Single{Kind::integer, 1} : Single{};
     case LUA_TTABLE:
-      if (const auto text = field(state, place, "err")) return Reply::error(std::string(*text));
-      if (const auto text = field(state, place, "ok")) return Reply::status(std::string(*text));
+      if (const auto text = field(state, place, "err")) return Single{Kind::error, 0, *text};
+      if (const auto text = field(state, place, "ok")) return Single{Kind::status, 0, *text};
       return std::nullopt;
     default:
-      return Reply::nil();
+      return Single{};
   }
 }
 
 void read(lua_State* state, int place, int depth, std::size_t& bytes, Reply& out) {
   bytes += sizeof(Reply);
-  if (auto single = read_single(state, place)) {
-    out = std::move(*single);
-    bytes += out.text.size();
-    return;
+  if (const auto single = read_single(state, place)) {
+    bytes += single->text.size();
+    return assign(out, *single);
   }
-  if (depth == kMaxDepth || lua_checkstack(state, 4) == 0) {
-    out = Reply::error("ERR the script's reply is nested too deeply");
-    return;
-  }
-  out = Reply::array({});
+  if (depth == kMaxDepth || lua_checkstack(state, 4) == 0)
+    return assign(out, {Reply::Kind::error, 0, "ERR the script's reply is nested too deeply"});
+  assign(out, {Reply::Kind::array});
   for (int i = 1;; ++i) {
     lua_rawgeti(state, place, i);
     const bool is_end = lua_isnil(state, -1) || bytes > kMaxBytes;
-    if (!is_end) read(state, lua_gettop(state), depth + 1, bytes, out.parts.emplace_back());
+    if (!is_end) {
+      uninterrupted([&] { out.parts.emplace_back(); });
+      read(state, lua_gettop(state), depth + 1, bytes, out.parts.back());
+    }
     lua_pop(state, 1);
     if (is_end) return;
   }
@@ -113,14 +126,13 @@ void push(lua_State* state, const Reply& reply) {
 void read_value(lua_State* state, int place, Reply& out) {
   std::size_t bytes = 0;
   read(state, place, 0, bytes, out);
-  if (bytes > kMaxBytes) out = Reply::error("ERR the script's reply is too large");
+  if (bytes > kMaxBytes) assign(out, {Reply::Kind::error, 0, "ERR the script's reply is too large"});
 }
 
-Reply read_error(lua_State* state) {
+void read_error(lua_State* state, Reply& out) {
   lua_gc(state, LUA_GCSTOP, 0);  // even a step of the collector may allocate
-  Reply error = read_single(state, lua_gettop(state)).value_or(Reply::nil());
+  assign(out, read_single(state, lua_gettop(state)).value_or(Single{}));
   lua_gc(state, LUA_GCRESTART, 0);
-  return error;
 }
 
 void keep_field_names(lua_State* state) {

@@ -1,7 +1,7 @@
 // Converts answers to values of Lua, and back, by the same rules as Redis.
 //
-// Lua raises errors with longjmp(), which runs no destructors. So these functions must not hold a local
-// object with a destructor while they call Lua.
+// Lua raises errors with longjmp(), and run_until() may interrupt these functions the same way. So they hold
+// no local object with a destructor, and change a Reply only inside uninterrupted().
 #pragma once
 
 #include <lua.hpp>
@@ -16,7 +16,7 @@ void push(lua_State* state, const Reply& reply);
 void read_value(lua_State* state, int place, Reply& out);
 // Reads the error value at the top of the stack. It allocates no Lua memory, so it may be called outside a
 // protected call.
-Reply read_error(lua_State* state);
+void read_error(lua_State* state, Reply& out);
 // Keeps the strings "err" and "ok" alive in the registry, so that read_error() can use them without
 // allocating. Call this once for each state, in a protected call.
 void keep_field_names(lua_State* state);

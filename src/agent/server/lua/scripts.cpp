@@ -20,9 +20,9 @@ constexpr Millis kPause{1000};
 expected<Scripts::Known, std::string> Scripts::add(const std::string& text) {
   std::string sha = digest(text, EVP_sha1());
   if (auto known = find(sha)) return Known{std::move(sha), std::move(known), 0};
-  auto compiled = Script::compile(text);
-  if (!compiled) return unexpected<std::string>(std::move(compiled.error()));
-  used_.push_front({std::move(sha), std::move(*compiled)});
+  auto script = std::make_shared<Script>(text);
+  if (auto error = script->compile(spare_steps())) return unexpected<std::string>(std::move(*error));
+  used_.push_front({std::move(sha), std::move(script)});
   by_sha_[used_.front().sha] = used_.begin();
   bytes_ += used_.front().bytes = used_.front().script->size();
   while (used_.size() > kMaxScripts || (bytes_ > kMaxBytes && used_.size() > 1)) {
@@ -67,7 +67,7 @@ std::int64_t& Scripts::spare_steps() {
   const auto passed = std::chrono::floor<Millis>(Clock::now() - refilled_at_);
   refilled_at_ += passed;
   return spare_steps_ = std::min<std::int64_t>(spare_steps_ + passed.count() * kStepsPerMillisecond,
-                                               4 * Script::kMaxSteps);
+                                               4 * Allowance::kMaxSteps);
 }
 
 expected<Program, Reply> Scripts::program_of(Arguments args, std::uint32_t database, Pause& pause,
@@ -104,7 +104,7 @@ expected<Program, Reply> Scripts::program_of(Arguments args, std::uint32_t datab
                               spare_steps(), filter);
     transaction.is_in_script = transaction.is_read_only = false;
     transaction.database = selected;
-    if (transaction.error() == Script::kTooLong) *pause = Clock::now() + kPause;
+    if (script->was_interrupted()) *pause = Clock::now() + kPause;
     return reply;
   };
   return program;
