@@ -1,9 +1,12 @@
 #include "agent/server/multi.h"
 
+#include <algorithm>
 #include <set>
 #include <span>
 
+#include "agent/server/lua/allowance.h"
 #include "agent/server/request_parser.h"
+#include "lock/core/api/lock_request.h"
 
 namespace redlock::agent {
 namespace {
@@ -11,8 +14,47 @@ namespace {
 constexpr std::size_t kMaxQueued = 1000;
 // By cost_of(): a thousand scripts, or ten commands of 1 MB.
 constexpr std::size_t kMaxQueuedBytes = 48U << 20U;
+// A transaction with more commands and keys than this may be slow, like a script that has never run.
+constexpr std::size_t kSmallTransaction = 20;
 
 }  // namespace
+
+// The commands of one EXEC.
+struct Multi::Batch {
+  Budget& budget;
+  std::shared_ptr<Budget::Account> account;
+  std::vector<Program> parts;
+  std::size_t size = 0;  // commands and their keys
+  Budget::History history{};
+
+  Reply run(Transaction& transaction) {
+    if (!start_ticks()) return transaction.fail(kNoTimer);
+    const Ticks began = cpu_ticks();
+    Allowance allowance(size * Allowance::kStepsOfAnArgument, budget.spare_steps(Budget::Clock::now()));
+    Reply replies = Reply::array({});
+    std::size_t bytes = 0;
+    for (const Program& part : parts) {
+      if (cpu_ticks() > allowance.last_tick()) break;
+      Reply reply = part.run(transaction);
+      bytes += size_of(reply);
+      replies.parts.push_back(bytes > kMaxQueuedBytes ? Reply::error("ERR the replies are too large")
+                                                      : std::move(reply));
+    }
+    const bool was_interrupted = replies.parts.size() < parts.size();
+    allowance.pay(0, was_interrupted);
+    budget.charge(*account, history, cpu_ticks() - began, false, Budget::Clock::now());
+    if (was_interrupted)
+      return transaction.fail("ERR the transaction ran for too long; send fewer or simpler commands");
+    return replies;
+  }
+
+  [[nodiscard]] std::uint64_t rank(std::uint64_t served) const {
+    std::uint64_t found = budget.rank(*account, history, served, Budget::Clock::now());
+    for (const Program& part : parts)
+      if (found <= Budget::kRankOfANewcomer && part.rank) found = std::max(found, part.rank(served));
+    return found;
+  }
+};
 
 Reply Multi::begin() {
   if (queued_) return Reply::error("ERR MULTI calls can not be nested");
@@ -44,6 +86,8 @@ Reply Multi::queue(Arguments args, const Compile& compile) {
   if (auto refusal = policy_.refusal(args)) return refuse(Reply::error(std::move(*refusal)));
   auto program = compile(std::move(args));
   if (!program) return refuse(std::move(program.error()));
+  if (program->keys.size() > core::kMaxNames)
+    return refuse(Reply::error("ERR a command can use at most " + std::to_string(core::kMaxNames) + " keys"));
   if (!queue_is_broken_) {
     queued_bytes_ += cost;
     queued_->push_back(std::move(*program));
@@ -89,7 +133,8 @@ void Multi::watch(const Arguments& args, std::uint32_t database, Respond answer)
 
 void Multi::execute(std::uint32_t database, Respond answer) {
   if (!queued_) return answer(Reply::error("ERR EXEC without MULTI"), {});
-  const auto parts = std::make_shared<const std::vector<Program>>(std::move(*queued_));
+  if (!account_) account_ = std::make_shared<Budget::Account>();
+  const auto batch = std::make_shared<Batch>(Batch{budget_, account_, std::move(*queued_)});
   const auto watched = watched_ ? watched_ : std::make_shared<Watched>();
   const bool is_broken = queue_is_broken_ || watch_is_broken_;
   clear();
@@ -101,22 +146,19 @@ void Multi::execute(std::uint32_t database, Respond answer) {
   // programs on the same key run in order.
   std::set<std::string> keys;
   for (const auto& [key, state] : *watched) keys.insert(key);
-  for (const Program& part : *parts) keys.insert(part.keys.begin(), part.keys.end());
-  const auto whole = [parts, watched](Transaction& transaction) {
+  for (const Program& part : batch->parts) {
+    keys.insert(part.keys.begin(), part.keys.end());
+    batch->size += 1 + part.keys.size();
+  }
+  batch->history.has_run = batch->size <= kSmallTransaction;
+  const auto whole = [batch, watched](Transaction& transaction) {
     bool is_same = true;
     for (const auto& [key, state] : *watched) is_same = state && transaction.watch(key) == state && is_same;
-    if (!is_same) return Reply::nil_array();
-    Reply replies = Reply::array({});
-    std::size_t bytes = 0;
-    for (const Program& part : *parts) {
-      Reply reply = part.run(transaction);
-      bytes += size_of(reply);
-      replies.parts.push_back(bytes > kMaxQueuedBytes ? Reply::error("ERR the replies are too large")
-                                                      : std::move(reply));
-    }
-    return replies;
+    return is_same ? batch->run(transaction) : Reply::nil_array();
   };
-  run_({{keys.begin(), keys.end()}, database, whole}, std::move(answer));
+  Program program{{keys.begin(), keys.end()}, database, whole};
+  program.rank = std::bind_front(&Batch::rank, batch);
+  run_(std::move(program), std::move(answer));
 }
 
 }  // namespace redlock::agent

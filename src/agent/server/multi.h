@@ -1,5 +1,5 @@
 // MULTI, EXEC and WATCH for one client. EXEC turns the queued commands into one program, which does nothing
-// if a watched lock has changed.
+// if a watched lock has changed. Like a script, that program has an allowance of time.
 #pragma once
 
 #include <cstddef>
@@ -14,6 +14,7 @@
 
 #include "agent/server/base/names.h"
 #include "agent/server/key_policy.h"
+#include "agent/server/lua/budget.h"
 
 namespace redlock::agent {
 
@@ -23,7 +24,8 @@ class Multi {
   using Compile = std::function<expected<Program, Reply>(Arguments)>;
 
   // `run` starts a program in the order of the client's commands.
-  Multi(const KeyPolicy& policy, Run run) : policy_(policy), run_(std::move(run)) {}
+  Multi(const KeyPolicy& policy, Budget& budget, Run run)
+      : policy_(policy), budget_(budget), run_(std::move(run)) {}
 
   [[nodiscard]] bool is_queuing() const { return queued_.has_value(); }
   [[nodiscard]] bool is_watching() const { return watched_ != nullptr; }
@@ -41,7 +43,11 @@ class Multi {
   // The keys, and what Transaction::watch() has said about them.
   using Watched = std::map<std::string, std::optional<std::string>>;
 
+  struct Batch;
+
   const KeyPolicy& policy_;
+  Budget& budget_;
+  std::shared_ptr<Budget::Account> account_;  // null before the first EXEC
   const Run run_;
   std::optional<std::vector<Program>> queued_;  // between MULTI and EXEC
   bool queue_is_broken_ = false;

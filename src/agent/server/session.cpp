@@ -31,7 +31,7 @@ Session::Session(Shared& shared, std::function<void(Reply)> push)
       id_(++shared.clients),
       logged_in_(shared.password.empty()),
       order_(std::make_shared<CommandOrder>(shared.nodes, shared.operations)),
-      multi_(shared.keys, [this](Program program, Respond answer) {
+      multi_(shared.keys, shared.scripts.budget(), [this](Program program, Respond answer) {
         order_->run(std::move(program), std::move(answer));
       }) {}
 

@@ -122,11 +122,27 @@ TEST(AgentScripts, AreFoundByTheirSha) {
   Scripts scripts;
   const auto added = scripts.add("return 1");
   ASSERT_TRUE(added);
-  EXPECT_EQ(added->sha, "e0e1f9fabfc9d4800c877a703b823ac0578ff8db");
-  EXPECT_EQ(scripts.find("E0E1F9FABFC9D4800C877A703B823AC0578FF8DB"), added->script);
+  EXPECT_EQ((*added)->sha, "e0e1f9fabfc9d4800c877a703b823ac0578ff8db");
+  EXPECT_EQ(scripts.find("E0E1F9FABFC9D4800C877A703B823AC0578FF8DB"), *added);
   for (std::size_t i = 0; i < Scripts::kMaxScripts; ++i)
     EXPECT_TRUE(scripts.add("return " + std::to_string(i + 2)));
-  EXPECT_EQ(scripts.find(added->sha), nullptr) << "the oldest is forgotten";
+  EXPECT_EQ(scripts.find((*added)->sha), nullptr) << "the oldest is forgotten";
+}
+
+TEST(AgentScripts, AreCompiledByTheirFirstRunWhileCompilingTakesTooMuchTime) {
+  Scripts scripts;
+  EXPECT_FALSE(scripts.add("return +"));
+  const auto run_later = [&](const std::string& text) {
+    scripts.budget().charge_compilation(25, Budget::Clock::now() + std::chrono::hours(1));
+    Scripts::Pause pause;
+    const auto program = scripts.program_of({"EVAL", text, "0"}, 0, pause, {}).value();
+    EXPECT_FALSE(scripts.add(text).value()->script.is_compiled());
+    const States none;
+    Transaction transaction(none, 0, kNow);
+    return program.run(transaction);
+  };
+  EXPECT_EQ(run_later("return 5"), Reply::integer(5));
+  EXPECT_TRUE(mentions(run_later("return +").text, {"ERR", "compiling"}));
 }
 
 }  // namespace

@@ -87,6 +87,7 @@ void Operations::start(Program program, Done done) {
 }
 
 bool Operations::would_take(const Program& program) const {
+  if (slow_.rank_of(program.rank) != 0) return true;
   const States free;
   Transaction transaction(free, program.database, nodes_.wall());
   program.run(transaction);
@@ -102,11 +103,16 @@ void Operations::run_ready() {
   is_planned_ = false;
   is_running_ = true;
   const Instant end = nodes_.now() + kTurn;
-  for (int runs = 0; runs < kRunsAtOnce && !ready_.empty(); ++runs) {
+  for (int runs = 0; runs < kRunsAtOnce && !ready_.empty();) {
     if (runs > 0 && core::passed(end, nodes_.now())) break;
     const Shared one = std::move(ready_.front());
     ready_.pop_front();
-    advance(one);
+    if (const std::uint64_t rank = slow_.rank_of(one->program.rank); rank != 0) {
+      slow_.add(rank, [this, one] { advance(one); });
+    } else {
+      advance(one);
+      ++runs;
+    }
   }
   is_running_ = false;
   if (!ready_.empty() && !std::exchange(is_planned_, true)) nodes_.later([this] { run_ready(); });

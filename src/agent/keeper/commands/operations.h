@@ -25,6 +25,7 @@
 #include <vector>
 
 #include "agent/keeper/commands/reply.h"
+#include "agent/keeper/commands/slow_lane.h"
 #include "agent/keeper/commands/transaction.h"
 #include "agent/keeper/nodes/nodes.h"
 
@@ -34,6 +35,7 @@ struct Program {
   std::vector<std::string> keys;           // the keys that the client named; a script may use others as well
   std::uint32_t database;                  // of the keys
   std::function<Reply(Transaction&)> run;  // may be called several times, so it must have no side effects
+  SlowLane::Rank rank{};                   // empty: the program is always fast
 };
 
 class Operations {
@@ -47,7 +49,7 @@ class Operations {
 
   // Calls `done` exactly once, never from inside the call.
   void start(Program program, Done done);
-  // Whether the program takes a lock if its keys are free.
+  // Whether the program takes a lock if its keys are free. A slow one is not run, but assumed to take one.
   [[nodiscard]] bool would_take(const Program& program) const;
 
   // Both may be empty. The second is called when a signal is set, with the name of its key on the nodes.
@@ -88,6 +90,7 @@ class Operations {
   const bool strict_ttl_;
   std::unordered_map<std::string, Queue> queues_;  // by the name of the lock
   std::deque<Shared> ready_;
+  SlowLane slow_{nodes_};
   bool is_running_ = false;
   bool is_planned_ = false;
   std::uint64_t operations_ = 0;  // counts all operations so far, and so numbers them

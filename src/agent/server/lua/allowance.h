@@ -38,10 +38,12 @@ class Allowance {
   // A stall may add a tick. Every run survives three, whatever other clients have left of the budget.
   [[nodiscard]] Ticks last_tick() const { return began_ + 2 + max_steps() / kStepsOfATick; }
 
-  // Call this when the run has ended. What the scripts of a transaction have paid is not paid again.
-  void pay(std::int64_t counted_steps) {
+  // Call this when the run has ended. An interrupted run pays threefold, so a series of them empties the
+  // budget and then ends early. What the scripts of a transaction have paid is not paid again.
+  void pay(std::int64_t counted_steps, bool was_interrupted) {
     const std::int64_t steps = std::max({own_, counted_steps, steps_since(began_)});
-    spare_ = std::max(std::min(spare_, spare_before_ - (steps - own_)), -kMaxSteps);
+    const std::int64_t price = was_interrupted ? 3 * steps : steps - own_;
+    spare_ = std::max(std::min(spare_, spare_before_ - price), -kMaxSteps);
   }
 
  private:

@@ -17,6 +17,7 @@ constexpr std::chrono::microseconds kTick{4000};
 
 // Starts the calling thread's timer, unless it is running. Returns false if the system has none to spare.
 bool start_ticks();
+constexpr const char* kNoTimer = "ERR cannot create a CPU timer; raise the agent's ulimit -i";
 Ticks cpu_ticks();
 
 // Calls `work`, and returns false if it was interrupted because cpu_ticks() exceeded `last`. Calls must not

@@ -89,7 +89,7 @@ std::size_t Script::steps_to_compile() const {
 std::optional<std::string> Script::load(const Allowance& allowance) {
   discard();
   was_interrupted_ = false;
-  if (!start_ticks()) return "ERR cannot create the timer that limits scripts; raise the agent's ulimit -i";
+  if (!start_ticks()) return kNoTimer;
   state_ = lua_newstate(&Heap::allocate, &heap_);
   if (state_ == nullptr || lua_cpcall(state_, &open_libraries, nullptr) != 0)
     return "ERR not enough memory for the script";
@@ -109,7 +109,7 @@ std::optional<std::string> Script::compile(std::int64_t& spare) {
   Allowance allowance(steps_to_compile(), spare);
   auto error = load(allowance);
   if (error) discard();
-  allowance.pay(0);
+  allowance.pay(0, was_interrupted_);
   return error;
 }
 
@@ -120,14 +120,14 @@ Reply Script::run(Transaction& transaction, std::span<const std::string> keys,
   Allowance allowance(extra, spare);
   if (const auto error = is_compiled() ? std::nullopt : load(allowance)) {
     discard();
-    allowance.pay(0);
+    allowance.pay(0, was_interrupted_);
     return transaction.fail(*error);
   }
   Input input{state_, transaction, keys, arguments, filter, heap_, allowance.max_steps()};
   was_interrupted_ = !run_until(allowance.last_tick(), &run_interruptibly, &input);
   // What one run leaves behind must not take memory from the next, which may be another client's.
   if (was_interrupted_ || heap_.used() > size_ * 2 + kMaxKept) discard();
-  allowance.pay(input.all_steps());
+  allowance.pay(input.all_steps(), was_interrupted_);
   if (was_interrupted_) return transaction.fail(kTooLong);
   return input.has_failed ? Reply::error(error_text(input.reply)) : std::move(input.reply);
 }

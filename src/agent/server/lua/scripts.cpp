@@ -12,42 +12,52 @@
 namespace redlock::agent {
 namespace {
 
-constexpr std::int64_t kStepsPerMillisecond = 2'000;
 constexpr Millis kPause{1000};
 
 }  // namespace
 
-expected<Scripts::Known, std::string> Scripts::add(const std::string& text) {
+expected<std::shared_ptr<Scripts::Known>, std::string> Scripts::add(const std::string& text) {
   std::string sha = digest(text, EVP_sha1());
-  if (auto known = find(sha)) return Known{std::move(sha), std::move(known), 0};
-  auto script = std::make_shared<Script>(text);
-  if (auto error = script->compile(spare_steps())) return unexpected<std::string>(std::move(*error));
-  used_.push_front({std::move(sha), std::move(script)});
-  by_sha_[used_.front().sha] = used_.begin();
-  bytes_ += used_.front().bytes = used_.front().script->size();
-  while (used_.size() > kMaxScripts || (bytes_ > kMaxBytes && used_.size() > 1)) {
-    bytes_ -= used_.back().bytes;
-    by_sha_.erase(used_.back().sha);
-    used_.pop_back();
+  if (auto known = find(sha)) return known;
+  auto known = std::make_shared<Known>(std::move(sha), text);
+  if (const auto now = Clock::now(); budget_.may_compile(now)) {
+    const Ticks began = cpu_ticks();
+    auto error = known->script.compile(budget_.spare_steps(now));
+    budget_.charge_compilation(cpu_ticks() - began, Clock::now());
+    if (error) return unexpected<std::string>(std::move(*error));
   }
-  return used_.front();
+  used_.push_front(known);
+  by_sha_[known->sha] = used_.begin();
+  fit(*known);
+  return known;
 }
 
-std::shared_ptr<Script> Scripts::find(const std::string& sha) {
+void Scripts::fit(Known& known) {
+  const auto found = by_sha_.find(known.sha);
+  if (found == by_sha_.end() || found->second->get() != &known) return;
+  bytes_ += known.script.size() - std::exchange(known.bytes, known.script.size());
+  while (used_.size() > kMaxScripts || (bytes_ > kMaxBytes && used_.size() > 1)) {
+    bytes_ -= used_.back()->bytes;
+    by_sha_.erase(used_.back()->sha);
+    used_.pop_back();
+  }
+}
+
+std::shared_ptr<Scripts::Known> Scripts::find(const std::string& sha) {
   std::string small = sha;
   std::transform(small.begin(), small.end(), small.begin(),
                  [](char c) { return c >= 'A' && c <= 'F' ? static_cast<char>(c - 'A' + 'a') : c; });
   const auto found = by_sha_.find(small);
   if (found == by_sha_.end()) return nullptr;
   used_.splice(used_.begin(), used_, found->second);
-  return found->second->script;
+  return *found->second;
 }
 
 Reply Scripts::manage(const Arguments& args) {
   const std::string what = args.size() > 1 ? upper(args[1]) : "";
   if (what == "LOAD" && args.size() == 3) {
     auto added = add(args[2]);
-    return added ? Reply::bulk(std::move(added->sha)) : Reply::error(std::move(added.error()));
+    return added ? Reply::bulk((*added)->sha) : Reply::error(std::move(added.error()));
   }
   if (what == "EXISTS" && args.size() > 2) {
     std::vector<Reply> known;
@@ -63,13 +73,6 @@ Reply Scripts::manage(const Arguments& args) {
   return Reply::error("ERR Unknown subcommand or wrong number of arguments for 'script'");
 }
 
-std::int64_t& Scripts::spare_steps() {
-  const auto passed = std::chrono::floor<Millis>(Clock::now() - refilled_at_);
-  refilled_at_ += passed;
-  return spare_steps_ = std::min<std::int64_t>(spare_steps_ + passed.count() * kStepsPerMillisecond,
-                                               4 * Allowance::kMaxSteps);
-}
-
 expected<Program, Reply> Scripts::program_of(Arguments args, std::uint32_t database, Pause& pause,
                                              Script::Filter filter) {
   const std::string name = upper(args.front());
@@ -78,34 +81,43 @@ expected<Program, Reply> Scripts::program_of(Arguments args, std::uint32_t datab
   if (!keys) return unexpected<Reply>(Reply::error("ERR value is not an integer or out of range"));
   if (*keys > args.size() - 3)
     return unexpected<Reply>(Reply::error("ERR Number of keys can't be greater than number of args"));
-  std::shared_ptr<Script> script;
+  std::shared_ptr<Known> known;
   if (name.starts_with("EVALSHA")) {
-    script = find(args[1]);
-    if (!script) return unexpected<Reply>(Reply::error("NOSCRIPT No matching script. Please use EVAL."));
+    known = find(args[1]);
+    if (!known) return unexpected<Reply>(Reply::error("NOSCRIPT No matching script. Please use EVAL."));
   } else {
     auto added = add(args[1]);
     if (!added) return unexpected<Reply>(Reply::error(std::move(added.error())));
-    script = std::move(added->script);
+    known = std::move(*added);
   }
   const bool is_read_only = name.ends_with("_RO");
-  if (!pause) pause = std::make_shared<Clock::time_point>();
+  if (!pause) pause = std::make_shared<Budget::Account>();
   args.erase(args.begin(), args.begin() + 3);
   Program program{{args.begin(), args.begin() + static_cast<std::ptrdiff_t>(*keys)}, database, {}};
   program.run = [=, this, filter = std::move(filter), keys = *keys,
                  args = std::move(args)](Transaction& transaction) {
-    if (Clock::now() < *pause)
+    const auto now = Clock::now();
+    if (now < pause->paused_until)
       return transaction.fail(
           "ERR scripts are paused on this connection because an earlier script ran for too long");
     transaction.reveal_by([&args](const std::string& noted) { return value_among(args, noted); });
     const std::uint32_t selected = transaction.database;
     transaction.is_in_script = true;
     transaction.is_read_only = is_read_only;
-    Reply reply = script->run(transaction, std::span(args).first(keys), std::span(args).subspan(keys),
-                              spare_steps(), filter);
+    const bool compiles = !known->script.is_compiled();
+    const Ticks began = cpu_ticks();
+    Reply reply = known->script.run(transaction, std::span(args).first(keys), std::span(args).subspan(keys),
+                                    budget_.spare_steps(now), filter);
     transaction.is_in_script = transaction.is_read_only = false;
     transaction.database = selected;
-    if (script->was_interrupted()) *pause = Clock::now() + kPause;
+    const auto ended = Clock::now();
+    budget_.charge(*pause, known->history, cpu_ticks() - began, compiles, ended);
+    if (known->script.was_interrupted()) pause->paused_until = ended + kPause;
+    if (compiles) fit(*known);
     return reply;
+  };
+  program.rank = [this, pause, known](std::uint64_t served) {
+    return budget_.rank(*pause, known->history, served, Clock::now());
   };
   return program;
 }

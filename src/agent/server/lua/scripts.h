@@ -1,14 +1,15 @@
 // The scripts that clients have sent, by the SHA-1 of their texts, and the commands that load and run them.
 #pragma once
 
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <list>
 #include <memory>
 #include <string>
 #include <unordered_map>
+#include <utility>
 
+#include "agent/server/lua/budget.h"
 #include "agent/server/lua/script.h"
 #include "redlock/result.h"
 
@@ -22,19 +23,23 @@ class Scripts {
   static constexpr std::size_t kMaxBytes = 32U << 20U;
 
   struct Known {
-    std::string sha;
-    std::shared_ptr<Script> script;
-    std::size_t bytes = 0;  // the script's memory; add() returns 0 if the script was cached already
+    Known(std::string digest, std::string text) : sha(std::move(digest)), script(std::move(text)) {}
+
+    const std::string sha;
+    Script script;
+    Budget::History history{};
+    std::size_t bytes = 0;  // its share of `bytes_`
   };
 
-  // Returns the script with this text, and compiles it if it is new.
-  expected<Known, std::string> add(const std::string& text);
+  // Returns the script with this text. A new one is compiled now if the budget allows it.
+  expected<std::shared_ptr<Known>, std::string> add(const std::string& text);
   // Returns null if nobody has sent it.
-  std::shared_ptr<Script> find(const std::string& sha);
+  std::shared_ptr<Known> find(const std::string& sha);
 
-  using Clock = std::chrono::steady_clock;
-  // Until when a client's scripts are refused, after one has run for too long. Null before its first script.
-  using Pause = std::shared_ptr<Clock::time_point>;
+  Budget& budget() { return budget_; }
+
+  // A connection's account, which says whether its scripts are paused. Null before its first script.
+  using Pause = std::shared_ptr<Budget::Account>;
   // Executes the command SCRIPT.
   Reply manage(const Arguments& args);
   // Returns the program for EVAL or one of its variants, or the error reply.
@@ -42,15 +47,16 @@ class Scripts {
                                       Script::Filter filter);
 
  private:
-  std::int64_t& spare_steps();
+  using Clock = Budget::Clock;
+  using List = std::list<std::shared_ptr<Known>>;
 
-  std::list<Known> used_;  // the most recently used first
-  std::unordered_map<std::string, std::list<Known>::iterator> by_sha_;
+  // Counts the script's current size, and drops scripts until the cache is within its limits.
+  void fit(Known& known);
+
+  List used_;  // the most recently used first
+  std::unordered_map<std::string, List::iterator> by_sha_;
   std::size_t bytes_ = 0;
-  // A token bucket of Lua steps that all clients share. A script draws on it when it exceeds its own
-  // allowance.
-  std::int64_t spare_steps_ = 0;
-  Clock::time_point refilled_at_{};
+  Budget budget_;
 };
 
 }  // namespace redlock::agent
