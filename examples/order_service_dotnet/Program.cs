@@ -1,4 +1,4 @@
-// A shop in several instances. REDIS names the server with the locks: redlock agent, or a Redis of its own.
+// A shop in several instances. REDIS names the server with the locks: redlock agent, or with LOCKS=redis a plain Redis.
 using OrderService;
 using OrderService.Locks;
 using StackExchange.Redis;
@@ -8,7 +8,8 @@ var redis = builder.Configuration["REDIS"] ?? "127.0.0.1:6380";
 var database = builder.Configuration["DATABASE"] ?? "shop.db";
 
 builder.Services.AddSingleton<IConnectionMultiplexer>(ConnectionMultiplexer.Connect($"{redis},abortConnect=false"));
-builder.Services.AddSingleton<IDistributedLockService, RedisLockService>();
+builder.Services.AddSingleton(
+    typeof(IDistributedLockService), builder.Configuration["LOCKS"] == "redis" ? typeof(RedisLockService) : typeof(AgentLockService));
 builder.Services.AddSingleton(new Shop(database));
 builder.Services.AddSingleton<PaymentProvider>();
 builder.Services.AddControllers();

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Mvc;
 using OrderService.Locks;
+using StackExchange.Redis;
 
 namespace OrderService.Controllers;
 
@@ -10,10 +11,22 @@ public sealed class StockController(IDistributedLockService locks, Shop shop, Pa
     [HttpGet]
     public async Task<long> Get(string product) => await shop.StockAsync(product);
 
-    /// <summary>Sells one item. 409: sold out. 429: others buy it just now. 503: the lock was lost, and nothing is sold.
-    /// After these two, ask again.</summary>
+    /// <summary>Sells one item. 409: sold out. 429: others buy it just now. 503: the lock is lost or unavailable, and nothing
+    /// is sold. After these two, ask again.</summary>
     [HttpPost("deduct")]
     public async Task<IActionResult> Deduct(string product, CancellationToken cancel)
+    {
+        try
+        {
+            return await this.DeductUnderLockAsync(product, cancel);
+        }
+        catch (Exception error) when (error is RedisException or RedisTimeoutException)
+        {
+            return this.Unavailable("locks are unavailable");
+        }
+    }
+
+    private async Task<IActionResult> DeductUnderLockAsync(string product, CancellationToken cancel)
     {
         await using var held = await locks.AcquireAsync(
             $"stock:{product}", expiry: TimeSpan.FromSeconds(10), wait: TimeSpan.FromSeconds(3), cancel);

@@ -3,45 +3,21 @@ using StackExchange.Redis;
 
 namespace OrderService.Locks;
 
-/// <summary>A lock that SET has taken. Its scripts compare the value, so they never touch the lock of another.</summary>
+/// <summary>A lock that LockTake has taken on a plain Redis.</summary>
 internal sealed partial class RedisLock(IDatabase server, string name, string value, TimeSpan expiry, ILogger log)
     : IDistributedLock
 {
-    private const string Release =
-        "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end";
-
-    private const string Extend =
-        "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) else return 0 end";
-
     private readonly CancellationTokenSource lost = new();
     private Task renewal = Task.CompletedTask;
 
     public CancellationToken Lost => this.lost.Token;
 
-    public long? FencingToken { get; private set; }
+    public long? FencingToken => null;
 
-    /// <summary>Gets the fencing token and starts to renew. Returns null if the lock has ended already.</summary>
-    /// <param name="asked">When SET was sent.</param>
-    public async Task<IDistributedLock?> BeginAsync(long asked)
+    /// <summary>Starts to renew.</summary>
+    /// <param name="asked">When LockTake was sent.</param>
+    public IDistributedLock Begin(long asked)
     {
-        try
-        {
-            this.FencingToken = (long?)await server.ExecuteAsync("REDLOCK.FENCE", (RedisKey)name, value);
-            if (this.FencingToken is null)
-            {
-                await this.DisposeAsync();
-                return null;
-            }
-        }
-        catch (RedisServerException error) when (error.Message.StartsWith("ERR unknown command", StringComparison.Ordinal))
-        {
-            // A plain Redis has no tokens.
-        }
-        catch
-        {
-            await this.DisposeAsync();
-            throw;
-        }
         this.TrustFrom(asked);
         this.renewal = this.RenewAsync();
         return this;
@@ -55,7 +31,7 @@ internal sealed partial class RedisLock(IDatabase server, string name, string va
         this.lost.Dispose();
         try
         {
-            await server.ScriptEvaluateAsync(Release, [name], [value]);
+            await server.LockReleaseAsync(name, value);
         }
         catch (Exception error) when (error is RedisException or RedisTimeoutException)
         {
@@ -99,8 +75,7 @@ internal sealed partial class RedisLock(IDatabase server, string name, string va
         var asked = Stopwatch.GetTimestamp();
         try
         {
-            var answer = server.ScriptEvaluateAsync(Extend, [name], [value, (long)expiry.TotalMilliseconds]);
-            if ((long)await answer.WaitAsync(this.Lost) == 1)
+            if (await server.LockExtendAsync(name, value, expiry).WaitAsync(this.Lost))
             {
                 this.TrustFrom(asked);
             }

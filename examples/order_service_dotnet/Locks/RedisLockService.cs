@@ -3,7 +3,7 @@ using StackExchange.Redis;
 
 namespace OrderService.Locks;
 
-/// <summary>Takes locks as most programs take them from Redis: SET with NX, a random value and an expiry.</summary>
+/// <summary>Takes locks as most programs take them from a plain Redis: it repeats LockTake until that succeeds.</summary>
 public sealed class RedisLockService(IConnectionMultiplexer redis, ILogger<RedisLockService> log) : IDistributedLockService
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
@@ -17,9 +17,9 @@ public sealed class RedisLockService(IConnectionMultiplexer redis, ILogger<Redis
         while (true)
         {
             var asked = Stopwatch.GetTimestamp();
-            if (await server.StringSetAsync(name, value, expiry, When.NotExists))
+            if (await server.LockTakeAsync(name, value, expiry))
             {
-                return await new RedisLock(server, name, value, expiry, log).BeginAsync(asked);
+                return new RedisLock(server, name, value, expiry, log).Begin(asked);
             }
             if (waited.Elapsed >= wait)
             {

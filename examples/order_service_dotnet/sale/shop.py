@@ -45,7 +45,8 @@ def build(folder: Path) -> list[str | Path]:
 
 
 class Shop:
-    def __init__(self, folder: Path, program: list[str | Path], redis: str, **settings: str) -> None:
+    def __init__(self, folder: Path, program: list[str | Path], redis: str, other_redis: str = "", **settings: str) -> None:
+        """`redis` is a connection string. The second instance uses `other_redis` if that is given."""
         self._file = folder / "shop.db"
         with contextlib.closing(sqlite3.connect(self._file)) as database:
             database.executescript(
@@ -55,14 +56,14 @@ class Shop:
                 "INSERT INTO products (name, stock) VALUES ('teapot', 100)"
             )
         self.ports = [free_port(), free_port()]
-        settings |= self._settings(redis)
         self._instances = [
-            Process(program, folder / f"instance-{port}.log", {**settings, "ASPNETCORE_URLS": f"http://127.0.0.1:{port}"})
-            for port in self.ports
+            Process(program, folder / f"instance-{port}.log", settings | self._settings(server, port))
+            for port, server in zip(self.ports, (redis, other_redis or redis), strict=True)
         ]
 
-    def _settings(self, redis: str) -> dict[str, str]:
+    def _settings(self, redis: str, port: int) -> dict[str, str]:
         return {
+            "ASPNETCORE_URLS": f"http://127.0.0.1:{port}",
             "REDIS": redis,
             "DATABASE": str(self._file),
             "Logging__LogLevel__Default": "Warning",

@@ -1,12 +1,16 @@
 """The order service in C# prints what docs/use/agent.md shows: with its locks at the agent, it sells each item once. It renews
-its lock, stops when that is lost, and its database refuses an outdated holder."""
+its lock, stops when that is lost, and its database refuses an outdated holder. In a rush, it is as fast as with one Redis."""
 
+import asyncio
 import contextlib
+import http.client
 import os
 import re
+import resource
 import shutil
 import signal
 import sqlite3
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -14,6 +18,7 @@ import time
 import unittest
 import urllib.error
 import urllib.request
+from collections import Counter
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 
@@ -22,18 +27,24 @@ EXAMPLE = ROOT / "examples/order_service_dotnet"
 sys.path.append(str(EXAMPLE))
 
 import support  # noqa: E402
-from sale.shop import LOCK, Shop, build  # noqa: E402
+from sale.shop import CUSTOMERS, LOCK, Shop, build  # noqa: E402
 from shared import manual, registry  # noqa: E402
+from shared.relay import Relay  # noqa: E402
+from shared.timed import TimedTest  # noqa: E402
 
-EXPIRY = 10  # seconds, as in StockController.cs; the service renews after a third
+EXPIRY = 10  # seconds, as in StockController.cs
 # Exact text: the response body of the example service, not a message of redlock.
 LOCK_LOST = (503, "the lock is lost")
+
+
+PROGRAM: list[str | Path] = []
 
 
 def setUpModule() -> None:
     with tempfile.TemporaryDirectory() as directory:  # fills the cache of NuGet, from which the example is then built
         options = ["--locked-mode", "--disable-build-servers", "--artifacts-path", directory]
         registry.install("NuGet", ["dotnet", "restore", EXAMPLE / "OrderService.csproj", *options])
+    PROGRAM.extend(build(Path(unittest.enterModuleContext(tempfile.TemporaryDirectory()))))
 
 
 class SaleTest(unittest.TestCase):
@@ -53,27 +64,29 @@ class SaleTest(unittest.TestCase):
         self.assertGreater(int(re.findall(r"fails over: (\d+)", done.stdout)[0]), 100)
 
 
-class LockTest(support.ProgramTest):
-    """Each payment is slow here, and the test acts while one is under way."""
-
-    program: list[str | Path]
-
-    @classmethod
-    def setUpClass(cls) -> None:
-        super().setUpClass()
-        cls.program = build(Path(cls.cluster.directory))
-
+class ShopTest(support.OwnNodesTest):
     def setUp(self) -> None:
         super().setUp()
         self.port = support.free_port()
-        self.agent = self.start("agent", "--listen", f"127.0.0.1:{self.port}")
-        self.assertEqual(support.listening_address(self.agent), f"127.0.0.1:{self.port}")
+        self.agent = self.start_agent(self.port)
         self.customers = self.enterContext(ThreadPoolExecutor())
-        self.addCleanup(self.redis, "DEL", LOCK)
 
-    def open_shop(self, payment: float) -> None:
+    def start_agent(self, port: int) -> subprocess.Popen[str]:
+        agent: subprocess.Popen[str] = self.start("agent", "--listen", f"127.0.0.1:{port}")
+        self.assertEqual(support.listening_address(agent), f"127.0.0.1:{port}")
+        return agent
+
+
+class LockTest(ShopTest):
+    """Each payment is slow here, and the test acts while one is under way. The second instance uses RESP3."""
+
+    def open_shop(self, payment: float, *ports: int) -> None:
         slow = {"SLOW_PAYMENT_EVERY": "1", "SLOW_PAYMENT_MS": str(int(payment * 1000))}
-        self.shop = self.enterContext(Shop(Path(self.directory), self.program, f"127.0.0.1:{self.port}", **slow))
+        first, second = (f"127.0.0.1:{port}" for port in ports or (self.port, self.port))
+        self.shop = self.enterContext(Shop(Path(self.directory), PROGRAM, first, f"{second},protocol=resp3", **slow))
+
+    def waiting(self) -> int:
+        return int(self.redis("REDLOCK.INSPECT", LOCK).splitlines()[5])
 
     def redis(self, *arguments: str) -> str:
         command = ["redis-cli", "-p", str(self.port), *arguments]
@@ -99,9 +112,11 @@ class LockTest(support.ProgramTest):
         support.eventually(lambda: self.product("fence") > before, "the order stores its token")
         return order
 
-    def test_renewal_keeps_the_lock(self) -> None:
-        self.open_shop(payment=EXPIRY + 5)
+    def test_renewal_keeps_the_lock_although_the_connections_break(self) -> None:
+        relay = self.enterContext(contextlib.closing(Relay(self.port)))
+        self.open_shop(EXPIRY + 5, relay.port, relay.port)
         order = self.paying(0)
+        relay.lead_to(self.port)
         holder = self.redis("GET", LOCK)
         self.assertEqual(self.redis("REDLOCK.FENCE", LOCK, "another value"), "")
         time.sleep(EXPIRY + 1)
@@ -113,9 +128,9 @@ class LockTest(support.ProgramTest):
     def test_lost_lock_cancels_the_work(self) -> None:
         self.open_shop(payment=3 * EXPIRY)
         order = self.paying(0)
-        self.assertEqual(self.redis("DEL", LOCK), "1")
+        self.assertEqual(self.redis("REDLOCK.RELEASE", LOCK, self.redis("GET", LOCK)), "1")
         self.assertEqual(self.redis("SET", LOCK, "next", "NX", "EX", "20"), "OK")
-        self.assertEqual(order.result(0.7 * EXPIRY), LOCK_LOST, "the next renewal notices it")
+        self.assertEqual(order.result(0.7 * EXPIRY), LOCK_LOST)
         self.assertEqual((self.shop.sold(), self.product("stock")), (0, 100))
         self.assertEqual(self.redis("GET", LOCK), "next")
 
@@ -128,16 +143,111 @@ class LockTest(support.ProgramTest):
         self.assertEqual(order.result(), LOCK_LOST)
         self.assertEqual((self.shop.sold(), self.product("stock")), (0, 100))
 
+    def test_restart_of_the_agent_cancels_the_work_and_frees_the_lock(self) -> None:
+        self.open_shop(payment=3 * EXPIRY)
+        order = self.paying(1)
+        self.agent.kill()
+        self.agent.wait()
+        self.start_agent(self.port)
+        self.assertEqual(order.result(EXPIRY), LOCK_LOST)
+        self.assertEqual(self.redis("EXISTS", LOCK), "0")
+
+    def test_customer_who_leaves_stops_waiting(self) -> None:
+        self.open_shop(payment=3 * EXPIRY)
+        token = self.take(LOCK)
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.shop.ports[0])) as customer:
+            customer.request("POST", "/api/stock/teapot/deduct")
+            support.eventually(lambda: self.waiting() == 1, "the order waits")
+        self.assertEqual(self.order(0)[0], 429)
+        self.expect(self.redlock("release", LOCK, token), 0)
+        self.assert_free(LOCK)
+        self.assertEqual(self.product("fence"), 0)
+
     def test_database_refuses_an_outdated_holder(self) -> None:
-        """The first payment ends before a renewal can notice the loss, and before the second holder writes."""
-        self.open_shop(payment=0.28 * EXPIRY)
+        """The first holder's agent hangs, so it cannot report the loss. Its payment ends before the second holder writes."""
+        self.start_agent(other := support.free_port())
+        self.open_shop(0.28 * EXPIRY, self.port, other)
         self.assertEqual(self.order(1), (200, "1"))  # an instance is slow at its first order
         outdated = self.paying(0)
-        self.assertEqual(self.redis("DEL", LOCK), "1")
+        self.agent.send_signal(signal.SIGSTOP)
+        self.addCleanup(self.agent.send_signal, signal.SIGCONT)
+        self.port = other
+        self.assertEqual(self.redis("REDLOCK.RELEASE", LOCK, self.redis("GET", LOCK)), "1")
         later = self.paying(1)
         self.assertEqual(outdated.result(), (503, "a later holder has the product"))
         self.assertEqual(later.result(), (200, "2"))
         self.assertEqual((self.shop.sold(), self.product("stock")), (2, 98))
+
+
+async def rush(shop: Shop) -> tuple[float, Counter[tuple[int, str]]]:
+    """All customers order at once, and repeat until they have an item or it is sold out. Returns the seconds that took,
+    and the answers. The bodies of all but 503 are left out."""
+    answers: Counter[tuple[int, str]] = Counter()
+
+    async def buy(port: int) -> None:
+        status = 0
+        while status not in (200, 409):
+            reader, writer = await asyncio.open_connection("127.0.0.1", port)
+            writer.write(b"POST /api/stock/teapot/deduct HTTP/1.0\r\nContent-Length: 0\r\n\r\n")
+            head, _, body = (await reader.read()).decode().partition("\r\n\r\n")
+            writer.close()
+            status = int(head.split()[1])
+            answers[status, body if status == 503 else ""] += 1
+
+    began = time.monotonic()
+    await asyncio.wait_for(asyncio.gather(*(buy(shop.ports[number % 2]) for number in range(CUSTOMERS))), 180)
+    return time.monotonic() - began, answers
+
+
+class RushTest(ShopTest):
+    """Two instances with one connection each, and 1000 concurrent orders for 100 items."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+        resource.setrlimit(resource.RLIMIT_NOFILE, (min(hard, 4 * CUSTOMERS), hard))
+
+    def shop(self, port: int, **settings: str) -> Shop:
+        return Shop(Path(tempfile.mkdtemp(dir=self.directory)), PROGRAM, f"127.0.0.1:{port}", "", **settings)
+
+
+class RushTimed(TimedTest, RushTest):
+    def seconds(self, port: int, locks: str) -> float:
+        with self.shop(port, LOCKS=locks, SLOW_PAYMENT_EVERY="1000") as shop:
+            seconds, answers = asyncio.run(rush(shop))
+            self.assertEqual((shop.sold(), answers[200, ""]), (100, 100))
+        return seconds
+
+    def test_as_fast_as_polling_one_redis(self) -> None:
+        redis = support.Node(self.directory)
+        self.addCleanup(redis.kill)
+        pairs = [(self.seconds(self.port, "agent"), self.seconds(redis.port, "redis")) for _ in range(3)]
+        print(", ".join(f"agent {agent:.2f} s, Redis {plain:.2f} s" for agent, plain in pairs))
+        self.assertLessEqual(statistics.median(agent / plain for agent, plain in pairs), 1)
+
+
+class RestartTest(RushTest):
+    def test_a_holder_keeps_its_lock_while_all_nodes_restart_empty(self) -> None:
+        """An instance's 50th payment outlasts the TTL. At least one instance gets that far."""
+        slow = {"SLOW_PAYMENT_EVERY": "50", "SLOW_PAYMENT_MS": str(1500 * EXPIRY)}
+        shop = self.enterContext(self.shop(self.port, **slow))
+        sale = self.customers.submit(lambda: asyncio.run(rush(shop)))
+
+        def is_paying() -> bool:
+            holder = self.cluster.holder(LOCK)
+            time.sleep(1)
+            return holder is not None and holder == self.cluster.holder(LOCK)
+
+        support.eventually(is_paying, "a payment is slow")
+        sold = shop.sold()
+        for node in self.cluster.nodes:
+            node.kill()
+        for node in self.cluster.nodes:
+            node.start()
+        time.sleep(2 * EXPIRY)  # the payment has ended, and the nodes still settle
+        self.assertEqual(shop.sold(), sold + 1)
+        answers = sale.result()[1]
+        self.assertEqual((shop.sold(), answers[200, ""], answers[LOCK_LOST]), (100, 100, 0))
 
 
 if __name__ == "__main__":
