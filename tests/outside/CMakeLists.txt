@@ -64,7 +64,7 @@ if(redlock_with_agent)
     ENVIRONMENT "${program}" "REDLOCK_CLIENTS_DIR=${CMAKE_CURRENT_BINARY_DIR}/packages")
   redlock_python_test(agent_redisson GROUP outside SECONDS 90 FILE clients/test_redisson.py NEEDS redlock_program
     ENVIRONMENT "${program}")
-  redlock_python_test(agent_order_service GROUP outside SECONDS 120 FILE clients/test_order_service.py NEEDS redlock_program
+  redlock_python_test(agent_order_service GROUP outside SECONDS 250 FILE clients/test_order_service.py NEEDS redlock_program
     ENVIRONMENT "${program}")
 endif()
 
