@@ -54,7 +54,7 @@ bool Connection::is_full() const {
 // Stops or resumes reading from the socket. A client that does not read its answers is paused, which bounds
 // its memory.
 void Connection::pause_or_go_on() {
-  const bool wanted = !closed_ && !over_ && !is_full();
+  const bool wanted = !closed_ && !over_ && !yields_ && !is_full();
   if (wanted == reading_) return;
   reading_ = wanted;
   if (!wanted) {
@@ -85,7 +85,9 @@ void Connection::execute_all() {
   if (executing_ || closed_) return;
   executing_ = true;
   const auto self = shared_from_this();
-  while (!closed_ && !over_ && !is_full()) {
+  yields_ = false;
+  for (std::size_t commands = 1; !closed_ && !over_ && !is_full(); ++commands) {
+    if (yields_ = commands % kCommandsInATurn == 0 && server_.is_busy(); yields_) break;
     auto args = parser_.next();
     if (args && !*args) break;
     args ? execute(std::move(**args)) : refuse(std::move(args.error()));
@@ -184,7 +186,7 @@ void Connection::write() {
   count();
   if (over_ && answers_.empty() && unread_ == 0) return close();
   if (!reading_ && !over_ && !executing_ && !is_full()) execute_all();
-  session_->set_full(!reading_ && !over_ && is_held_up());
+  session_->set_full(!reading_ && !over_ && !yields_ && is_held_up());
 }
 
 // Most answers fit into the socket's buffer. The others wait for the client to read.

@@ -26,6 +26,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // Behind a command that waits, kMaxUnanswered does not apply, and this replaces kMaxUnread. The client
   // cannot read those answers, and its next command may be the release that ends the wait.
   static constexpr std::size_t kMaxHeldUp = 4 * kMaxUnread;
+  // While the agent is busy (Server::is_busy()), connections take turns of about so many commands.
+  static constexpr std::size_t kCommandsInATurn = 16;
   // The memory that a connection may still use while the agent is short of memory (Server::is_short()). It is
   // plenty for commands on locks.
   static constexpr std::size_t kSureBytes = 12U << 10U;
@@ -87,6 +89,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::size_t pushes_ = 0;   // messages and answers to subscriptions in `answers_`
   std::size_t counted_ = 0;  // this connection's share of Server::buffered_
   bool executing_ = false;
+  bool yields_ = false;  // its next commands wait for the next loop iteration
   bool will_write_ = false;
   bool reading_ = false;
   bool over_ = false;  // nothing more is read

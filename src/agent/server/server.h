@@ -63,6 +63,8 @@ class Server {
   Server(uv_loop_t* loop, const ServerOptions& options, const ClientOptions& client,
          net::Configuration configuration, std::unique_ptr<OldServer> old, Statistics& statistics);
   [[nodiscard]] bool is_short() const { return buffered_ > kMaxBuffered; }
+  // Whether this loop iteration has taken 10 ms, so that timers and the nodes' replies should get their turn.
+  [[nodiscard]] bool is_busy() const { return uv_hrtime() / 1'000'000 >= uv_now(loop_) + 10; }
   [[nodiscard]] core::Instant now() const { return keeper_.nodes.now(); }
   void announce(std::string_view notice);
   void end_iteration();

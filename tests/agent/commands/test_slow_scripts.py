@@ -3,6 +3,7 @@
 import contextlib
 import os
 import pathlib
+import signal
 import socket
 import threading
 from collections.abc import Callable
@@ -65,6 +66,24 @@ class SlowScripts(AgentTest):
 
     def test_scripts_that_compile_slowly(self) -> None:
         self.assert_others_are_served(lambda number: command("SCRIPT", "LOAD", f"a = {number}" + " or a" * 30_000))
+
+    def test_many_quick_commands(self) -> None:
+        """No single command is slow, but one loop iteration could read a thousand from each connection."""
+        client, senders = self.connect(self.port), [self.connect(self.port) for _ in range(200)]
+        self.process.send_signal(signal.SIGSTOP)
+        for sender in senders:
+            sender.socket.sendall(command("SCRIPT", "LOAD", "return 1") * 1000)
+        began = last = self.cpu_time()
+        self.process.send_signal(signal.SIGCONT)
+        delays: list[float] = []
+        while len(delays) < 2 or last < began + 0.1:
+            self.assertEqual(client.ask("PING"), "PONG")
+            before, last = last, self.cpu_time()
+            delays.append(last - before)
+        for sender in senders:
+            for _ in range(1000):
+                sender.read()
+        self.assertLess(max(delays), (self.cpu_time() - began) / 3)
 
     def test_long_transaction_changes_nothing(self) -> None:
         client = self.connect(self.port)
