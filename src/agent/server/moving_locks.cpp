@@ -1,5 +1,6 @@
 #include "agent/server/moving_locks.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "agent/keeper/state/contents.h"
@@ -34,7 +35,11 @@ void MovingLocks::make(const Change& change, Made done) {
   if (change.kind == Change::Kind::take) return take(change, done);
   if (change.token == Token{}) return take_over(change, done);
   keeper_.locks.make(change, [this, change, done = std::move(done)](expected<Outcome, std::string> outcome) {
-    outcome && outcome->made ? follow(change, *outcome, done) : done(std::move(outcome));
+    if (outcome && outcome->made) return follow(change, *outcome, done);
+    if (outcome || change.kind != Change::Kind::release) return done(std::move(outcome));
+    // The nodes may have deleted the keys nevertheless, so that a repetition would find nothing to release.
+    const auto failed = [done, outcome](const auto& /*result*/) { done(outcome); };
+    old_->release(change.name, change.before, then(failed, failed));
   });
 }
 
@@ -75,6 +80,10 @@ void MovingLocks::follow(const Change& change, const Outcome& outcome, const Mad
   // The release succeeds even if the key is already gone from the old server.
   if (change.kind == Change::Kind::release)
     return old_->release(change.name, change.before, then(done, [done, outcome](bool) { done(outcome); }));
+  if (change.is_tentative)
+    return old_->lengthen(change.name, change.before,
+                          for_old({.ttl = std::min(change.ttl, keeper_.nodes.config().max_ttl)}).ttl,
+                          then(done, [done, outcome](bool) { done(outcome); }));
   old_->extend(for_old(change), true, then(done, [=, this](bool is_ours) {
                  if (is_ours) return done(outcome);
                  // Somebody else has the lock on the old server. So the nodes must not keep it either.

@@ -8,7 +8,9 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "agent/keeper/keeper.h"
 #include "agent/server/old_server.h"
@@ -21,7 +23,13 @@ class MovingLocks final : public keeper::Store {
       : keeper_(keeper), old_(std::move(old)) {}
 
   KeyState known(const std::string& name) override { return keeper_.locks.known(name); }
+  std::optional<keeper::Sighting> last_write(const std::string& name) override {
+    return keeper_.locks.last_write(name);
+  }
   void look(const std::string& name, keeper::Looked done) override;
+  void peek(const std::string& name, Token expected, keeper::Peeked done) override {
+    keeper_.locks.peek(name, expected, std::move(done));
+  }
   void make(const Change& change, keeper::Made done) override;
   void close() { old_->close(); }
 

@@ -123,7 +123,7 @@ void Multi::watch(const Arguments& args, std::uint32_t database, Respond answer)
       states.parts.push_back(Reply::bulk(transaction.watch(key).value_or("")));
     return states;
   };
-  run_({keys, database, see},
+  run_({keys, database, see, {}, Program::Use::watches},
        [keys, watched = watched_, answer = std::move(answer)](Reply states, auto /*good_until*/) {
          if (states.is_error()) return answer(std::move(states), {});
          for (std::size_t i = 0; i < keys.size(); ++i) (*watched)[keys[i]] = std::move(states.parts[i].text);
@@ -136,6 +136,7 @@ void Multi::execute(std::uint32_t database, Respond answer) {
   if (!account_) account_ = std::make_shared<Budget::Account>();
   const auto batch = std::make_shared<Batch>(Batch{budget_, account_, std::move(*queued_)});
   const auto watched = watched_ ? watched_ : std::make_shared<Watched>();
+  const std::size_t bytes = queued_bytes_ + watched_bytes_;
   const bool is_broken = queue_is_broken_ || watch_is_broken_;
   clear();
   if (is_broken)
@@ -156,8 +157,8 @@ void Multi::execute(std::uint32_t database, Respond answer) {
     for (const auto& [key, state] : *watched) is_same = state && transaction.watch(key) == state && is_same;
     return is_same ? batch->run(transaction) : Reply::nil_array();
   };
-  Program program{{keys.begin(), keys.end()}, database, whole};
-  program.rank = std::bind_front(&Batch::rank, batch);
+  Program program{{keys.begin(), keys.end()}, database, whole, std::bind_front(&Batch::rank, batch)};
+  program.bytes = bytes;
   run_(std::move(program), std::move(answer));
 }
 

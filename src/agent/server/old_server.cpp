@@ -22,6 +22,10 @@ local value = redis.call('GET', KEYS[1])
 if value ~= ARGV[1] and (value or ARGV[3] == '0') then return 0 end
 redis.call('SET', KEYS[1], ARGV[2], unpack(ARGV, 4))
 return 1)";
+constexpr std::string_view kLengthen = R"(
+local left = redis.call('PTTL', KEYS[1])
+if redis.call('GET', KEYS[1]) ~= ARGV[1] or left < 0 or left > tonumber(ARGV[2]) then return 0 end
+return redis.call('PEXPIRE', KEYS[1], ARGV[2]))";
 constexpr std::string_view kRelease = R"(
 if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end
 return redis.call('DEL', KEYS[1]))";
@@ -113,6 +117,10 @@ void OldServer::take(const Change& change, const Done& done) {
 void OldServer::extend(const Change& change, bool may_be_gone, const Done& done) {
   run(kExtend, change.name, with_ttl({change.before, change.value, may_be_gone ? "1" : "0"}, change.ttl),
       done);
+}
+
+void OldServer::lengthen(const std::string& name, const std::string& before, Millis ttl, const Done& done) {
+  run(kLengthen, name, {before, std::to_string(ttl.count())}, done);
 }
 
 void OldServer::release(const std::string& name, const std::string& before, const Done& done) {

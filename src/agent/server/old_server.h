@@ -37,6 +37,8 @@ class OldServer {
   void take(const Change& change, const Done& done);
   // A lock that has gone is taken again if `may_be_gone` is set.
   void extend(const Change& change, bool may_be_gone, const Done& done);
+  // Raises the TTL, but never reduces it.
+  void lengthen(const std::string& name, const std::string& before, Millis ttl, const Done& done);
   void release(const std::string& name, const std::string& before, const Done& done);
   // The state is `missing`, or `held` without a token.
   void look(const std::string& name, keeper::Looked looked);

@@ -142,6 +142,9 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
               own_,          channels_,   signals_,
               scans_,        journal_,    KeyPolicy(options.keys, journal_)} {
   operations_.publish = [this](const keeper::Message& message) { channels_.publish(message); };
+  operations_.backlog().gave_up = [this](const std::string& name) {
+    journal_.on_release_dropped(name, Journal::Clock::now());
+  };
   redis::install_value_codec();
   keeper_.leases.released_for_another = std::bind_front(&Channels::announce_release, &channels_);
   operations_.signalled = [this](const std::string& name) { channels_.signal(name); };

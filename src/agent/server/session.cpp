@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/server/base/digest.h"
+#include "agent/server/request_parser.h"
 #include "redlock/version.h"
 
 namespace redlock::agent {
@@ -32,6 +33,7 @@ Session::Session(Shared& shared, std::function<void(Reply)> push)
       logged_in_(shared.password.empty()),
       order_(std::make_shared<CommandOrder>(shared.nodes, shared.operations)),
       multi_(shared.keys, shared.scripts.budget(), [this](Program program, Respond answer) {
+        program.client = id_;
         order_->run(std::move(program), std::move(answer));
       }) {}
 
@@ -68,8 +70,13 @@ void Session::execute(Arguments args, Respond answer) {
       shared.scans.execute(args, database, shared.keys,
                            [answer](Reply reply) { answer(std::move(reply), {}); });
     });
+  const std::size_t bytes = cost_of(args);
+  const bool reads = keeper::only_reads(args);
   auto program = program_of(std::move(args));
   if (!program) return answer(std::move(program.error()), {});
+  if (reads) program->use = multi_.is_watching() ? Program::Use::watches : Program::Use::reads;
+  program->client = id_;
+  if (program->script.id == nullptr) program->bytes = bytes;
   order_->run(std::move(*program), std::move(answer));
 }
 

@@ -54,7 +54,7 @@ struct ValueExecution {
       }
     found.record = context.record;
     found.is_counter = is_counter();
-    if (request.step != Step::write && request.step != Step::release) {
+    if (request.step != Step::write && request.step != Step::release && request.step != Step::lengthen) {
       if (lock.key) found.note = context.note;
     } else if (found.record) {
       found.record->body.clear();
@@ -97,7 +97,9 @@ struct ValueExecution {
     if (is_repeated && (request.rest == Millis{0} || lock.key->expires >= end))
       return reply(ReplyKind::granted);
     // The node may have forgotten this lock's release. Then the key must expire before the node votes again.
-    if (lock.key && end > lock.key->expires && request.unconfirmed && context.settling) return found();
+    // A long lock's record must also keep its age, by which a delayed release recognizes it.
+    const bool raises = lock.key && (end > lock.key->expires || request.rest > Millis{0});
+    if (raises && request.unconfirmed && context.settling) return found();
     // A client without records may have extended the key. More than that is left over from an earlier
     // version.
     if (lock.key && !request.shortens) end = std::max(end, std::min(lock.key->expires, now + stay()));
@@ -105,6 +107,15 @@ struct ValueExecution {
     store(std::max(end - request.rest, Millis{0}));
     ValueResult result = reply(ReplyKind::granted);
     result.stores = result.applied = true;
+    return result;
+  }
+
+  ValueResult lengthen() {
+    if (!lock.key || lock.key->owner != request.token || !context.record) return found();
+    const bool raises = lock.key->expires < now + request.ttl;
+    if (raises) lock.key->expires = now + request.ttl;
+    ValueResult result = reply(ReplyKind::granted);
+    result.stores = result.applied = raises;
     return result;
   }
 
@@ -137,6 +148,7 @@ ValueResult execute(LockRecord& lock, ValueContext& context, const core::ValueRe
   }
   if (request.step == Step::promise) return execution.promise();
   if (request.step == Step::mark_counter) return execution.mark_counter();
+  if (request.step == Step::lengthen) return execution.lengthen();
   if (request.step == Step::release) return execution.release(now, publish, scripts);
   if (request.step != Step::write) return execution.found();
   ValueResult result = execution.write();

@@ -27,8 +27,8 @@ struct ValueResult {
   // `ValueContext::record` has changed. The node must store it together with the lock, and keep it for
   // `record_ttl`.
   bool stores = false;
-  // A write or a release was accepted. The node must then also update the holder note and its directories of
-  // long locks.
+  // The lock was written, lengthened or released. The node must then also update the holder note and its
+  // directories of long locks.
   bool applied = false;
   core::Millis record_ttl{0};   // also that of the holder note
   bool stores_counter = false;  // `ValueContext::counter_ttl` has changed

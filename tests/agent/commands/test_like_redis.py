@@ -67,7 +67,7 @@ class Commands:
         choices: list[Words] = [
             ("SET", key, value, "NX", *end),
             ("SET", key, value, *pick([("NX",), ("XX",), ("XX",), ()]), *end, *pick([(), ("GET",)])),
-            pick([("SETNX", key, value), ("PSETEX", key, ttl, value)]),
+            pick([("SETNX", key, value), ("GETSET", key, value), ("PSETEX", key, ttl, value)]),
             (pick(["GET", "GET", "GETDEL", "STRLEN", "TYPE"]), key),
             (pick(["DEL", "UNLINK", "EXISTS"]), key, *pick([(), (other,)])),
             ("PEXPIRE", key, pick([ttl, ttl, "0", "-1"]), *pick([(), (), ("NX",), ("XX",)])),

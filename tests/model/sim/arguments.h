@@ -29,9 +29,10 @@ struct Arguments {
   // ---- changes to the simulated system, whose other properties the seed decides (swarm.h)
   bool unguarded = false;
   bool turns = false;
-  bool slow = false;        // a majority is slow but never fails
-  bool several = false;     // some callers take several locks at once
-  bool ring = false;        // ten callers in a ring: each takes two neighbouring locks
+  bool slow = false;     // a majority is slow but never fails
+  bool several = false;  // some callers take several locks at once
+  bool ring = false;     // ten callers in a ring: each takes two neighbouring locks
+  bool durable = false;
   bool contention = false;  // many processes compete, and their progress is measured
   bool restarts = false;
   bool cohorts = false;    // many callers of a process want the same lock

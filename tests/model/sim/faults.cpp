@@ -137,7 +137,9 @@ void Faults::forget() {
 }
 void Faults::power_failure() {
   if (world_.swarm.keeps_leases) return restart_all();
-  for (auto& server : servers_) server->crash(outage(), Server::Memory::none);
+  const auto memory = world_.swarm.is_durable ? Server::Memory::kept : Server::Memory::none;
+  for (auto& server : servers_)
+    if (!world_.swarm.is_durable || dice_.chance(850000)) server->crash(outage(), memory);
 }
 // The holders get time for one extension between two restarts.
 void Faults::restart_all() {

@@ -45,6 +45,7 @@ class Simulation {
     faults_.plan();
     changes_.plan();
     contention_.plan();
+    if (world_.swarm.is_durable) truth_.watch();
     if (world_.swarm.trouble != Swarm::Trouble::none)
       troublemakers_.emplace(world_, observer_, servers_).plan();
     world_.queue.run_until(world_.swarm.faults_stop);
@@ -207,6 +208,7 @@ class Simulation {
   // Clients may have left locks without an end. A new agent releases them, so that a new process of the
   // library gets every lock. Both begin when no step of a node's clock can mislead them.
   void begin_tidying() {
+    truth_.await_settling(world_.queue.now() + kRest);
     while (std::any_of(servers_.begin(), servers_.end(),
                        [](const auto& server) { return server->stepped_unseen(); }))
       world_.queue.run_until(world_.queue.now() + 100ms);

@@ -73,7 +73,8 @@ struct Numbered : Command {
 
 class Model {
  public:
-  explicit Model(std::vector<Numbered> commands) : commands_(std::move(commands)) {}
+  Model(std::vector<Numbered> commands, bool has_ghosts)
+      : commands_(std::move(commands)), has_ghosts_(has_ghosts) {}
 
   // Returns the first command whose answer cannot be explained.
   std::optional<std::size_t> check() {
@@ -164,7 +165,7 @@ class Model {
       TrueTime& sure = soonest.try_emplace(command.to, key.sure).first->second;
       if (shortens) sure = std::min(sure, command.end());
     }
-    if (may_seem_free) add({}, key);
+    if (may_seem_free) add({}, has_ghosts_ ? key : Key{});
     for (const auto& [value, sure] : soonest) add({value, sure, key.born}, state.ghost);
   }
 
@@ -194,6 +195,7 @@ class Model {
   }
 
   std::vector<Numbered> commands_;
+  bool has_ghosts_;
   TrueTime now_{0};
   std::size_t excused_ = 0;
   std::vector<State> states_{State{}};
@@ -241,16 +243,19 @@ std::string line_of(const Command& command) {
 
 }  // namespace
 
-std::vector<std::string> breaches(const std::vector<Command>& commands, std::size_t* excused) {
+std::vector<std::string> breaches(const std::vector<Command>& commands, Excused* excused) {
   constexpr std::size_t kShown = 14;
   std::map<std::string, std::vector<Command>> by_name;
   for (const Command& command : commands) by_name[command.name].push_back(command);
   std::vector<std::string> found;
   for (auto& [name, list] : by_name) {
     const std::vector<Numbered> all = numbered(std::move(list));
-    Model model(all);
-    const auto wrong = model.check();
-    if (excused != nullptr) *excused += model.excused();
+    Model model(all, false);
+    auto wrong = model.check();
+    const bool needs_ghosts = wrong.has_value();
+    if (needs_ghosts) wrong = (model = Model(all, true)).check();
+    if (excused != nullptr)
+      *excused = {excused->refusals + model.excused(), excused->returns + (needs_ghosts && !wrong ? 1 : 0)};
     if (!wrong) continue;
     const Command& command = all[*wrong];
     const bool gets_it =

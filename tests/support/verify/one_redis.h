@@ -43,10 +43,14 @@ struct Command {
   bool meets_keys = false;  // keys of a failed take or of the library may have been in its way
 };
 
+struct Excused {
+  std::size_t refusals = 0;  // answers that only `meets_keys` explains
+  std::size_t returns = 0;   // locks that seemed free after a failed command, and came back
+};
+
 // Returns a text for each lock whose answers no Redis could have given. It begins with "A1" if a client got a
-// lock that another one had, otherwise with "A2", and lists the latest commands. Adds to `excused` the number
-// of answers that only `meets_keys` explains.
+// lock that another one had, otherwise with "A2", and lists the latest commands. Adds to `excused`.
 [[nodiscard]] std::vector<std::string> breaches(const std::vector<Command>& commands,
-                                                std::size_t* excused = nullptr);
+                                                Excused* excused = nullptr);
 
 }  // namespace redlock::verify

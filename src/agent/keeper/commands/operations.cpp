@@ -5,11 +5,8 @@
 #include <set>
 #include <utility>
 
-#include "agent/keeper/state/drift.h"
-#include "agent/keeper/state/value.h"
+#include "agent/keeper/commands/limits.h"
 #include "lock/core/api/lock_request.h"
-#include "lock/core/guard/guard_facts.h"
-#include "redlock/duration.h"
 
 namespace redlock::keeper {
 namespace {
@@ -26,7 +23,6 @@ constexpr int kMaxRefusals = 2;
 // and other clients.
 constexpr int kRunsAtOnce = 128;
 constexpr Micros kTurn{2'000};
-constexpr Millis kStrictMargin{50};
 // A key that comes with the change of another lock, and lasts no longer than this, may be over before the
 // reply.
 constexpr Millis kMomentary{100};
@@ -50,7 +46,8 @@ struct Operations::Operation {
   int runs = 0;
   int refusals = 0;
   bool trusts_memory = true;
-  States states{};  // what the nodes have said
+  bool has_caught_up = false;  // with the backlog
+  States states{};             // what the nodes have said
 
   // ---- while the nodes are asked
   std::size_t missing = 0;  // how many answers are outstanding
@@ -58,6 +55,7 @@ struct Operations::Operation {
   bool is_refused = false;
   Reply reply{};
   std::map<std::string, Change> made{};  // changes that were made, by lock name, with their token and id
+  std::vector<Change> in_doubt{};        // extensions and releases that were sent and got an error
   std::optional<Instant> good_until{};
 
   // ---- what the latest run needs after its takes
@@ -69,6 +67,11 @@ struct Operations::Operation {
   std::vector<Change> signals{};
   std::vector<Message> messages{};
 };
+
+Operations::Operations(Nodes& nodes, Store& store, bool strict_ttl)
+    : nodes_(nodes), store_(store), strict_ttl_(strict_ttl), backlog_(nodes, store, slow_) {
+  backlog_.publish = [this](const Message& message) { publish ? publish(message) : void(); };
+}
 
 void Operations::start(Program program, Done done) {
   const auto one = std::make_shared<Operation>(Operation{std::move(program), std::move(done), ++operations_});
@@ -84,14 +87,6 @@ void Operations::start(Program program, Done done) {
     queue.push_back(one);
   }
   if (one->blocked_in == 0) make_ready(one);
-}
-
-bool Operations::would_take(const Program& program) const {
-  if (slow_.rank_of(program.rank) != 0) return true;
-  const States free;
-  Transaction transaction(free, program.database, nodes_.wall());
-  program.run(transaction);
-  return !transaction.changes().empty();
 }
 
 void Operations::make_ready(const Shared& one) {
@@ -120,6 +115,11 @@ void Operations::run_ready() {
 
 void Operations::advance(const Shared& one) {
   if (one->is_confirming) return confirm(one);
+  if (!std::exchange(one->has_caught_up, true) && backlog_.has_any(one->names)) {
+    // A program that will reuse an error would only wait in vain, like the one before it.
+    const auto* const known = said(*one, *one->names.begin());
+    if (known == nullptr || *known) return backlog_.catch_up(one->names, [this, one] { make_ready(one); });
+  }
   if (++one->runs > kMaxRuns) one->error = "ERR too many concurrent changes to this lock; try again";
   if (one->error) return finish(one, Reply::error(*one->error));
   States states = one->states;
@@ -128,7 +128,7 @@ void Operations::advance(const Shared& one) {
   if (std::exchange(one->trusts_memory, false) && one->names.size() == 1)
     if (KeyState known = store_.known(*one->names.begin()); known.remembered)
       states.emplace(*one->names.begin(), std::move(known));
-  Transaction transaction(states, one->program.database, one->now = nodes_.wall());
+  Transaction transaction = one->program.begin(states, one->now = nodes_.wall(), claims_);
   one->reply = one->program.run(transaction);
   const auto changes = transaction.changes();
   if (const auto wanted = transaction.wanted(); !wanted.empty()) return look(one, wanted);
@@ -137,7 +137,7 @@ void Operations::advance(const Shared& one) {
   const auto checks_it = [&](const Change& change) { return change.name == *one->names.begin(); };
   if (states.size() != one->states.size() && std::none_of(changes.begin(), changes.end(), checks_it))
     return advance(one);
-  one->error = transaction.error() ? transaction.error() : refusal(changes);
+  one->error = transaction.error() ? transaction.error() : refusal_of(nodes_.config(), changes, strict_ttl_);
   for (const auto& [name, made] : one->made) {
     const auto is_made = [&made = made](const Change& change) { return is_same(change, made); };
     const bool is_harmless =
@@ -166,7 +166,7 @@ void Operations::advance(const Shared& one) {
 void Operations::confirm(const Shared& one) {
   one->is_confirming = false;
   if (!one->error) {
-    Transaction transaction(one->states, one->program.database, one->now);
+    Transaction transaction = one->program.begin(one->states, one->now, claims_);
     one->reply = one->program.run(transaction);
     const auto changes = transaction.changes();
     const auto is_made = [&](const Change& change) {
@@ -177,34 +177,6 @@ void Operations::confirm(const Shared& one) {
                       !std::ranges::all_of(changes, is_made);
   }
   settle(one);
-}
-
-std::optional<std::string> Operations::refusal(const std::string& name) const {
-  if (const auto made = LockName::make(name); !made) return error_text(made.error());
-  if (nodes_.config().prefix.empty() && name.starts_with(core::kOwnKeys))
-    return "ERR a lock name cannot start with " + std::string(core::kOwnKeys) + " when the prefix is empty";
-  return std::nullopt;
-}
-
-std::optional<std::string> Operations::refusal(const std::vector<Change>& changes) const {
-  const Millis max_ttl = nodes_.config().max_ttl;
-  if (changes.size() > core::kMaxNames)
-    return "ERR a script can change at most " + std::to_string(core::kMaxNames) + " keys";
-  for (const Change& change : changes) {
-    if (auto why = refusal(change.name)) return why;
-    if (!strict_ttl_ || change.keeps_ttl || change.is_counter) continue;
-    if (change.ttl == kEndless)
-      return "ERR the agent is running with --strict-ttl, so every lock must have a TTL; add PX "
-             "<milliseconds> to SET";
-    Value value;
-    value.plan(change.ttl, kStrictMargin, max_ttl);
-    if (value.is_long())
-      return "ERR '" + printable(change.name) + "' has a TTL of " + format_duration(change.ttl) + ", but " +
-             format_duration(without_drift(max_ttl - kStrictMargin - drift_allowance({}))) +
-             " is the maximum that --strict-ttl allows; use a shorter TTL, or raise max_ttl for the whole "
-             "deployment";
-  }
-  return std::nullopt;
 }
 
 // ---- what the nodes say
@@ -239,21 +211,35 @@ void Operations::look(const Shared& one, const std::vector<std::string>& names) 
   if (names.size() > core::kMaxNames)
     one->error = "ERR a script can read at most " + std::to_string(core::kMaxNames) + " keys";
   for (const std::string& name : names) {
-    if (!one->error) one->error = refusal(name);
+    if (!one->error) one->error = refusal_of(nodes_.config(), name);
     if (one->error) break;
-    if (const auto* const known = said(*one, name);
-        known != nullptr && (!*known || (*known)->kind != Kind::taken)) {
+    const auto* const known = said(*one, name);
+    const bool is_said = known != nullptr && (!*known || (*known)->kind != Kind::taken);
+    if (is_said && (*known || one->program.use != Program::Use::watches)) {
       see(*one, name, *known);
       continue;
     }
     ++one->missing;
+    if (is_said) {
+      on_looked(one, name, *known);
+      continue;
+    }
     store_.look(name, [this, one, name, asked_for = operations_](expected<KeyState, std::string> found) {
-      see(*one, name, found);
+      on_looked(one, name, found);
       hear(name, asked_for, std::move(found));
-      if (--one->missing == 0) make_ready(one);
     });
   }
   if (one->missing == 0) advance(one);
+}
+
+void Operations::on_looked(const Shared& one, const std::string& name,
+                           const expected<KeyState, std::string>& found) {
+  const auto end = [this, one, name](const expected<KeyState, std::string>& state) {
+    see(*one, name, state);
+    if (--one->missing == 0) make_ready(one);
+  };
+  if (found || one->program.use != Program::Use::watches) return end(found);
+  store_.peek(name, {}, [end, found](const Peek& peek) { peek.is_likely ? end(peek.state) : end(found); });
 }
 
 // ---- changes
@@ -289,6 +275,7 @@ void Operations::on_made(Operation& one, const Change& change, const KeyState& b
                          const expected<Outcome, std::string>& outcome) {
   if (!outcome) {
     one.error = outcome.error();
+    if (!takes(change)) one.in_doubt.push_back(change);
   } else if (!outcome->made) {
     one.is_refused = true;
     one.states.erase(change.name);
@@ -298,6 +285,7 @@ void Operations::on_made(Operation& one, const Change& change, const KeyState& b
     Change& made = one.made.emplace(change.name, change).first->second;
     made.token = outcome->token;
     made.change = outcome->change;
+    claims_.on_made(one.program.client, change, takes(change) ? made.token : change.token);
     // The reply must reach the client while the lock is still valid. A long lock sets no such deadline,
     // because its keys outlive the agent's lease.
     const bool is_momentary = !one.second.empty() && change.ttl <= kMomentary;
@@ -343,8 +331,8 @@ void Operations::give_back_takes(Operation& one) {
   });
 }
 
-void Operations::finish(const Shared& one, Reply reply) {
-  for (const std::string& name : one->names) {
+void Operations::leave_queues(const Operation& one) {
+  for (const std::string& name : one.names) {
     const auto queue = queues_.find(name);
     auto& waiting = queue->second.operations;
     waiting.pop_front();
@@ -354,12 +342,33 @@ void Operations::finish(const Shared& one, Reply reply) {
       make_ready(waiting.front());
     }
   }
-  if (one->error) return one->done(std::move(reply), std::nullopt);
+}
+
+void Operations::finish(const Shared& one, Reply reply) {
+  if (one->error) return fail(one, reply);
+  leave_queues(*one);
   if (publish) std::ranges::for_each(one->messages, publish);
   one->missing = one->signals.size();
   if (one->missing == 0) return one->done(std::move(reply), one->good_until);
   one->reply = std::move(reply);
   for (const Change& change : one->signals) signal(one, change);
+}
+
+// Later programs start only once this one is in the backlog, so that they wait for it there.
+void Operations::fail(const Shared& one, const Reply& reply) {
+  const bool is_partial =
+      !std::ranges::all_of(one->made, [](const auto& made) { return takes(made.second); });
+  const bool may_repeat = reply.is_error(WireError::no_quorum) && !(is_partial && one->in_doubt.empty());
+  const auto end = [this, one, reply, may_repeat] {
+    const auto answer = [one, reply] { one->done(reply, std::nullopt); };
+    auto failed = may_repeat ? FailedProgram::of(one->program, nodes_, claims_, strict_ttl_) : std::nullopt;
+    leave_queues(*one);
+    if (!failed) return answer();
+    failed->sent = {one->in_doubt, one->messages};
+    backlog_.add(std::move(*failed), answer);
+  };
+  const std::uint64_t rank = may_repeat ? slow_.rank_of(one->program.rank) : 0;
+  rank == 0 ? end() : slow_.add(rank, end);
 }
 
 // A signal is stored like a lock, so that exactly one client of any agent can take it away.

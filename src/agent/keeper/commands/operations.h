@@ -1,8 +1,7 @@
-// Runs the *programs* of the agent's clients. A program is one command, the commands between MULTI and EXEC,
-// or a script. It first runs in memory, on what the agent knows about its keys, or on the assumption that
-// they are free. Its changes are then sent to the nodes. If the nodes refuse one, the program runs again on
-// the state that they report. So it takes one round trip to get a free lock, or to extend or release one that
-// this agent wrote last.
+// Runs the programs (program.h) of the agent's clients. A program first runs in memory, on what the agent
+// knows about its keys, or on the assumption that they are free. Its changes are then sent to the nodes. If
+// the nodes refuse one, the program runs again on the state that they report. So it takes one round trip to
+// get a free lock, or to extend or release one that this agent wrote last.
 //
 // Each lock is decided by its own majority, and only a take can be given back. So a program's takes are made
 // first. If it depends on other locks, these are then read again, and the takes are given back unless the
@@ -24,19 +23,12 @@
 #include <unordered_map>
 #include <vector>
 
-#include "agent/keeper/commands/reply.h"
-#include "agent/keeper/commands/slow_lane.h"
-#include "agent/keeper/commands/transaction.h"
+#include "agent/keeper/commands/backlog.h"
+#include "agent/keeper/commands/claims.h"
+#include "agent/keeper/commands/program.h"
 #include "agent/keeper/nodes/nodes.h"
 
 namespace redlock::keeper {
-
-struct Program {
-  std::vector<std::string> keys;           // the keys that the client named; a script may use others as well
-  std::uint32_t database;                  // of the keys
-  std::function<Reply(Transaction&)> run;  // may be called several times, so it must have no side effects
-  SlowLane::Rank rank{};                   // empty: the program is always fast
-};
 
 class Operations {
  public:
@@ -44,17 +36,19 @@ class Operations {
   using Done = std::function<void(Reply reply, std::optional<Instant> good_until)>;
 
   // With `strict_ttl`, locks that last longer than max_ttl are refused.
-  Operations(Nodes& nodes, Store& store, bool strict_ttl)
-      : nodes_(nodes), store_(store), strict_ttl_(strict_ttl) {}
+  Operations(Nodes& nodes, Store& store, bool strict_ttl);
 
   // Calls `done` exactly once, never from inside the call.
   void start(Program program, Done done);
   // Whether the program takes a lock if its keys are free. A slow one is not run, but assumed to take one.
-  [[nodiscard]] bool would_take(const Program& program) const;
+  [[nodiscard]] bool would_take(const Program& program) const {
+    return slow_.rank_of(program.rank) != 0 || program.would_take(nodes_.wall());
+  }
 
   // Both may be empty. The second is called when a signal is set, with the name of its key on the nodes.
   std::function<void(const Message&)> publish;
   std::function<void(const std::string& name)> signalled;
+  [[nodiscard]] Backlog& backlog() { return backlog_; }
 
  private:
   struct Operation;
@@ -71,26 +65,29 @@ class Operations {
   void run_ready();
   void advance(const Shared& one);
   void confirm(const Shared& one);
-  [[nodiscard]] std::optional<std::string> refusal(const std::string& name) const;
-  [[nodiscard]] std::optional<std::string> refusal(const std::vector<Change>& changes) const;
   const expected<KeyState, std::string>* said(const Operation& one, const std::string& name) const;
   void hear(const std::string& name, std::uint64_t asked_for, expected<KeyState, std::string> said);
   void look(const Shared& one, const std::vector<std::string>& names);
+  void on_looked(const Shared& one, const std::string& name, const expected<KeyState, std::string>& found);
   static void see(Operation& one, const std::string& name, const expected<KeyState, std::string>& found);
   void make(const Shared& one, const std::vector<Change>& changes, const States& states);
   void on_made(Operation& one, const Change& change, const KeyState& before,
                const expected<Outcome, std::string>& outcome);
   void settle(const Shared& one);
   void give_back_takes(Operation& one);
+  void leave_queues(const Operation& one);
   void finish(const Shared& one, Reply reply);
+  void fail(const Shared& one, const Reply& reply);
   void signal(const Shared& one, const Change& change);
 
   Nodes& nodes_;
   Store& store_;
   const bool strict_ttl_;
+  SlowLane slow_{nodes_};
+  Claims claims_;
+  Backlog backlog_;
   std::unordered_map<std::string, Queue> queues_;  // by the name of the lock
   std::deque<Shared> ready_;
-  SlowLane slow_{nodes_};
   bool is_running_ = false;
   bool is_planned_ = false;
   std::uint64_t operations_ = 0;  // counts all operations so far, and so numbers them

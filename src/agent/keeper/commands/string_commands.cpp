@@ -76,9 +76,14 @@ std::optional<Reply> keep(Transaction& keys, const Arguments& args, const SetOpt
   if (options.expected && key.contents.text != *options.expected)
     return options.wants_old ? Reply::bulk(key.contents.text) : Reply::nil();
   const bool is_same = key.contents == Contents{kString, args[2]};
-  const bool is_own = key.compared || options.has_condition() || key.changed || is_same;
-  if (key.is_foreign() || !is_own) return refuse_theft(keys, args[1]);
-  return std::nullopt;
+  if (key.is_foreign()) return refuse_theft(keys, args[1]);
+  if (key.compared || options.has_condition() || key.changed || is_same) return std::nullopt;
+  if (keys.is_claimed && keys.is_claimed(key.before)) return std::nullopt;
+  if (!options.wants_old) return refuse_theft(keys, args[1]);
+  // The old value tells the client that the lock was held, and the key lasts as long as its holder expects.
+  if (!options.ttl) return std::nullopt;
+  if (!keys.sees_ttl(args[1])) return Transaction::wait();
+  return *options.ttl < key.ttl ? std::optional(refuse_theft(keys, args[1])) : std::nullopt;
 }
 
 // Libraries test whether a script may write after TIME by setting a key for 1 ms, all of their processes the
@@ -105,6 +110,7 @@ Reply set(Transaction& keys, const Arguments& args) {
     key.ttl = options->ttl.value_or(kEndless);
     key.sets_ttl = true;
   }
+  if (!key.exists) key.is_unconditional = !options->if_missing && !options->wants_old && !key.relied_on;
   key.exists = key.ttl > Millis{0};
   key.contents = {kString, args[2]};
   key.changed = true;
@@ -116,6 +122,10 @@ Reply set_if_missing(Transaction& keys, const Arguments& args) {
   return done.is_error() ? done : Reply::integer(done.kind == Reply::Kind::status ? 1 : 0);
 }
 
+Reply get_and_set(Transaction& keys, const Arguments& args) {
+  return set(keys, {"SET", args[1], args[2], "GET"});
+}
+
 template <bool InSeconds>
 Reply set_with_ttl(Transaction& keys, const Arguments& args) {
   return set(keys, {"SET", args[1], args[3], InSeconds ? "EX" : "PX", args[2]});
@@ -124,8 +134,10 @@ Reply set_with_ttl(Transaction& keys, const Arguments& args) {
 template <bool IfAllMissing>
 Reply set_many(Transaction& keys, const Arguments& args) {
   if (args.size() % 2 == 0) return wrong_number(args);
-  for (std::size_t i = 1; IfAllMissing && i < args.size(); i += 2)
+  for (std::size_t i = 1; IfAllMissing && i < args.size(); i += 2) {
     if (keys.at(args[i]).exists) return Reply::integer(0);
+    keys.at(args[i]).relied_on = true;
+  }
   for (std::size_t i = 1; i < args.size(); i += 2)
     if (Reply done = set(keys, {"SET", args[i], args[i + 1]}); done.is_error()) return done;
   return IfAllMissing ? Reply::integer(1) : Reply::ok();
@@ -204,6 +216,7 @@ std::span<const Command> string_commands() {
       {"SETNX", 3, 3, writes, set_if_missing},
       {"SETEX", 4, 4, writes, set_with_ttl<true>},
       {"PSETEX", 4, 4, writes, set_with_ttl<false>},
+      {"GETSET", 3, 3, writes, get_and_set},
       {"MSET", 3, 0, writes, set_many<false>, Keys::every_other},
       {"MSETNX", 3, 0, writes, set_many<true>, Keys::every_other},
       {"GET", 2, 2, reads, get},

@@ -55,6 +55,7 @@ Change change_of(Change::Kind kind, const std::string& name, const Key& key) {
     made.value = stored_text(key.contents);
     made.ttl = key.ttl;
     made.keeps_ttl = !key.sets_ttl;
+    made.is_unconditional = key.is_unconditional;
   }
   if (kind != Change::Kind::take) {
     made.token = key.before.token;
@@ -73,8 +74,8 @@ Reply wrong_number(const Arguments& args) {
 
 Reply refuse_theft(Transaction& keys, const std::string& key) {
   return keys.fail("ERR cannot overwrite the key " + quoted(key) +
-                   ", because this would take the lock away from its holder; use SET with NX to acquire a "
-                   "lock only if it is free");
+                   ", because this would take the lock away from its holder. To acquire it, use SET with "
+                   "NX; to replace your own value, use the connection that acquired it, or IFEQ");
 }
 
 std::string upper(std::string_view text) {
@@ -92,6 +93,11 @@ std::vector<std::string> keys_of(const Arguments& args) {
   for (std::size_t i = 1; i < args.size(); i += command->keys == Command::Keys::all ? 1U : 2U)
     keys.push_back(args[i]);
   return keys;
+}
+
+bool only_reads(const Arguments& args) {
+  const Command* const command = find(upper(args.front()));
+  return command != nullptr && command->use == Command::Use::reads;
 }
 
 // Also records on which keys the program's later commands may depend: those that it found free, or whose

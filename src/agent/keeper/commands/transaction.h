@@ -42,11 +42,12 @@ struct Key {
   Millis ttl{0};  // from now on; or kEndless
   bool changed = false;
   bool sets_ttl = false;
-  bool relied_on = false;   // what the program does to other keys may depend on this one
-  bool compared = false;    // the program has seen the value, or makes sure that it is the right one
-  bool is_others = false;   // the program has looked for a field of this hash, and found another owner's
-  bool is_deleted = false;  // the program has sent DEL for it
-  bool is_pushed = false;   // the program makes it a signal, which is set after all other changes
+  bool relied_on = false;  // what the program does to other keys may depend on this one
+  bool compared = false;   // the program has seen the value, or makes sure that it is the right one
+  bool is_others = false;  // the program has looked for a field of this hash, and found another owner's
+  bool is_unconditional = false;  // the program has set it without making sure that it is free
+  bool is_deleted = false;        // the program has sent DEL for it
+  bool is_pushed = false;         // the program makes it a signal, which is set after all other changes
 
   // Whether the lock was not taken through an agent, but for example with the library. A client of the agent
   // cannot own it, so it may not change it.
@@ -76,6 +77,9 @@ class Transaction {
   // the argument of the client's command that has this digest, or else the stored text.
   void reveal_by(std::function<std::string(const std::string&)> reveal) { reveal_ = std::move(reveal); }
 
+  // Tells whether the program's connection has acquired the lock that has this state (claims.h). May be
+  // empty.
+  std::function<bool(const KeyState&)> is_claimed;
   std::uint32_t database;
   bool is_in_script = false;
   bool is_read_only = false;
@@ -129,6 +133,8 @@ class Transaction {
 
 // Returns the keys that such a command names, or none if it is not a command on keys.
 std::vector<std::string> keys_of(const Arguments& args);
+// Whether this is a command on keys that changes nothing.
+bool only_reads(const Arguments& args);
 std::string upper(std::string_view text);
 // The answer to a command with too few or too many arguments.
 Reply wrong_number(const Arguments& args);

@@ -55,11 +55,12 @@ void ChangeJob::on_lead() {
 }
 
 void ChangeJob::apply() {
+  Value& value = lock_.known->value;
   if (pending_.id == 0) {
-    pending_.id = nodes_.next_change();
+    const bool keeps_value = change_.change && value.has_first_value() && value.text == change_.value;
+    pending_.id = nodes_.next_change() | (keeps_value ? Value::kFirstValueMark : 0);
     first_sent_ = nodes_.now();
   }
-  Value& value = lock_.known->value;
   REDLOCK_ASSERT(pending_.applies_to(value) && !pending_.is_in(value));
   if (!is_lease_ || pending_.releases) value.add(pending_.id);
   pending_.number = value.changes;

@@ -14,6 +14,7 @@ constexpr std::size_t kMaxLeases = 50'000;
 // For count(). If the agent dies with the lock, others wait for its ttl.
 constexpr Millis kCountingTtl{2000};
 constexpr Millis kCountingWait{5000};
+constexpr Millis kAnnouncementInterval{1000};
 
 void report(const Leases::Released& done, redlock::Released result) {
   if (!done) return;
@@ -236,11 +237,11 @@ void Leases::release(const LockName& name, Token token, Released done) {
       return lease->second.call || lease->second.is_renewing ? give_back(token, done)
                                                              : remove(drop(token), token, done);
     locks_.look(name.str(), [this, name, token, done](const expected<KeyState, std::string>& state) {
-      if (!state) return done(unexpected<std::string>(state.error()));
       const auto tell = [this, name, token, done](const expected<bool, std::string>& had) {
-        if (released_for_another) released_for_another(name.str(), token);
+        announce_release(name.str(), token, nodes_.now() + (had ? Millis{0} : nodes_.config().max_ttl));
         done(had);
       };
+      if (!state) return tell(unexpected<std::string>(state.error()));
       if (state->token == token) return remove(name.str(), token, tell);
       if (state->token != core::kOtherOwner) return done(false);
       // The token may have a share of the lock.
@@ -248,6 +249,16 @@ void Leases::release(const LockName& name, Token token, Released done) {
           name, token, [tell](redlock::Released result, const auto&) { report(tell, result); });
     });
   });
+}
+
+// While the nodes settle, only the agent that renews a lease can end it. The notice reaches that agent once
+// any node is up. If none is for max_ttl, the lease expires.
+void Leases::announce_release(const std::string& name, Token token, Instant until) {
+  if (released_for_another) released_for_another(name, token);
+  const Instant now = nodes_.now();
+  if (core::passed(until, now) || announcing_.size() > kMaxLeases) return void(announcing_.erase(token));
+  Nodes::Alarm& alarm = announcing_.try_emplace(token, nodes_).first->second;
+  alarm.set(now + kAnnouncementInterval, [=, this] { announce_release(name, token, until); });
 }
 
 void Leases::on_released(const std::string& name, Token token) {

@@ -93,6 +93,7 @@ class Leases {
   // Forgets the lease, and releases it.
   void give_back(Token token, const Released& done);
   void remove(const std::string& name, Token token, const Released& done);
+  void announce_release(const std::string& name, Token token, Instant until);
 
   Nodes& nodes_;
   Locks& locks_;
@@ -101,6 +102,7 @@ class Leases {
   // Counts the names after the first of all calls and leases for several locks.
   std::shared_ptr<std::size_t> further_names_ = std::make_shared<std::size_t>(0);
   std::map<Token, Lease> leases_;
+  std::map<Token, Nodes::Alarm> announcing_;           // leases of other agents whose release has failed
   std::unordered_map<std::uint64_t, Holder> holders_;  // by client
 };
 

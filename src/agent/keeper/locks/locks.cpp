@@ -54,16 +54,36 @@ KeyState Locks::known(const std::string& name) {
           .remembered = true};
 }
 
+std::optional<Sighting> Locks::last_write(const std::string& name) {
+  const auto found = locks_.find(name);
+  if (found == locks_.end() || !found->second->known) return std::nullopt;
+  const LastWrite& known = *found->second->known;
+  return Sighting(known.token, known.value.id(), known.value.text);
+}
+
 void Locks::look(const std::string& name, Looked done) {
   read(name, [done = std::move(done)](expected<Seen, std::string> seen) {
     done(std::move(seen).map([](Seen&& one) { return std::move(one.state); }));
   });
 }
 
+// A new value on a short lock is typically the result for an idempotency key. A mere extension is never
+// refused, since its holder would lose the lock.
+bool Locks::adds_long_lock(const Change& change) const {
+  if (change.kind == Change::Kind::release || change.ttl <= nodes_.config().max_ttl) return false;
+  if (change.kind == Change::Kind::take) return true;
+  const auto found = locks_.find(change.name);
+  return change.value != change.before && found != locks_.end() && found->second->known &&
+         !found->second->known->value.is_long();
+}
+
 void Locks::make(const Change& change, Made done) {
   if (change.is_counter) return change_counter(change, std::move(done));
-  const bool adds_long_lock = change.kind == Change::Kind::take && change.ttl > nodes_.config().max_ttl;
-  if (adds_long_lock && context_.stored_long_locks >= kMaxLongLocks)
+  if (change.is_tentative) {
+    if (change.kind == Change::Kind::release) losses_.before(change);
+    return tentative_.make(change, std::move(done));
+  }
+  if (context_.stored_long_locks >= kMaxLongLocks && adds_long_lock(change))
     return nodes_.later([done = std::move(done)] {
       done(unexpected<std::string>(
           "ERR the nodes can store at most " + std::to_string(kMaxLongLocks) +

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -17,6 +18,7 @@
 #include "agent/keeper/locks/losses.h"
 #include "agent/keeper/locks/overdue_search.h"
 #include "agent/keeper/locks/polling.h"
+#include "agent/keeper/locks/tentative.h"
 
 namespace redlock::keeper {
 
@@ -29,7 +31,11 @@ class Locks final : public Store {
   explicit Locks(LockContext context);
 
   KeyState known(const std::string& name) override;
+  std::optional<Sighting> last_write(const std::string& name) override;
   void look(const std::string& name, Looked done) override;
+  void peek(const std::string& name, Token expected, Peeked done) override {
+    tentative_.peek(name, expected, std::move(done));
+  }
   void make(const Change& change, Made done) override;
 
   void read(const std::string& name, ReadJob::Done done) { start<ReadJob>(name, std::move(done)); }
@@ -59,6 +65,7 @@ class Locks final : public Store {
     Lock& lock = at(name);
     lock.add(std::make_shared<SomeJob>(lock, std::forward<Parameters>(parameters)...));
   }
+  [[nodiscard]] bool adds_long_lock(const Change& change) const;
   void change_counter(const Change& change, Made done);
   void add_change(const Change& change, bool is_lease, Made done);
   void repair(RepairJob::Aim aim, const std::string& name, Token token, RepairBatch::Done done);
@@ -66,6 +73,7 @@ class Locks final : public Store {
 
   LockContext context_;
   Nodes& nodes_;
+  Tentative tentative_{nodes_};
   Polling polling_;
   Losses losses_;
   Audit audit_;

@@ -45,10 +45,10 @@ Millis Nodes::margin() const {
   return std::max(std::chrono::ceil<Millis>(2 * round_trip_), Millis{50});
 }
 
-// The upper 32 bits of an id are random and identify this agent. The lower 32 bits count its changes. When
+// The upper 32 bits of an id are random and identify this agent. The lowest 24 bits count its changes. When
 // they run out, the agent draws new upper bits.
 std::uint64_t Nodes::next_change() {
-  if ((change_ & UINT32_MAX) == 0 || (change_ & UINT32_MAX) == UINT32_MAX)
+  if ((change_ & UINT32_MAX) == 0 || ((change_ + 1) & Value::kFirstValueMark) != 0)
     change_ = random().token.low << 32U;
   return ++change_;
 }
@@ -84,8 +84,8 @@ void Nodes::ask(const SharedRound& round, NodeSet nodes, const Setting& setting)
   round->silent = round->open = nodes;
   auto& entry = rounds_.add();
   entry.value = round;
-  const client::RequestTag tag{entry.slot, entry.generation, votes ? core::Round{1} : kNoVote,
-                               client::Machine::guest};
+  const core::Round kind = round->trusts_settling ? kPeek : kVote;
+  const client::RequestTag tag{entry.slot, entry.generation, votes ? kind : kNoVote, client::Machine::guest};
   core::ValueRequest request = round->request;
   nodes.each([&](Node node) {
     if ((link(node).bytes += size_of(*round)) > kMaxWaitingBytes)
@@ -113,7 +113,9 @@ void Nodes::record(Round& round, Node node, const core::Reply& reply, std::strin
     link(node).received = now();
   }
   const bool is_list = round.request.is_listing();
-  if (reply.kind == ReplyKind::unknown || reply.kind == ReplyKind::failed || !reply.counted || is_list) {
+  round.settling.set(node, reply.cause == Cause::settling);
+  const bool counts = reply.counted || (round.trusts_settling && round.settling.has(node));
+  if (reply.kind == ReplyKind::unknown || reply.kind == ReplyKind::failed || !counts || is_list) {
     answer.text = text;
     return;
   }
@@ -175,6 +177,7 @@ void Nodes::on_timer(std::uint32_t slot) {
 }
 
 void Nodes::on_clock_stopped() {
+  ++clock_stops_;
   for (Link& one : links_) one.clock = Micros{0};
   if (clock_stopped && !closed_) clock_stopped();
 }

@@ -66,6 +66,8 @@ class Nodes final : public client::Guest {
   // Returns the text of an error reply that says why too few answers of this round count.
   [[nodiscard]] std::string failure(const Round& round) const;
 
+  // How often this machine's clock has stood still so far.
+  [[nodiscard]] std::uint32_t clock_stops() const { return clock_stops_; }
   std::function<void()> clock_stopped;              // called if this machine's clock stood still
   std::function<void(const Round&, Node)> written;  // called for each reply to a write
 
@@ -111,6 +113,7 @@ class Nodes final : public client::Guest {
   std::array<Link, core::kMaxNodes> links_{};
   Micros round_trip_{0};
   std::uint64_t change_ = 0;
+  std::uint32_t clock_stops_ = 0;
 };
 
 }  // namespace redlock::keeper

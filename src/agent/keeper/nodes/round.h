@@ -38,7 +38,9 @@ struct Round {
   core::ValueTexts texts{};
   std::optional<core::Request> plain_request{};  // if set, this request of the library is sent instead
   Instant t0{};                                  // before the first request was sent
+  bool trusts_settling = false;                  // the answers of settling nodes count (locks/tentative.h)
   std::vector<NodeAnswer> answers{};
+  NodeSet settling{};
   NodeSet silent{};   // nodes that have neither answered nor timed out
   NodeSet open{};     // nodes whose final reply is missing
   NodeSet counted{};  // nodes that have executed the request, and whose answer counts

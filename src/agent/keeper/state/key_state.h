@@ -2,10 +2,12 @@
 // key, and how a command changes it.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "lock/core/base/time.h"
 #include "redlock/name.h"
@@ -58,6 +60,11 @@ struct Change {
   bool is_counter = false;  // the key is no lock; only its marker (jobs/counter_job.h) changes
   // ---- release
   bool has_successor = false;  // this agent's next attempt follows at once, so no waiter is to get the lock
+  // ---- take
+  bool is_unconditional = false;  // the command would have overwritten a key on Redis
+  // ---- from the backlog
+  // The answers of settling nodes count, so `made` proves nothing. An extension only lengthens the keys.
+  bool is_tentative = false;
 
   friend bool operator==(const Change&, const Change&) = default;
 };
@@ -71,6 +78,31 @@ struct Outcome {
   std::uint64_t change = 0;  // of a take: its id, as in KeyState::change
 };
 
+// A state that a lock has had on some node, or in an agent's memory.
+struct Sighting {
+  Sighting(Token of, std::uint64_t after, const std::string& value)
+      : token(of), change(after), value_hash(std::hash<std::string>()(value)) {}
+
+  Token token;
+  std::uint64_t change;  // as in KeyState
+  std::size_t value_hash;
+  friend bool operator==(const Sighting&, const Sighting&) = default;
+};
+
+// What the nodes that answer have stored for a lock, including those that settle. It proves nothing.
+struct Peek {
+  KeyState state{};          // the newest one; `assumed` if too few nodes have answered to show any
+  bool is_decided = false;   // a majority has the key, or no token can have a majority
+  bool votes = false;        // a majority has answered and does not settle
+  bool is_complete = false;  // all nodes have answered
+  // ---- if `state` has a value
+  bool is_likely = false;             // a majority, of which some nodes settle, has this value
+  bool has_first_value = false;       // no command has changed the value, as far as is known
+  std::vector<Sighting> sightings{};  // of each node with the key
+  Millis shortest_ttl{0};             // of these keys
+  Millis unchanged_for{0};            // no client has changed the lock for at least so long
+};
+
 // The error for a command that needs a counter's value, or would replace it.
 inline std::string counter_error(const std::string& name) {
   return "ERR '" + printable(name) +
@@ -80,6 +112,7 @@ inline std::string counter_error(const std::string& name) {
 
 // An error is the text of the error reply for the client.
 using Looked = std::function<void(expected<KeyState, std::string>)>;
+using Peeked = std::function<void(const Peek&)>;
 using Made = std::function<void(expected<Outcome, std::string>)>;
 
 // The interface through which commands read and change locks. Call it only from inside an event of the
@@ -89,8 +122,12 @@ class Store {
   virtual ~Store() = default;
   // What is known without asking the nodes.
   virtual KeyState known(const std::string& name) = 0;
+  // This agent's latest write, even if no node has confirmed it.
+  virtual std::optional<Sighting> last_write(const std::string& name) = 0;
   // These call back exactly once, and never from inside the call.
   virtual void look(const std::string& name, Looked done) = 0;
+  // If no token has a majority, the result is about `expected` as long as that one may be held.
+  virtual void peek(const std::string& name, Token expected, Peeked done) = 0;
   virtual void make(const Change& change, Made done) = 0;
 };
 

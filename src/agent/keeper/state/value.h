@@ -24,6 +24,9 @@ struct Value {
   };
   static constexpr std::size_t kMaxBytes = 64 * 1024;  // the largest size of `text`
   static constexpr std::size_t kMaxIds = 16;
+  // These bits are set in the id of a change if the lock has had the same `text` since it was taken. Agents
+  // that do not know them set them only after four billion changes.
+  static constexpr std::uint64_t kFirstValueMark = 0xFF00'0000;
 
   Kind kind = Kind::stored;
   // How long the lock lasts after the record's `key_end`, or kEndless; 0 unless it is a long lock. Below,
@@ -41,6 +44,9 @@ struct Value {
 
   [[nodiscard]] bool is_long() const { return rest != Millis{0}; }
   [[nodiscard]] std::uint64_t id() const { return ids.empty() ? 0 : ids.front(); }
+  [[nodiscard]] bool has_first_value() const {
+    return changes == 1 || (id() & kFirstValueMark) == kFirstValueMark;
+  }
   [[nodiscard]] bool has(std::uint64_t change) const;
   void add(std::uint64_t change);
   // How long the client may rely on the lock.

@@ -33,12 +33,13 @@ class Journal {
   // routinely fail while a client library connects, and their arguments may contain a password.
   void on_answer(const Reply& reply, bool is_quiet, Clock::time_point now);
   void on_lost(const std::string& name, std::string_view why, Clock::time_point now);
+  void on_release_dropped(const std::string& name, Clock::time_point now);
   void on_turned_away(std::string_view why, Clock::time_point now);
   // Warns of a command that is probably not meant for a lock, once per kMisusePeriod for each kind.
   void on_misuse(Misuse misuse, const std::string& command, Clock::time_point now);
 
  private:
-  enum Kind : std::uint8_t { no_quorum, refused, lost, turned_away, kinds };
+  enum Kind : std::uint8_t { no_quorum, refused, lost, dropped, turned_away, kinds };
   struct Limit {
     Clock::time_point since{};
     int written = 0;

@@ -94,6 +94,9 @@ expected<Program, Reply> Scripts::program_of(Arguments args, std::uint32_t datab
   if (!pause) pause = std::make_shared<Budget::Account>();
   args.erase(args.begin(), args.begin() + 3);
   Program program{{args.begin(), args.begin() + static_cast<std::ptrdiff_t>(*keys)}, database, {}};
+  program.bytes = sizeof program;
+  for (const std::string& argument : args) program.bytes += 2 * (sizeof(std::string) + argument.size());
+  program.script = {known.get(), known->script.size()};
   program.run = [=, this, filter = std::move(filter), keys = *keys,
                  args = std::move(args)](Transaction& transaction) {
     const auto now = Clock::now();

@@ -26,6 +26,8 @@ struct ValueRequest {
     promise,  // reads, and refuses smaller epochs than that of `version` from now on
     write,    // stores the record and sets the key's TTL, unless the record refuses `version`
     release,  // deletes the key, unless the record refuses `version`
+    // Raises the key's TTL to `ttl`, which is at most max_ttl. The record stays as it is, and cannot refuse.
+    lengthen,
     // Marks the name as a counter (Found::is_counter) for `ttl`, and reads. With `shortens` and no `ttl`,
     // removes the marker.
     mark_counter,
@@ -46,7 +48,8 @@ struct ValueRequest {
   HandOver hand_over = HandOver::ours;  // release: `ours` or `nobody`
   bool shortens = false;                // write, mark_counter: the TTL may become shorter
   bool sets_key = false;                // write: a missing key is set
-  // For a write that no majority has confirmed yet: a node that settles refuses to lengthen the key's TTL.
+  // For a write that no majority has confirmed yet: a node that settles refuses to lengthen the key's TTL, or
+  // to renew a long lock.
   bool unconfirmed = false;
   bool tombstone = false;  // release: the record stays, and refuses earlier writes
   bool announces = false;  // index: the node notes that an agent is running, and drops expired entries

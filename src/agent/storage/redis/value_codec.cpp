@@ -26,6 +26,7 @@ const Script* value_script(const core::GuestRequest& guest) {
   const core::ValueRequest request = core::unpack_value(guest);
   if (request.step == ValueStep::write) return &kValueWriteScript;
   if (request.step == ValueStep::release) return &kValueReleaseScript;
+  if (request.step == ValueStep::lengthen) return &kValueLengthenScript;
   if (request.step == ValueStep::index) return &kValueIndexScript;
   return request.step == ValueStep::overdue ? &kValueOverdueScript : &kValueReadScript;
 }
@@ -57,6 +58,8 @@ void append_value(const core::GuestRequest& guest, const Target& to) {
                            Digits(request.max_ttl),
                            Text(request.hand_over == core::HandOver::ours ? "2" : "0"), version,
                            request.tombstone ? Text(request.texts->body) : Text(), stay, bucket_of(request));
+    case ValueStep::lengthen:
+      return append_script(to, script, token, Digits(request.ttl), stay);
     case ValueStep::index:
       return append_script(any_lock, script, core::escape_key(to.name), std::to_string(request.range.first),
                            std::to_string(request.range.count), std::to_string(core::IndexPage::kMaxBytes),

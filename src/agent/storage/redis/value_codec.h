@@ -11,7 +11,7 @@ namespace redlock::redis {
 void install_value_codec();
 
 // These scripts may write several keys, the lock's own first.
-extern const Script &kValueReadScript, &kValueWriteScript, &kValueReleaseScript;
+extern const Script &kValueReadScript, &kValueWriteScript, &kValueReleaseScript, &kValueLengthenScript;
 extern const Script &kValueOverdueScript, &kValueIndexScript;
 
 // Exists while an agent audits long locks. It is the first key of the scripts that concern all of them.

@@ -20,6 +20,9 @@ class Guest {
  public:
   // Use this as RequestTag::round for a request that asks for no vote. The guard does not check its reply.
   static constexpr core::Round kNoVote{};
+  static constexpr core::Round kVote{1};
+  // Like kVote, but the reply of a settling node keeps the node's own text and `time_left`.
+  static constexpr core::Round kPeek{2};
 
   virtual ~Guest() = default;
   // If the vote does not count, `text` says why.

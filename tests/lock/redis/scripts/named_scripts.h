@@ -27,6 +27,7 @@ inline std::map<std::string, const Script*> named_scripts() {
           {"take_over", &kTakeOverScript},
           {"trim", &kTrimScript},
           {"value_index", &kValueIndexScript},
+          {"value_lengthen", &kValueLengthenScript},
           {"value_overdue", &kValueOverdueScript},
           {"value_read", &kValueReadScript},
           {"value_release", &kValueReleaseScript},

@@ -21,8 +21,8 @@ class ServerValues : public QueueFixture {
   ServerValues() { install_value_codec(); }
 
   Ask draw() {
-    constexpr std::array kSteps{Ask::Step::read, Ask::Step::promise, Ask::Step::write, Ask::Step::write,
-                                Ask::Step::release};
+    constexpr std::array kSteps{Ask::Step::read,  Ask::Step::promise, Ask::Step::write,
+                                Ask::Step::write, Ask::Step::release, Ask::Step::lengthen};
     const auto below = [this](unsigned limit) { return static_cast<unsigned>(dice_() % limit); };
     Ask request{.token = {1 + below(2), 9}, .step = kSteps.at(below(kSteps.size()))};
     if (request.step == Ask::Step::read) request.token = {};

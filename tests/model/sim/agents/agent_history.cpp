@@ -6,6 +6,7 @@
 
 #include "agent/keeper/state/contents.h"
 #include "agent/keeper/state/value.h"
+#include "tests/model/sim/agents/durable_redis.h"
 
 namespace redlock::sim {
 namespace {
@@ -121,17 +122,19 @@ std::vector<std::string> AgentHistory::violations(const Swarm& swarm, const Grou
     if (is_refusal) exemptions.count(Exemption::stray_keys, 0);
     if (command.answer == Command::Answer::yes && command.ttl >= swarm.max_ttl)
       exemptions.count(Exemption::data_loss, 0);
-    if (command.kind == Command::Kind::release)
-      exemptions.count(Exemption::failed_release, command.answer == Command::Answer::unknown ? 1 : 0);
+    if (command.kind == Command::Kind::release) exemptions.count(Exemption::failed_release, 0);
   }
   for (const auto& loss : truth.data_losses())
     if (excuse_data_loss(loss, swarm.max_ttl, commands)) exemptions.count(Exemption::data_loss, 1, 0);
   for (const verify::Hold& hold : library.holds())
     commands.push_back(
         {Command::Kind::hold, hold.who, hold.name, {}, {}, hold.end() - hold.granted, hold.granted});
-  std::size_t unexplained = 0;
-  std::vector<std::string> found = verify::breaches(commands, &unexplained);
-  exemptions.count(Exemption::stray_keys, unexplained, 0);
+  verify::Excused excused;
+  std::vector<std::string> found = verify::breaches(commands, &excused);
+  exemptions.count(Exemption::stray_keys, excused.refusals, 0);
+  exemptions.count(Exemption::failed_release, excused.returns, 0);
+  for (std::string& violation : compare_with_durable_redis(*this, swarm, truth))
+    found.push_back(std::move(violation));
   for (std::string& violation : of_libraries.violations()) found.push_back(std::move(violation));
   if (swarm.only_a_minority) check_availability(*this, found);
   return found;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,10 +21,13 @@ struct AgentHistory {
     std::string error{};  // that the agent has answered
     bool open = true;
     GroundTruth::Circumstances met{};
+    bool is_owed = false;  // it has got NOQUORUM from an agent that keeps a backlog
   };
 
   std::vector<Entry> entries;
   LibraryHistory of_libraries;
+  std::set<std::string> overwritten;           // values that a plain SET was sent to replace
+  std::map<std::string, core::Micros> deaths;  // by the name of the agent
   Exemptions exemptions;
   std::map<std::string, std::string>
       latest;  // the value that each lock got last, which clients of any agent may know

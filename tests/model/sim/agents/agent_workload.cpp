@@ -23,6 +23,11 @@ keeper::Arguments set_command(const std::string& name, const std::string& value,
   return {"SET", name, value, condition, "PX", std::to_string(ttl.count())};
 }
 
+// Each value has a connection of its own.
+std::uint64_t client_with(const std::string& value) {
+  return std::hash<std::string>()(value);
+}
+
 }  // namespace
 
 keeper::Program program_for(const verify::Command& command, Millis ttl, bool looks_first) {
@@ -60,6 +65,8 @@ AgentWorkload::AgentWorkload(World& world, AgentHistory& history, GroundTruth& t
       truth_(truth),
       process_(process),
       dice_(world.dice_for(World::Luck::callers, static_cast<std::uint64_t>(process.id()))),
+      is_released_(world.dice_for(World::Luck::sharing, static_cast<std::uint64_t>(process.id()), 2)
+                       .chance(world.swarm.released_agents_per_million)),
       keeper_(
           process.client(), [](const std::string& value) { return value; },
           [this](const std::string& name, Token token, std::string_view why) {
@@ -85,6 +92,7 @@ void AgentWorkload::close_entry(std::size_t at) {
 
 void AgentWorkload::on_death() {
   truth_.on_death(process_.id());
+  history_.deaths[process_.name()] = process_.truth();
   keeper_.nodes.close();
   while (!open_.empty()) close_entry(*open_.begin());
   while (!leases_.empty()) end_lease(leases_.begin()->first);
@@ -128,28 +136,34 @@ verify::Command AgentWorkload::draw(std::size_t who) {
     command.value = history_.latest[actor.name];
   }
   const Act kinds[] = {Act::get, Act::extend, Act::extend, Act::extend, Act::release, Act::release};
-  command.kind = dice_.pick(kinds);
-  if (command.kind == Act::extend) command.next = dice_.chance(250000) ? draw_value() : command.value;
+  // A watchdog mostly extends, so that its lock outlasts the settling.
+  const bool is_watchdog = world_.swarm.is_durable && !actor.value.empty() && dice_.chance(750000);
+  command.kind = is_watchdog ? Act::extend : dice_.pick(kinds);
+  if (command.kind == Act::extend)
+    command.next = !is_watchdog && dice_.chance(250000) ? draw_value() : command.value;
   return command;
 }
 
 void AgentWorkload::act(std::size_t who) {
   if (world_.calm() || ++actors_[who].calls > world_.swarm.calls_per_actor) return;
   if (actors_[who].value.empty() && dice_.chance(world_.swarm.leases_per_million)) return acquire(who);
-  if (actors_[who].value.empty() && world_.swarm.names > 1 && dice_.chance(world_.swarm.scripts_per_million))
+  const bool may_use_two = world_.swarm.names > 1 && !world_.swarm.is_durable;
+  if (actors_[who].value.empty() && may_use_two && dice_.chance(world_.swarm.scripts_per_million))
     return use_two(who, Act::take, draw_value());
   const verify::Command command = draw(who);
   const bool waits = open_.size() >= 4 || !dice_.chance(world_.swarm.cancel_per_million);
   const bool may_keep_ttl = command.kind == Act::extend && world_.swarm.value_type == 's';
-  const Millis ttl = may_keep_ttl && dice_.chance(100000) ? kKeepsTtl : draw_ttl();
+  Millis ttl = may_keep_ttl && dice_.chance(100000) ? kKeepsTtl : draw_ttl();
+  if (command.kind == Act::take) actors_[who].ttl = ttl;
+  if (world_.swarm.is_durable && !actors_[who].value.empty() && dice_.chance(850000)) ttl = actors_[who].ttl;
   send(command, ttl, [this, who, waits](const verify::Command& answered) {
     Actor& actor = actors_[who];
     const std::string& value = answered.kind == Act::extend ? answered.next : answered.value;
     const bool sets = answered.kind == Act::take || answered.kind == Act::extend;
     if (sets && answered.answer != Told::no) history_.latest[answered.name] = value;
-    if (sets && answered.answer == Told::yes) actor = {answered.name, value, actor.calls};
-    const bool is_over =
-        answered.kind == Act::release ? answered.answer != Told::unknown : answered.answer == Told::no;
+    if (sets && answered.answer == Told::yes) actor = {answered.name, value, actor.calls, actor.ttl};
+    const bool gives_up = answered.answer != Told::unknown || world_.swarm.is_durable;
+    const bool is_over = answered.kind == Act::release ? gives_up : answered.answer == Told::no;
     if (is_over || dice_.chance(world_.swarm.expire_per_million / 4)) actor.value.clear();
     if (waits) think(who);
   });
@@ -163,7 +177,30 @@ void AgentWorkload::send(const verify::Command& command, Millis ttl, Then then) 
   const bool may_watch = command.kind == Act::extend || command.kind == Act::release;
   if (may_watch && dice_.chance(world_.swarm.scripts_per_million))
     return watch(command, ttl, std::move(then));
-  run({command}, ttl, program_for(command, ttl, dice_.chance(200000)), false, std::move(then));
+  // The agent refuses to overwrite the claims of other connections, which rule A4 would take for a fault.
+  const bool may_overwrite = command.kind == Act::extend && command.next != command.value &&
+                             ttl != kKeepsTtl && !world_.swarm.reuses_values && !world_.swarm.only_a_minority;
+  if (may_overwrite && dice_.coin() && history_.overwritten.insert(command.value).second)
+    return overwrite(command, ttl, std::move(then));
+  keeper::Program program = program_for(command, ttl, dice_.chance(200000));
+  if (command.kind == Act::take) program.client = client_with(command.value);
+  run({command}, ttl, std::move(program), false, std::move(then));
+}
+
+// A plain SET, which must succeed only if the lock still has the value that this connection has stored.
+void AgentWorkload::overwrite(const verify::Command& command, Millis ttl, Then then) {
+  const auto script = [command, ttl](keeper::Transaction& keys) {
+    if (keys.execute({"EXISTS", command.name}) == Reply::integer(0)) return Reply::nil();
+    keeper::Arguments set = set_command(command.name, command.next, "", ttl);
+    std::erase(set, "");
+    return keys.execute(set);
+  };
+  run({command}, ttl,
+      {.keys = {command.name}, .database = 0, .run = script, .client = client_with(command.value)}, false,
+      [this, then = std::move(then), at = history_.entries.size()](const verify::Command& answered) {
+        history_.entries[at].is_owed = false;  // the claim may be another agent's
+        then(answered);
+      });
 }
 
 void AgentWorkload::run(std::vector<verify::Command> commands, Millis ttl, keeper::Program program,
@@ -178,14 +215,22 @@ void AgentWorkload::run(std::vector<verify::Command> commands, Millis ttl, keepe
     open_.insert(history_.entries.size());
     history_.entries.push_back({command});
   }
-  operations_.start(std::move(program), [this, first, end = history_.entries.size(), may_refuse,
+  using Use = keeper::Program::Use;
+  const bool watches = program.use == Use::watches;
+  if (is_released_ || (commands.front().kind == Act::get && !watches)) program.use = Use::reads;
+  operations_.start(std::move(program), [this, first, end = history_.entries.size(), may_refuse, watches,
                                          then = std::move(then)](const Reply& reply, auto good_until) {
     const bool is_late = good_until && core::passed(*good_until, process_.now());
     for (std::size_t at = first; at < end; ++at) {
       note_answer(history_.entries[at], is_late ? Reply::error("NOQUORUM the lock expired") : reply);
+      history_.entries[at].is_owed = !is_released_ && reply.is_error(keeper::WireError::no_quorum);
       close_entry(at);
     }
     const verify::Command answered = history_.entries[first].command;
+    // What a settling node shows to a transaction is confirmed only by EXEC.
+    const bool is_unproven =
+        watches && answered.answer == Told::yes && history_.entries[first].met.met_settling;
+    if (is_unproven) history_.entries[first].command.answer = Told::unknown;
     history_.exemptions.count(Exemption::refused_script, may_refuse && answered.answer == Told::no ? 1 : 0);
     world_.trace(process_.truth(), process_.name(), "ANSWER", first, static_cast<int>(answered.answer),
                  reply.text);
@@ -211,12 +256,20 @@ void AgentWorkload::watch(const verify::Command& command, Millis ttl, Then then)
     return keys.execute(command.kind == Act::release ? keeper::Arguments{"DEL", command.name}
                                                      : set_command(command.name, command.next, "XX", ttl));
   };
-  run({{Act::get, command.who, command.name}}, {}, {{command.name}, 0, look}, false,
-      [=, this](const verify::Command& found) {
+  run({{Act::get, command.who, command.name}}, {},
+      {{command.name}, 0, look, {}, keeper::Program::Use::watches}, false,
+      [=, this, at = history_.entries.size()](const verify::Command& found) {
         if (found.answer == Told::yes && found.value == command.value)
           return run({command}, ttl, {{command.name}, 0, change}, true, then);
+        // One Redis would have answered, and so received the transaction.
+        if (AgentHistory::Entry& read = history_.entries[at]; read.is_owed && read.met.reached) {
+          read.command.kind = command.kind;
+          read.command.value = command.value;
+          read.command.next = command.next;
+          read.command.ttl = command.kind == Act::extend ? std::min(ttl, Millis{1h}) : 0ms;
+        }
         verify::Command refused = command;
-        refused.answer = Told::no;
+        refused.answer = found.answer == Told::unknown && world_.swarm.is_durable ? Told::unknown : Told::no;
         then(refused);
       });
 }

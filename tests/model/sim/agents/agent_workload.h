@@ -47,6 +47,7 @@ class AgentWorkload {
     std::string name{};
     std::string value{};  // empty: it believes that it has no lock
     int calls = 0;
+    core::Millis ttl{0};  // with which it took the lock
   };
   struct Lease {
     std::string name;
@@ -66,6 +67,7 @@ class AgentWorkload {
   void run(std::vector<verify::Command> commands, core::Millis ttl, keeper::Program program, bool may_refuse,
            Then then);
   void watch(const verify::Command& command, core::Millis ttl, Then then);
+  void overwrite(const verify::Command& command, core::Millis ttl, Then then);
   void use_two(std::size_t who, verify::Command::Kind kind, const std::string& value);
   void acquire(std::size_t who);
   void end_lease(Token token);
@@ -77,6 +79,7 @@ class AgentWorkload {
   GroundTruth& truth_;
   Process& process_;
   Dice dice_;
+  const bool is_released_;  // it acts like an agent without a backlog
   keeper::Keeper keeper_;
   keeper::Operations operations_;
   LibraryWorkload library_;

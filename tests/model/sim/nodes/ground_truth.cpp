@@ -4,12 +4,16 @@
 #include <string_view>
 #include <utility>
 
+#include "agent/keeper/state/contents.h"
+#include "agent/keeper/state/value.h"
 #include "lock/core/vote/quorum.h"
 
 namespace redlock::sim {
 namespace {
 
 constexpr std::string_view kPrefix = "lock:";
+constexpr core::Micros kSampleInterval{100'000};
+constexpr core::Micros kSettled{1'500'000};
 
 bool works(Server& server) {
   return server.state() == Server::State::up && server.may_vote() && server.slowness() == core::Micros{0};
@@ -51,6 +55,13 @@ void GroundTruth::on_request(std::size_t node, int process, const std::string& k
       copy.token == before.token && (copy.version == before.version || copy.version == core::Version{});
   copy.writer = is_unchanged ? before.writer : process;
   copy.is_damaged = is_unchanged && before.is_damaged;
+  copy.is_stale = copy.token == before.token && before.is_stale;
+  if (copy.is_stale && copy.end > before.end + core::Millis{20} &&
+      count_copies(lock, copy, false) >= core::quorum_of(world_.swarm.nodes)) {
+    copy.is_stale = false;
+    note_data_loss(key, lock);
+  }
+  if (!servers_[node]->may_vote()) lock.met_settling[process] = world_.queue.now();
   if (is_unchanged && copy.token != Token{}) lock.met_keys[process] = world_.queue.now();
   if (world_.swarm.only_a_minority) check_majority(lock);
 }
@@ -78,10 +89,77 @@ void GroundTruth::check_majority(LockFacts& lock) {
 }
 
 GroundTruth::Circumstances GroundTruth::since(core::Micros sent, int process, const std::string& name) {
-  const LockFacts& lock = locks_[std::string(kPrefix) + name];
-  const auto met = lock.met_keys.find(process);
-  return {met != lock.met_keys.end() && met->second >= sent, lock.undecided >= sent, lock.unattended >= sent,
-          lock.few_voters >= sent};
+  const std::string key = std::string(kPrefix) + name;
+  const LockFacts& lock = locks_[key];
+  const auto has_met = [&](const auto& times) {
+    return times.contains(process) && times.at(process) >= sent;
+  };
+  Circumstances met{has_met(lock.met_keys), lock.undecided >= sent, lock.unattended >= sent,
+                    lock.few_voters >= sent, has_met(lock.met_settling)};
+  if (!world_.swarm.is_durable) return met;
+  const int quorum = core::quorum_of(world_.swarm.nodes);
+  int up = 0;
+  std::map<Token, int> copies;
+  for (std::size_t node = 0; node < servers_.size(); ++node) {
+    const Server& server = *servers_[node];
+    if (server.state() != Server::State::up || server.ready_since() + 2 * world_.swarm.reconnect_max > sent)
+      continue;
+    met.reached = ++up >= quorum;
+    if (const Token token = stored(node, key).token; token != Token{} && ++copies[token] >= quorum)
+      met.reached_copies = true;
+  }
+  return met;
+}
+
+// ---- samples
+
+std::optional<std::string> GroundTruth::holder_of(const std::string& key) const {
+  std::map<Token, std::vector<std::pair<core::Version, std::size_t>>> copies;
+  for (std::size_t node = 0; node < servers_.size(); ++node)
+    if (const Copy copy = stored(node, key);
+        copy.token != Token{} && changes_.is_member(static_cast<int>(node)))
+      copies[copy.token].emplace_back(copy.version, node);
+  for (const auto& [token, versions] : copies) {
+    if (std::ssize(versions) < core::quorum_of(world_.swarm.nodes)) continue;
+    const auto& values = servers_[std::ranges::max(versions).second]->redis().data.values;
+    const auto value =
+        values.contains(token) ? keeper::read_body(values.at(token).record.body) : std::nullopt;
+    if (value) return keeper::read_contents(value->text).owner();
+  }
+  return std::nullopt;
+}
+
+void GroundTruth::watch() {
+  if (std::exchange(is_watching_, true)) return;
+  take_sample();
+}
+
+void GroundTruth::take_sample() {
+  if (!is_watching_) return;
+  int voters = 0;
+  bool are_up = true;
+  for (const auto& server : servers_) {
+    if (!changes_.is_member(server->index())) continue;
+    voters += works(*server) ? 1 : 0;
+    are_up = are_up && server->state() == Server::State::up &&
+             server->ready_since() + 2 * kSampleInterval < world_.queue.now();
+  }
+  const bool was_settled = are_up && voters >= core::quorum_of(world_.swarm.nodes) && !samples_.empty();
+  Sample sample{world_.queue.now(),
+                was_settled ? samples_.back().settled_for + kSampleInterval : core::Micros{0}};
+  for (const auto& [key, lock] : locks_)
+    if (auto holder = holder_of(key)) sample.holders[key.substr(kPrefix.size())] = std::move(*holder);
+  samples_.push_back(std::move(sample));
+  world_.queue.after(kSampleInterval, [this] { take_sample(); });
+}
+
+void GroundTruth::await_settling(core::Micros limit) {
+  watch();
+  const core::Micros earliest = world_.queue.now() + kSettled;
+  while (world_.queue.now() < limit &&
+         (world_.queue.now() < earliest || samples_.back().settled_for < kSettled))
+    world_.queue.run_until(world_.queue.now() + kSampleInterval);
+  is_watching_ = false;
 }
 
 // With `intact`, only undamaged keys of this or a later version count.
@@ -101,6 +179,7 @@ void GroundTruth::on_data_loss(std::size_t node) {
     Copy& copy = lock.copies[node];
     const Copy before = std::exchange(copy, stored(node, key));
     copy.writer = before.writer;
+    copy.is_stale = before.is_stale || copy.token != before.token || copy.version < before.version;
     copy.is_damaged = servers_[node]->clock_was_stepped() ||
                       (copy.token == before.token && copy.end + core::Millis{20} < before.end);
     const bool was_long = before.is_long || (copy.is_long && copy.token == before.token);

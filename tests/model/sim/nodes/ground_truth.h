@@ -4,6 +4,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -17,7 +18,7 @@ namespace redlock::sim {
 class GroundTruth {
  public:
   // A node has lost data, and left a long lock on fewer nodes than a majority. Or its older data have given
-  // an ended lock a majority again.
+  // an ended lock a majority again, which is long or was lengthened.
   struct DataLoss {
     std::string name;
     core::Micros at;
@@ -30,7 +31,16 @@ class GroundTruth {
         false;  // a token had too few keys on the working nodes, but a majority if the others had it
     bool unattended =
         false;  // and some key was the library's or a dead agent's, so no agent could resolve that
-    bool few_voters = false;  // a majority of the nodes did not work
+    bool few_voters = false;      // a majority of the nodes did not work
+    bool met_settling = false;    // a node that did not vote executed a request of this agent
+    bool reached = false;         // throughout, a majority was up and had given agents time to reconnect
+    bool reached_copies = false;  // and the key of one token was on a majority among these nodes
+  };
+  // What the nodes have stored, whether they are up or not.
+  struct Sample {
+    core::Micros at;
+    core::Micros settled_for;  // for how long all nodes have been up, and a majority has voted
+    std::map<std::string, std::string> holders{};  // by name: the owner in the newest record on a majority
   };
 
   GroundTruth(World& world, const std::vector<std::unique_ptr<Server>>& servers, const NodeChanges& changes);
@@ -40,6 +50,12 @@ class GroundTruth {
   void on_death(int process) { dead_.insert(process); }
   [[nodiscard]] Circumstances since(core::Micros sent, int process, const std::string& name);
   [[nodiscard]] const std::vector<DataLoss>& data_losses() const { return data_losses_; }
+  // Takes samples from now on.
+  void watch();
+  // Lets time pass until the nodes have settled for a while, but at most until `limit`. Takes no more samples
+  // then.
+  void await_settling(core::Micros limit);
+  [[nodiscard]] const std::vector<Sample>& samples() const { return samples_; }
 
  private:
   // A lock's key on one node.
@@ -49,12 +65,14 @@ class GroundTruth {
     core::Micros end{0};      // in the simulation's own time
     bool is_long = false;     // by its record, or since it outlasts a settling
     bool is_damaged = false;  // a step of the clock has shortened it
+    bool is_stale = false;    // it came back with older data
     int writer = -1;
   };
   // The times are the latest at which each of the circumstances was true.
   struct LockFacts {
     std::vector<Copy> copies;
     std::map<int, core::Micros> met_keys;  // by process
+    std::map<int, core::Micros> met_settling;
     core::Micros undecided = core::Micros::min();
     core::Micros unattended = core::Micros::min();
     core::Micros few_voters = core::Micros::min();
@@ -62,6 +80,8 @@ class GroundTruth {
 
   [[nodiscard]] Copy stored(std::size_t node, const std::string& key) const;
   [[nodiscard]] int count_copies(const LockFacts& lock, const Copy& like, bool intact) const;
+  [[nodiscard]] std::optional<std::string> holder_of(const std::string& key) const;
+  void take_sample();
   void on_request(std::size_t node, int process, const std::string& key);
   void on_data_loss(std::size_t node);
   void note_data_loss(const std::string& key, const LockFacts& lock);
@@ -73,6 +93,8 @@ class GroundTruth {
   std::map<std::string, LockFacts> locks_;  // by key
   std::set<int> dead_;
   std::vector<DataLoss> data_losses_;
+  std::vector<Sample> samples_;
+  bool is_watching_ = false;
 };
 
 }  // namespace redlock::sim

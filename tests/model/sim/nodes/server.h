@@ -30,6 +30,8 @@ class Server {
   Server(World& world, int index, SkewedClock clock);
 
   [[nodiscard]] State state() const { return state_; }
+  // Since when it has answered requests, if it is up.
+  [[nodiscard]] core::Micros ready_since() const { return loading_until_; }
   [[nodiscard]] int index() const { return index_; }
   RedisModel& redis() { return redis_; }
   // For scripted histories: the requests that get an error. May be empty.

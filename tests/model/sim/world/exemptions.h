@@ -20,6 +20,8 @@ enum class Exemption : std::uint8_t {
   majority_settles,
   concurrent_change,
   expiry_in_script,
+  too_few_copies,
+  unknown_order,
   short_grant,
   replaced_connection,
   rival_keys,

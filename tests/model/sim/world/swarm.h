@@ -187,6 +187,11 @@ struct Swarm {
   }
   void use_agents(std::uint64_t seed);
 
+  // ---- agents on nodes that restart without losing data: see durable_redis.h
+  bool is_durable = false;
+  std::uint32_t released_agents_per_million = 0;  // these forget a command that has failed
+  static Swarm draw_durable(std::uint64_t seed);
+
   // ---- clients of agents that do what lock libraries do: see library_workload.h
   enum class LibraryUse : std::uint8_t { either, twice, tokens, signals, crowd };
   bool libraries = false;

@@ -13,7 +13,7 @@ local NOTE = ARGV[8]  -- the holder's note; empty: the stored one stays
 local BUCKET = ARGV[9]  -- see parts/long_locks.lua, also for RENEWED, WAIT and INDEXED; empty: the directories stay unchanged
 local RENEWED = ARGV[10]
 local WAIT = ARGV[11]
-local UNCONFIRMED = ARGV[12]  -- "1": no majority has confirmed this write, so a node that settles refuses to raise the TTL
+local UNCONFIRMED = ARGV[12]  -- "1": no majority has confirmed this write, so a settling node refuses a long or longer TTL
 local REST = ARGV[13]  -- the part of TTL after the record's key_end. Unless it is 0, a repeated write lengthens the key
 local INDEXED = ARGV[14]
 local CLOCK_TOLERANCE = 2
@@ -38,7 +38,7 @@ else
   if record and string.sub(record, VERSION_FROM, VERSION_TO) == VERSION and (REST == '0' or had >= left) then
     return {DONE, had, now}
   end
-  if UNCONFIRMED == '1' and left > had and redis.call('PTTL', SETTLING_KEY) > NO_SUCH_KEY then
+  if UNCONFIRMED == '1' and (left > had or REST ~= '0') and redis.call('PTTL', SETTLING_KEY) > NO_SUCH_KEY then
     return found(token, owner, record, now)
   end
   if SHORTENS == '0' then left = math.max(left, math.min(had, tonumber(STAY))) end

@@ -1,0 +1,80 @@
+#include "agent/keeper/commands/debt.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "agent/keeper/state/drift.h"
+
+namespace redlock::keeper {
+
+Millis Debt::left(Instant at) const {
+  if (change.ttl == kEndless) return kEndless;
+  return change.ttl - without_drift(std::chrono::floor<Millis>(core::elapsed(received, at)));
+}
+
+KeyState Debt::applied_to(KeyState state, Instant at) const {
+  if (change.kind == Change::Kind::release) return {KeyState::Kind::missing};
+  // After an error, the client still uses the old value.
+  if (change.value == change.before && left(at) > Millis{0}) state.left = left(at);
+  return state;
+}
+
+void Debt::pay(Nodes& nodes, Store& store, const Peek& peek, const Done& done) {
+  if (peek.state.token != change.token) return done(peek.is_decided ? Result::closed : Result::open);
+  if (clock_stops == nodes.clock_stops() && peek.state.value == change.before &&
+      peek.unchanged_for > core::elapsed(received, nodes.now()))
+    bases.insert(peek.state.change);
+  if (change.kind == Change::Kind::release) return release(nodes, store, peek, done);
+  if (peek.votes && peek.is_decided && !concerns(change.token, peek.state.change))
+    return done(Result::closed);
+  Change tentative = change;
+  tentative.is_tentative = true;
+  tentative.ttl = left(nodes.now());
+  if (change.keeps_ttl || peek.shortest_ttl >= std::min(tentative.ttl, nodes.config().max_ttl))
+    return record(nodes, store, peek, done);
+  store.make(tentative, [self = shared_from_this(), &nodes, &store, peek, done](const auto& /*outcome*/) {
+    self->record(nodes, store, peek, done);
+  });
+}
+
+void Debt::release(Nodes& nodes, Store& store, const Peek& peek, const Done& done) const {
+  if (!peek.is_decided) return done(Result::open);
+  const bool applies = bases.contains(peek.state.change);
+  if (!applies && !peek.votes) return done(Result::open);
+  if (!applies || (has_latch && !peek.has_first_value)) {
+    const bool stays = concerns(change.token, peek.state.change) && peek.state.left > nodes.config().max_ttl;
+    return done(stays ? Result::dropped : Result::closed);
+  }
+  Change tentative = change;
+  tentative.is_tentative = true;
+  tentative.change = peek.state.change;
+  store.make(tentative, [done](const expected<Outcome, std::string>& outcome) {
+    done(outcome && outcome->made ? Result::released : Result::open);
+  });
+}
+
+// The keys alone cannot store a new value, last longer than max_ttl, or end earlier. That takes an ordinary
+// extension.
+void Debt::record(Nodes& nodes, Store& store, const Peek& peek, const Done& done) const {
+  const Millis max_ttl = nodes.config().max_ttl;
+  const Millis wanted = left(nodes.now());
+  Change update = change;
+  // A later extension may be waiting in another agent, and would be lost. So its holder gets time for one
+  // more.
+  update.ttl = std::max(wanted, std::min({change.ttl, max_ttl, peek.state.left}));
+  update.change = peek.state.change;
+  const bool lengthens = wanted > max_ttl && wanted > peek.state.left;
+  const bool shortens = peek.state.left - 2 * nodes.margin() > update.ttl;
+  if (change.value == change.before && !lengthens && !shortens) {
+    const bool lasts = peek.is_complete && peek.shortest_ttl >= wanted;
+    const bool is_over = lasts || wanted <= Millis{0} || (peek.votes && wanted > max_ttl);
+    return done(is_over ? Result::closed : Result::open);
+  }
+  if (!peek.votes || !peek.is_decided) return done(Result::open);
+  if (!bases.contains(peek.state.change)) return done(Result::closed);
+  store.make(update, [done](const expected<Outcome, std::string>& outcome) {
+    done(outcome || code_of(outcome.error()) != WireError::no_quorum ? Result::closed : Result::open);
+  });
+}
+
+}  // namespace redlock::keeper

@@ -1,0 +1,45 @@
+#include "agent/keeper/commands/limits.h"
+
+#include "agent/keeper/state/drift.h"
+#include "agent/keeper/state/value.h"
+#include "lock/core/api/lock_request.h"
+#include "lock/core/guard/guard_facts.h"
+#include "redlock/duration.h"
+
+namespace redlock::keeper {
+namespace {
+
+constexpr Millis kStrictMargin{50};
+
+}  // namespace
+
+std::optional<std::string> refusal_of(const client::ClientConfig& config, const std::string& name) {
+  if (const auto made = LockName::make(name); !made) return error_text(made.error());
+  if (config.prefix.empty() && name.starts_with(core::kOwnKeys))
+    return "ERR a lock name cannot start with " + std::string(core::kOwnKeys) + " when the prefix is empty";
+  return std::nullopt;
+}
+
+std::optional<std::string> refusal_of(const client::ClientConfig& config, const std::vector<Change>& changes,
+                                      bool strict_ttl) {
+  const Millis max_ttl = config.max_ttl;
+  if (changes.size() > core::kMaxNames)
+    return "ERR a script can change at most " + std::to_string(core::kMaxNames) + " keys";
+  for (const Change& change : changes) {
+    if (auto why = refusal_of(config, change.name)) return why;
+    if (!strict_ttl || change.keeps_ttl || change.is_counter) continue;
+    if (change.ttl == kEndless)
+      return "ERR the agent is running with --strict-ttl, so every lock must have a TTL; add PX "
+             "<milliseconds> to SET";
+    Value value;
+    value.plan(change.ttl, kStrictMargin, max_ttl);
+    if (value.is_long())
+      return "ERR '" + printable(change.name) + "' has a TTL of " + format_duration(change.ttl) + ", but " +
+             format_duration(without_drift(max_ttl - kStrictMargin - drift_allowance({}))) +
+             " is the maximum that --strict-ttl allows; use a shorter TTL, or raise max_ttl for the whole "
+             "deployment";
+  }
+  return std::nullopt;
+}
+
+}  // namespace redlock::keeper
