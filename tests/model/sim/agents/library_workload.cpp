@@ -91,7 +91,8 @@ void LibraryWorkload::act() {
     case Swarm::LibraryUse::crowd:
       break;
   }
-  const std::uint64_t choice = dice_.below(4);
+  const std::uint64_t choice = dice_.below(5);
+  if (choice == 4) return request(static_cast<int>(dice_.between(0, 8)), std::nullopt);
   choice == 0 ? acquire() : choice == 1 && swarm.in_order() ? count() : fence();
 }
 
@@ -275,6 +276,36 @@ void LibraryWorkload::acquire() {
                    : keeper_.leases.release(*LockName::make("f"), token, [](const auto&) {});
       think();
     });
+  });
+}
+
+// The client relies on each promise until it ends, even if its connection closes or it stops asking.
+void LibraryWorkload::request(int repetitions, std::optional<std::size_t> section) {
+  keeper::Leases::Request wish{{*LockName::make("f")}};
+  if (calls_ % 3 == 0) wish.sharing = core::permits(1);
+  wish.options.ttl = std::max(ttl_, 60ms);
+  wish.options.wait = 500ms;
+  const Micros sent = process_.truth();
+  const auto status = requests_.ask(kConnection, owner_, wish, {});
+  using State = keeper::Requests::State;
+  const bool is_held = status && status->state == State::held;
+  world_.trace(sent, process_.name(), "REQUEST", owner_, is_held ? status->valid_for.count() : -1);
+  // A frozen machine does not know how much time has passed.
+  if (is_held && world_.swarm.freeze_every == 0us) {
+    if (!section) section = enter("f", sent);
+    history_.sections[*section].until = std::max(history_.sections[*section].until, sent + status->valid_for);
+  }
+  if (dice_.chance(100000)) requests_.end(kConnection);
+  const bool goes_on = is_held || (status && status->state == State::waiting && !section);
+  const Micros pause = dice_.skewed(Micros{wish.options.ttl} / 2);
+  if (goes_on && repetitions > 0)
+    return process_.post(sent + pause, [=, this] { request(repetitions - 1, section); });
+  if (dice_.coin()) return think();
+  process_.post(sent + pause, [=, this] {
+    if (section)
+      history_.sections[*section].until = std::min(history_.sections[*section].until, process_.truth());
+    requests_.cancel(*LockName::make("f"), owner_, [](const auto&) {});
+    think();
   });
 }
 

@@ -1,15 +1,17 @@
 // A client of a simulated agent that does what lock libraries do beyond SET NX. It locks with two keys of
 // which only one may be taken. It enters a lock twice, and repeats a release that got an error, relying on a
-// latch. It gets fencing tokens from REDLOCK.FENCE and INCR, and leases with a permit or for two names. It
-// signals a release through a list.
+// latch. It gets fencing tokens from REDLOCK.FENCE and INCR, and leases with a permit, for two names, or by
+// REDLOCK.REQUEST. It signals a release through a list.
 #pragma once
 
 #include <cstddef>
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "agent/keeper/commands/operations.h"
 #include "agent/keeper/keeper.h"
+#include "agent/keeper/locks/requests.h"
 #include "tests/model/sim/agents/library_history.h"
 #include "tests/model/sim/clients/process.h"
 #include "tests/support/verify/one_redis.h"
@@ -49,12 +51,14 @@ class LibraryWorkload {
   void count();
   void write_if_uncounted();
   void acquire();
+  void request(int repetitions, std::optional<std::size_t> section);
 
   World& world_;
   LibraryHistory& history_;
   Process& process_;
   keeper::Keeper& keeper_;
   keeper::Operations& operations_;
+  keeper::Requests requests_{keeper_.nodes, keeper_.leases};
   Dice dice_;
   int calls_ = 0;
   bool is_busy_ = false;
