@@ -120,6 +120,9 @@ void AgentCrowd::join_cohort(std::uint64_t call, Token token) {
 void AgentCrowd::on_send(const core::Request& request) {
   if (const auto* attempt = std::get_if<core::AcquireRequest>(&request); attempt != nullptr && continued_)
     successors_[attempt->token] = *std::exchange(continued_, std::nullopt);
+  // An attempt only reads the key on nodes that settle.
+  if (const auto* attempt = std::get_if<core::LookRequest>(&request); attempt != nullptr && continued_)
+    successors_[attempt->token] = *std::exchange(continued_, std::nullopt);
   const auto release = core::value_request(request);
   if (!release || release->step != core::ValueRequest::Step::release) return;
   const auto holder = holders_.extract(release->token);
