@@ -19,6 +19,7 @@ from .operations.replacement import REPLACEMENT_SCENARIOS
 from .operations.restarts import RESTART_SCENARIOS
 from .operations.rollout import ROLLOUT_SCENARIOS
 from .operations.scenarios import ISOLATION_SCENARIOS
+from .operations.settling_agents import SETTLING_AGENT_SCENARIOS
 from .sentinels import SENTINEL_SCENARIOS
 from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS
 from .settings import Settings
@@ -28,7 +29,7 @@ from .sites.scenarios import SITE_SCENARIOS
 
 EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS, **SITE_SCENARIOS,
                   **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS, **REPLACEMENT_SCENARIOS,
-                  **COHORT_SCENARIOS, **LEASE_SCENARIOS}
+                  **COHORT_SCENARIOS, **LEASE_SCENARIOS, **SETTLING_AGENT_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
@@ -130,6 +131,8 @@ ALL = [
       for word, count, other in (("three", 3, "rollout-kept"), ("five", 5, "rollout-one-down"))),
     Series("replacement", "ten-minute locks outlive two of three nodes", "clean", ["replace-twice"],
            nodes=3, max_ttl_s=12.0, workers=[(1, 100)]),
+    Series("agent-restarts", "extensions and releases through agents while most nodes settle", "clean",
+           list(SETTLING_AGENT_SCENARIOS), nodes=3, max_ttl_s=12.0, workers=[(1, 100)]),
     Series("restarts", "default settings: holders keep their leases while all nodes restart empty, twenty times", "clean",
            ["holders-all-empty"], rounds=5, **DEFAULTS_WITH_WAITERS),
     Series("restarts-database", "holders keep their leases while PostgreSQL crashes and is restored", "clean",

@@ -43,22 +43,25 @@ class Jobs:
         self._claims = Claims(c, 1.02 * TTL_S)  # the judge deducts the drift, but an agent promises the whole TTL
         self._held: dict[str, int] = {}
 
-    async def _send(self, *command: object) -> object:
+    async def send(self, *command: object) -> object:
         with closing(Redis("127.0.0.1", self._c.random.choice(self._agents).port)) as agent:
             return (await agent.pipeline(command))[0]
 
     async def take(self, name: str) -> object:
         sent_us = self._c.now_us()
-        reply = await self._send("SET", name, self._owner, "NX", "EX", TTL_S)
+        reply = await self.send("SET", name, self._owner, "NX", "EX", TTL_S)
         if reply == "OK":
             self._held[name] = self._claims.grant(name, sent_us + TTL_S * 1_000_000)
         return reply
 
-    async def release_all(self) -> None:
+    def stop_relying(self) -> None:
         for claim in self._held.values():
             self._claims.release(claim)
         self._claims.close()
-        replies = await asyncio.gather(*(self._send("EVAL", RELEASE, 1, name, self._owner) for name in self._held))
+
+    async def release_all(self) -> None:
+        self.stop_relying()
+        replies = await asyncio.gather(*(self.send("EVAL", RELEASE, 1, name, self._owner) for name in self._held))
         expect_all(self._c, replies, 1, f"releases by the {self._owner}")
 
 
