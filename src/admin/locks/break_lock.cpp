@@ -272,7 +272,7 @@ void Breaker::wait() {
   for (const auto& [end, lock] : std::exchange(waiting_, {})) {
     lock->result.result = BreakResult::interrupted;
     lock->result.waited = std::chrono::duration_cast<Millis>(now - lock->taken_at);
-    lock->finish(std::vector<bool>(shot_.size()), options_.max_ttl);
+    lock->conclude(std::vector<bool>(shot_.size()), options_.max_ttl);
   }
 }
 
@@ -297,7 +297,7 @@ void Breaker::give_up(const Batch& batch, bool lease_is_over) {
     }
   }
   shot_.run_until([&missing] { return missing == 0; });
-  for (std::size_t i = 0; i < batch.size(); ++i) batch[i]->finish(deleted[i], options_.max_ttl);
+  for (std::size_t i = 0; i < batch.size(); ++i) batch[i]->conclude(deleted[i], options_.max_ttl);
 }
 
 // The check after a wait comes first, because the new keys expire soon after it is due. Deleting them comes

@@ -133,7 +133,7 @@ bool Revocation::has_kept_keys(const Inspection& seen) const {
   return kept >= quorum();
 }
 
-void Revocation::finish(const std::vector<bool>& deleted, core::Millis max_ttl) {
+void Revocation::conclude(const std::vector<bool>& deleted, core::Millis max_ttl) {
   for (std::size_t n = 0; n < deleted.size(); ++n) {
     const auto& [found, broken] = result.nodes[n];
     if (!broken || deleted[n]) continue;

@@ -36,7 +36,7 @@ class Revocation {
   [[nodiscard]] bool may_have_lost_keys(const std::vector<NodeProbe>& probes) const;
   [[nodiscard]] bool has_kept_keys(const Inspection& seen) const;
   // `deleted` says for each node whether our key is certainly gone.
-  void finish(const std::vector<bool>& deleted, core::Millis max_ttl);
+  void conclude(const std::vector<bool>& deleted, core::Millis max_ttl);
 
   const LockName& name;
   TakeOver request;
