@@ -36,11 +36,11 @@ class Place(Protocol):
         ...
 
 
-def build(folder: Path) -> list[str | Path]:
+def build(folder: Path, project: Path = PROJECT) -> list[str | Path]:
     """Returns the words that start the service."""
     dotnet = need("dotnet", "install it: apt-get install dotnet-sdk-10.0")
     options = ["-c", "Release", "--nologo", "--disable-build-servers", "-p:RestoreLockedMode=true"]
-    output([dotnet, "build", PROJECT, *options, "--artifacts-path", folder / "build"], timeout=None)
+    output([dotnet, "build", project, *options, "--artifacts-path", folder / "build"], timeout=None)
     return [dotnet, folder / "build/bin/OrderService/release/OrderService.dll"]
 
 

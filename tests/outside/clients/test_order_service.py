@@ -77,6 +77,22 @@ class ShopTest(support.OwnNodesTest):
         return agent
 
 
+class ManualTest(ShopTest):
+    def test_the_lock_class_works_alone_as_the_manual_shows(self) -> None:
+        project = Path(self.path("project"))
+        project.mkdir()
+        for name in ("OrderService.csproj", "packages.lock.json", "Locks/AgentLock.cs"):
+            shutil.copy(EXAMPLE / name, project)
+        head = "using OrderService.Locks;\nusing StackExchange.Redis;\nvar cancel = CancellationToken.None;\n"
+        sell = "static Task SellAsync(long fence, CancellationToken lost) => "
+        sell += 'Console.Out.WriteAsync($"{fence} {lost.IsCancellationRequested}");'
+        shown = manual.DOTNET_LOCK.block().code.replace("6380", str(self.port))
+        (project / "Program.cs").write_text(head + shown + sell, encoding="utf-8")
+        program = build(Path(self.path("built")), project / "OrderService.csproj")
+        self.assertRegex(subprocess.run(program, capture_output=True, text=True, check=True).stdout, r"^[1-9]\d+ False$")
+        self.assert_free("stock:teapot")
+
+
 class LockTest(ShopTest):
     """Each payment is slow here, and the test acts while one is under way. The second instance uses RESP3."""
 
