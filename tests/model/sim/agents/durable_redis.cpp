@@ -63,8 +63,8 @@ class DurableKey {
   // Returns false if the key is not known afterwards.
   bool execute(const Entry& entry) {
     const Command& command = entry.command;
-    // The server has missed a release while it was down, so it would execute this command.
-    if (release_ != nullptr) return release_->met.reached;
+    // A release that has not reached the keys yet yields to a later command.
+    if (release_ != nullptr) return release_->met.reached_copies;
     // Agents do not know of each other's backlogs, so they agree only on extensions that need none.
     const bool is_other_agent = extension_ != nullptr && extension_->command.who != command.who;
     // The client knows only the old value, so the agent and the server no longer execute the same commands.

@@ -155,9 +155,11 @@ void GroundTruth::take_sample() {
 
 void GroundTruth::await_settling(core::Micros limit) {
   watch();
+  // A key that was lengthened while the nodes settled shows only after max_ttl whether its lock lasts longer.
+  const core::Micros needed = kSettled + (world_.swarm.is_durable ? world_.swarm.max_ttl : core::Millis{0});
   const core::Micros earliest = world_.queue.now() + kSettled;
   while (world_.queue.now() < limit &&
-         (world_.queue.now() < earliest || samples_.back().settled_for < kSettled))
+         (world_.queue.now() < earliest || samples_.back().settled_for < needed))
     world_.queue.run_until(world_.queue.now() + kSampleInterval);
   is_watching_ = false;
 }
