@@ -214,6 +214,35 @@ TEST_F(FailedCommand, OnlyATransactionSeesWhatSettlingNodesHave) {
   expect_no_quorum(second, get(Program::Use::watches));  // a lock is never reported as free
 }
 
+TEST_F(FailedCommand, AReadAfterWatchWaitsForNodesThatAreDown) {
+  ASSERT_EQ(ask(first, {"SET", "n", "me", "NX"}), Reply::ok());
+  Program get{{"n"}, 0, [](Transaction& keys) { return keys.execute({"GET", "n"}); }};
+  get.use = Program::Use::watches;
+  for (const NodeSet back_settling : {NodeSet(), kAll}) {
+    second.unreachable = kAll;
+    Reply reply;
+    operations_of(second).start(get, [&](Reply got, auto /*good_until*/) { reply = std::move(got); });
+    pass(3s);
+    second.unreachable = {};
+    settling = back_settling;
+    pass(200ms);
+    EXPECT_EQ(reply, Reply::bulk("me"));
+  }
+  second.unreachable = kAll;
+  const Micros began = now();
+  expect_no_quorum(second, get);
+  EXPECT_LT(now() - began, 4500ms);
+}
+
+TEST_F(FailedCommand, AnAgentThatStopsNamesTheReleasesThatItOwes) {
+  std::vector<std::string> dropped;
+  operations_of(second).backlog().gave_up = [&](const std::string& name) { dropped.push_back(name); };
+  second.unreachable = kAll;
+  expect_no_quorum(second, Arguments{"DEL", "n"});
+  operations_of(second).backlog().give_up();
+  EXPECT_EQ(dropped, std::vector<std::string>{"n"});
+}
+
 TEST_F(FailedCommand, PollersLeaveNothingBehind) {
   ASSERT_EQ(ask(first, {"SET", "n", "me", "NX", "EX", "20"}), Reply::ok());
   second.unreachable = kAll;

@@ -90,6 +90,13 @@ void Backlog::catch_up(const std::set<std::string>& names, std::function<void()>
   }
 }
 
+void Backlog::give_up() const {
+  for (const auto& [name, account] : accounts_) {
+    const bool releases = account.debt && account.debt->change.kind == Change::Kind::release;
+    if (gave_up && (releases || !account.entries.empty())) gave_up(name);
+  }
+}
+
 // ---- passes
 
 void Backlog::pass(const std::string& name) {

@@ -36,6 +36,9 @@ class Backlog {
   // for that finds the changes of earlier ones.
   void catch_up(const std::set<std::string>& names, std::function<void()> then);
 
+  // Reports the locks whose commands have not taken effect yet. Call this before the agent stops.
+  void give_up() const;
+
   // Both may be empty. The second is called if a command is dropped that may have been the release of a long
   // lock.
   std::function<void(const Message&)> publish;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/keeper/commands/limits.h"
+#include "agent/keeper/commands/watched_read.h"
 #include "lock/core/api/lock_request.h"
 
 namespace redlock::keeper {
@@ -41,6 +42,7 @@ struct Operations::Operation {
   Program program;
   Done done;
   std::uint64_t number = 0;
+  Instant arrived{};  // only for Program::Use::watches
   std::set<std::string> names{};
   std::size_t blocked_in = 0;  // the number of queues in which this operation is not yet the first
   int runs = 0;
@@ -75,6 +77,7 @@ Operations::Operations(Nodes& nodes, Store& store, bool strict_ttl)
 
 void Operations::start(Program program, Done done) {
   const auto one = std::make_shared<Operation>(Operation{std::move(program), std::move(done), ++operations_});
+  if (one->program.use == Program::Use::watches) one->arrived = nodes_.now();
   if (one->program.keys.size() > core::kMaxNames) {
     one->error = "ERR a command can use at most " + std::to_string(core::kMaxNames) + " keys";
     return make_ready(one);
@@ -239,7 +242,7 @@ void Operations::on_looked(const Shared& one, const std::string& name,
     if (--one->missing == 0) make_ready(one);
   };
   if (found || one->program.use != Program::Use::watches) return end(found);
-  store_.peek(name, {}, [end, found](const Peek& peek) { peek.is_likely ? end(peek.state) : end(found); });
+  continue_watched_read(nodes_, store_, name, found.error(), one->arrived + kMaxWatchedRead, end);
 }
 
 // ---- changes

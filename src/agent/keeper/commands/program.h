@@ -18,9 +18,7 @@ struct Program {
   enum class Use : std::uint8_t {
     writes,  // perhaps
     reads,
-    // It reads for a transaction that is guarded by WATCH. While the nodes settle, it may see a held lock
-    // that they cannot prove. Otherwise, the client would never send its extension or release.
-    watches
+    watches  // it reads after WATCH (watched_read.h)
   };
 
   // Memory that `run` shares with other programs.
