@@ -47,6 +47,15 @@ TEST_F(FailedCommand, AnyAgentReleasesOnSettlingNodesBeforeItAnswers) {
   }
 }
 
+TEST_F(FailedCommand, AReleaseFindsALockThatHasChangedHandsThroughAnotherAgent) {
+  ASSERT_EQ(ask(first, {"SET", "n", "1", "NX"}), Reply::ok());
+  ASSERT_EQ(ask(second, {"DEL", "n"}), Reply::integer(1));
+  ASSERT_EQ(ask(second, {"SET", "n", "1", "NX"}), Reply::ok());
+  settling = kAll;
+  expect_no_quorum(first, Arguments{"DEL", "n"});
+  EXPECT_EQ(copies(), 0);
+}
+
 TEST_F(FailedCommand, AHolderThatKeepsExtendingKeepsItsLockAndNoLonger) {
   ASSERT_EQ(ask(first, {"SET", "n", "me", "NX", "PX", "2000"}), Reply::ok());
   settling = kAll;

@@ -149,6 +149,20 @@ bool ReleaseJob::on_release(const Round& round, bool last) {
   return true;
 }
 
+// If settling nodes have rejected the release, this agent may have remembered an outdated lock. The client's
+// command must then run again, so that the backlog gets it for the present lock.
+void ReleaseJob::fail(std::string error) {
+  if (is_lease_ || releases_.size() != 1 || pending_.interrupted) return ChangeJob::fail(std::move(error));
+  const Round& round = *releases_.front();
+  const auto replied = [&round](core::ReplyKind kind) {
+    return round.all().where([&](Node node) { return round.at(node).reply.kind == kind; });
+  };
+  const NodeSet rejected = replied(core::ReplyKind::held) & round.settling;
+  if (rejected.empty() || !replied(core::ReplyKind::granted).empty())
+    return ChangeJob::fail(std::move(error));
+  answer(false);
+}
+
 void ReleaseJob::on_few_keys(const Round& round) {
   if (pending_.id != 0 && !is_on_record(affirmed_)) return fail(kTooLate);
   if (judge_few_keys(round, pending()) != FewKeysVerdict::finish_release) return PaxosJob::on_few_keys(round);

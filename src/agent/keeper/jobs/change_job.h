@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -56,6 +57,7 @@ class ReleaseJob final : public ChangeJob {
   void release(LastWrite ended);
   bool on_release(const Round& round, bool last);
   void on_few_keys(const Round& round) override;
+  void fail(std::string error) override;
   [[nodiscard]] PendingChange pending() const override;
 
   // As in the LastWrite that was released.

@@ -155,7 +155,8 @@ void AgentWorkload::act(std::size_t who) {
   const bool may_keep_ttl = command.kind == Act::extend && world_.swarm.value_type == 's';
   Millis ttl = may_keep_ttl && dice_.chance(100000) ? kKeepsTtl : draw_ttl();
   if (command.kind == Act::take) actors_[who].ttl = ttl;
-  if (world_.swarm.is_durable && !actors_[who].value.empty() && dice_.chance(850000)) ttl = actors_[who].ttl;
+  const bool has_own_ttl = !actors_[who].value.empty() && actors_[who].ttl > 0ms;
+  if (world_.swarm.is_durable && has_own_ttl && dice_.chance(850000)) ttl = actors_[who].ttl;
   send(command, ttl, [this, who, waits](const verify::Command& answered) {
     Actor& actor = actors_[who];
     const std::string& value = answered.kind == Act::extend ? answered.next : answered.value;
