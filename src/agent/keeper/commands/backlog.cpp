@@ -244,6 +244,9 @@ void Backlog::owe(const Entry& entry, const Change& change, const FailedProgram:
       if (one == Sighting(change.token, one.change, change.before)) debt->bases.insert(one.change);
   }
   debt->has_latch = has_latch;
+  if (const KeyState& shown = entry.peeks.at(change.name)->state; shown.token == change.token)
+    debt->may_shorten = shown.left - 2 * nodes_.margin() >
+                        change.ttl - std::chrono::floor<Millis>(core::elapsed(entry.received, nodes_.now()));
   debt->messages = effects.messages;
   account->second.debt = debt;
   account->second.charge = charge(kBytesOfAnAccount + change.value.size() + change.before.size() +

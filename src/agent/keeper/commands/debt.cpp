@@ -27,6 +27,7 @@ void Debt::pay(Nodes& nodes, Store& store, const Peek& peek, const Done& done) {
   if (change.kind == Change::Kind::release) return release(nodes, store, peek, done);
   if (peek.votes && peek.is_decided && !concerns(change.token, peek.state.change))
     return done(Result::closed);
+  if (peek.state.value != change.before && peek.state.value != change.value) return done(Result::open);
   Change tentative = change;
   tentative.is_tentative = true;
   tentative.ttl = left(nodes.now());
@@ -61,19 +62,23 @@ void Debt::record(Nodes& nodes, Store& store, const Peek& peek, const Done& done
   Change update = change;
   // A later extension may be waiting in another agent, and would be lost. So its holder gets time for one
   // more.
-  update.ttl = std::max(wanted, std::min({change.ttl, max_ttl, peek.state.left}));
+  update.ttl =
+      std::max(wanted, may_shorten ? std::min({change.ttl, max_ttl, peek.state.left}) : peek.state.left);
   update.change = peek.state.change;
   const bool lengthens = wanted > max_ttl && wanted > peek.state.left;
-  const bool shortens = peek.state.left - 2 * nodes.margin() > update.ttl;
+  const bool shortens = may_shorten && peek.state.left - 2 * nodes.margin() > update.ttl;
   if (change.value == change.before && !lengthens && !shortens) {
     const bool lasts = peek.is_complete && peek.shortest_ttl >= wanted;
-    const bool is_over = lasts || wanted <= Millis{0} || (peek.votes && wanted > max_ttl);
+    const bool is_over =
+        lasts || wanted <= Millis{0} || (peek.votes && peek.is_on_majority && wanted > max_ttl);
     return done(is_over ? Result::closed : Result::open);
   }
   if (!peek.votes || !peek.is_decided) return done(Result::open);
   if (!bases.contains(peek.state.change)) return done(Result::closed);
   store.make(update, [done](const expected<Outcome, std::string>& outcome) {
-    done(outcome || code_of(outcome.error()) != WireError::no_quorum ? Result::closed : Result::open);
+    // The peek may have shown a write that only a minority has. The next one shows what has replaced it.
+    const bool is_over = outcome ? outcome->made : code_of(outcome.error()) != WireError::no_quorum;
+    done(is_over ? Result::closed : Result::open);
   });
 }
 

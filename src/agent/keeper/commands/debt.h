@@ -47,6 +47,8 @@ struct Debt : std::enable_shared_from_this<Debt> {
   // earlier try may have left one level of a reentrant lock already, unless the lock still has its first
   // value.
   bool has_latch = false;
+  // If false and the lock lasts longer, the cause is a later extension through another agent.
+  bool may_shorten = true;
   std::vector<Message> messages{};
 
  private:

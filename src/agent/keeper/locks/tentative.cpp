@@ -65,6 +65,7 @@ Peek peek_in(const Round& round, Token expected) {
     same.set(node, copy->id() == value->id());
     same_value.set(node, copy->text == value->text);
   });
+  peek.is_on_majority = round.is_quorum(same);
   peek.is_likely = round.is_quorum(same_value) && !(same_value & round.settling).empty();
   peek.unchanged_for =
       age_of(round, same.where([&](Node node) { return round.at(node).found.record->is_long(); }));

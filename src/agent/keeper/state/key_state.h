@@ -96,6 +96,7 @@ struct Peek {
   bool votes = false;        // a majority has answered and does not settle
   bool is_complete = false;  // all nodes have answered
   // ---- if `state` has a value
+  bool is_on_majority = false;        // a majority has this very change
   bool is_likely = false;             // a majority, of which some nodes settle, has this value
   bool has_first_value = false;       // no command has changed the value, as far as is known
   std::vector<Sighting> sightings{};  // of each node with the key

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <utility>
 
 namespace redlock::sim {
 namespace {
@@ -95,6 +96,11 @@ class DurableKey {
     return true;
   }
 
+  [[nodiscard]] bool is_held_in(const GroundTruth::Sample& sample) const {
+    const auto holder = sample.holders.find(granted_.name);
+    return holder != sample.holders.end() && values_.contains(holder->second);
+  }
+
   [[nodiscard]] bool has_died(const Entry& entry, Micros by) const {
     const auto death = history_.deaths.find(entry.command.who);
     return death != history_.deaths.end() && death->second <= by;
@@ -103,21 +109,30 @@ class DurableKey {
   std::optional<std::string> compare_until(Micros until) {
     for (const GroundTruth::Sample& sample : truth_.samples()) {
       if (sample.at <= known_from_ || sample.at >= until || is_excused_) continue;
-      const auto holder = sample.holders.find(granted_.name);
-      const bool is_held = holder != sample.holders.end() && values_.contains(holder->second);
+      const bool is_held = is_held_in(sample);
       const bool is_settled = sample.settled_for >= kCatchingUp && sample.at - known_from_ >= kCatchingUp;
       const bool is_late = sample.at > free_from_ && sample.settled_for >= kCatchingUp + delay_ &&
                            sample.at - known_from_ >= kCatchingUp + delay_;
       if (is_held && release_ != nullptr && is_settled) return on_kept_after_release(sample);
       if (!swarm_.is_durable || (needs_agent_ && has_died(*extension_, sample.at) && release_ == nullptr))
         continue;
-      if (is_held && is_late && release_ == nullptr) return describe("keeps", sample, "has let it expire");
+      if (is_held && is_late && release_ == nullptr) {
+        if (!may_have_former_ttl(sample)) return describe("keeps", sample, "has let it expire");
+        if (!std::exchange(has_former_ttl_, true)) history_.exemptions.count(Exemption::former_ttl, 1, 0);
+      }
       if (is_held || sample.at >= kept_until_) continue;
       if (!has_few_copies_) return describe("has lost", sample, "keeps it");
       history_.exemptions.count(Exemption::too_few_copies, 1, 0);
       is_excused_ = true;
     }
     return std::nullopt;
+  }
+
+  // A repeated write never reduces a key's TTL. So a node that has missed a reduction may pass on the former
+  // TTL, but at most max_ttl. Slow rounds also raise the margin.
+  [[nodiscard]] bool may_have_former_ttl(const GroundTruth::Sample& sample) const {
+    return sample.at <
+           std::max(sample.at - sample.settled_for, free_from_) + swarm_.max_ttl + margin_for(swarm_.max_ttl);
   }
 
   std::optional<std::string> on_kept_after_release(const GroundTruth::Sample& sample) {
@@ -151,6 +166,7 @@ class DurableKey {
   bool needs_agent_ = false;          // keys alone cannot store an extension
   bool has_new_value_ = false;
   bool has_few_copies_ = false;  // the nodes that were up had no majority of the keys
+  bool has_former_ttl_ = false;
   bool is_excused_ = false;
 };
 
@@ -164,6 +180,7 @@ std::vector<std::string> compare_with_durable_redis(AgentHistory& history, const
     const Command& command = entry.command;
     const bool grants = command.kind == Command::Kind::take || command.kind == Command::Kind::extend;
     if (!grants || command.answer != Command::Answer::yes || command.ttl <= Micros{0}) continue;
+    if (swarm.is_durable) history.exemptions.count(Exemption::former_ttl, 0);
     if (auto difference = DurableKey(history, swarm, truth, command).follow())
       violations.push_back(std::move(*difference));
   }

@@ -24,6 +24,7 @@ constexpr std::array kExemptionRules{
     ExemptionRule{"A4 expiry-in-script", "commands", 0.05},
     ExemptionRule{"A6 too-few-copies", "extensions", 1},
     ExemptionRule{"A6 unknown-order", "errors", 20},
+    ExemptionRule{"A6 former-ttl", "grants", 0.01},
     ExemptionRule{"L9 short-grant", "leases", 2},
     ExemptionRule{"L9 replaced-link", "leases", 0.5},
     ExemptionRule{"L10 rival-keys", "tries", 3},

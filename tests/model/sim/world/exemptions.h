@@ -22,6 +22,7 @@ enum class Exemption : std::uint8_t {
   expiry_in_script,
   too_few_copies,
   unknown_order,
+  former_ttl,
   short_grant,
   replaced_connection,
   rival_keys,
