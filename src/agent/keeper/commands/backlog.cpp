@@ -247,6 +247,8 @@ void Backlog::owe(const Entry& entry, const Change& change, const FailedProgram:
   if (const KeyState& shown = entry.peeks.at(change.name)->state; shown.token == change.token)
     debt->may_shorten = shown.left - 2 * nodes_.margin() >
                         change.ttl - std::chrono::floor<Millis>(core::elapsed(entry.received, nodes_.now()));
+  if (earlier != nullptr && (earlier->may_shorten || earlier->change.ttl - 2 * nodes_.margin() > change.ttl))
+    debt->may_shorten = true;
   debt->messages = effects.messages;
   account->second.debt = debt;
   account->second.charge = charge(kBytesOfAnAccount + change.value.size() + change.before.size() +

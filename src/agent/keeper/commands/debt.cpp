@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <string>
 
+#include "agent/keeper/state/contents.h"
 #include "agent/keeper/state/drift.h"
 
 namespace redlock::keeper {
@@ -27,7 +29,9 @@ void Debt::pay(Nodes& nodes, Store& store, const Peek& peek, const Done& done) {
   if (change.kind == Change::Kind::release) return release(nodes, store, peek, done);
   if (peek.votes && peek.is_decided && !concerns(change.token, peek.state.change))
     return done(Result::closed);
-  if (peek.state.value != change.before && peek.state.value != change.value) return done(Result::open);
+  const std::string owner = read_contents(peek.state.value.value_or("")).owner();
+  if (owner != read_contents(change.before).owner() && owner != read_contents(change.value).owner())
+    return done(Result::open);
   Change tentative = change;
   tentative.is_tentative = true;
   tentative.ttl = left(nodes.now());
@@ -71,7 +75,8 @@ void Debt::record(Nodes& nodes, Store& store, const Peek& peek, const Done& done
     const bool lasts = peek.is_complete && peek.shortest_ttl >= wanted;
     const bool is_over =
         lasts || wanted <= Millis{0} || (peek.votes && peek.is_on_majority && wanted > max_ttl);
-    return done(is_over ? Result::closed : Result::open);
+    // An earlier, longer extension may still take effect when the nodes vote again.
+    return done(is_over && (peek.votes || !may_shorten) ? Result::closed : Result::open);
   }
   if (!peek.votes || !peek.is_decided) return done(Result::open);
   if (!bases.contains(peek.state.change)) return done(Result::closed);

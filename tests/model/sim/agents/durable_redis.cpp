@@ -35,7 +35,7 @@ class DurableKey {
         truth_(truth),
         granted_(granted),
         value_(granted.kind == Command::Kind::take ? granted.value : granted.next),
-        values_{granted.value, value_},
+        values_{value_},
         kept_until_(granted.sent + granted.ttl),
         free_from_(granted.answered + granted.ttl + margin_for(granted.ttl)),
         known_from_(granted.answered),
