@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/keeper/state/contents.h"
 #include "lock/core/base/time.h"
 #include "redlock/name.h"
 #include "redlock/result.h"
@@ -80,12 +81,16 @@ struct Outcome {
 
 // A state that a lock has had on some node, or in an agent's memory.
 struct Sighting {
-  Sighting(Token of, std::uint64_t after, const std::string& value)
-      : token(of), change(after), value_hash(std::hash<std::string>()(value)) {}
+  // A sorted set's score only repeats its expiry, so it changes with each extension, and is left out.
+  Sighting(Token of, std::uint64_t after, const std::string& value) : token(of), change(after) {
+    const Contents contents = read_contents(value);
+    value_hash =
+        std::hash<std::string>()(contents.type == Contents::Type::sorted_set ? contents.owner() : value);
+  }
 
   Token token;
   std::uint64_t change;  // as in KeyState
-  std::size_t value_hash;
+  std::size_t value_hash = 0;
   friend bool operator==(const Sighting&, const Sighting&) = default;
 };
 
