@@ -17,6 +17,8 @@ constexpr Micros kPauseForEachLock{200};
 constexpr int kRunsInAPass = 32;
 // While the nodes do not show a lock, only its latest programs are kept. Most others are older extensions.
 constexpr std::size_t kMaxWaitingEntries = 8;
+// A program runs on at most so many versions of its lock.
+constexpr std::size_t kMaxVersions = 2;
 // Enough for a peek, two promises and a release.
 constexpr int kMarginsToWait = 4;
 
@@ -189,7 +191,7 @@ bool Backlog::run(Entry& entry) {
   const bool is_shown =
       all_peeks([](const Peek& peek) { return peek.state.kind != KeyState::Kind::assumed; });
   const bool runs = is_shown && failed.sent.changes.empty();
-  const FailedProgram::Effects effects = runs ? failed.run(presumed(entry)) : failed.sent;
+  const FailedProgram::Effects effects = runs ? effects_of(entry) : failed.sent;
   const bool changes = std::ranges::any_of(effects.changes, concerns_a_held_lock);
   const bool is_decided = all_peeks([](const Peek& peek) { return peek.is_decided; });
   // Pollers send too many programs to keep them.
@@ -198,6 +200,24 @@ bool Backlog::run(Entry& entry) {
     for (const Change& change : effects.changes)
       if (concerns_a_held_lock(change)) owe(entry, change, effects);
   return runs;
+}
+
+// A write that is in doubt shows only while its node answers. So WATCH may have seen another version of the
+// same value.
+FailedProgram::Effects Backlog::effects_of(const Entry& entry) const {
+  States states = presumed(entry);
+  FailedProgram::Effects effects = entry.failed.run(states);
+  KeyState& state = states.begin()->second;
+  if (states.size() > 1 || !state.value || entry.failed.acquires) return effects;
+  std::set<std::uint64_t> tried{state.change};
+  for (const Sighting& one : entry.earlier) {
+    const bool is_other_version =
+        one == Sighting(state.token, one.change, *state.value) && tried.insert(one.change).second;
+    if (!effects.changes.empty() || !is_other_version || tried.size() > kMaxVersions) continue;
+    state.change = one.change;
+    effects = entry.failed.run(states);
+  }
+  return effects;
 }
 
 // The states that Redis would have had when it received the program.

@@ -81,6 +81,7 @@ class Backlog {
   void run_entries(const std::string& name, std::size_t count, const std::shared_ptr<const Peek>& peek);
   void run_in_lane(std::uint64_t rank, const std::shared_ptr<Entry>& entry);
   bool run(Entry& entry);
+  [[nodiscard]] FailedProgram::Effects effects_of(const Entry& entry) const;
   [[nodiscard]] States presumed(const Entry& entry) const;
   void owe(const Entry& entry, const Change& change, const FailedProgram::Effects& effects);
 

@@ -66,8 +66,7 @@ void Debt::record(Nodes& nodes, Store& store, const Peek& peek, const Done& done
   Change update = change;
   // A later extension may be waiting in another agent, and would be lost. So its holder gets time for one
   // more.
-  update.ttl =
-      std::max(wanted, may_shorten ? std::min({change.ttl, max_ttl, peek.state.left}) : peek.state.left);
+  update.ttl = std::max(wanted, std::min({may_shorten ? change.ttl : max_ttl, max_ttl, peek.state.left}));
   update.change = peek.state.change;
   const bool lengthens = wanted > max_ttl && wanted > peek.state.left;
   const bool shortens = may_shorten && peek.state.left - 2 * nodes.margin() > update.ttl;

@@ -80,6 +80,8 @@ class DurableKey {
     longest_ttl_ = std::max(longest_ttl_, command.ttl);
     needs_agent_ = needs_agent_ || !is_plain;
     if (command.next != value_ && swarm_.value_type == 'h') return false;  // a new count is not repeated
+    // Its agent may have sent a new value for an outdated version, and cannot tell whether it took effect.
+    if (command.next != value_ && command.who != granted_.who) return false;
     if (needs_agent_ && (is_other_agent || !entry.met.reached)) return false;
     extension_ = &entry;
     has_new_value_ = has_new_value_ || command.next != value_;
