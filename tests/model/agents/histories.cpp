@@ -140,7 +140,7 @@ void stale_queue_entry(Script& s) {
 }
 
 // Two nodes come back with data from before the release, and the former holder extends its lock while they
-// settle.
+// settle. That looks like a restart without data loss, so the keys are lengthened, but only up to max_ttl.
 void forgotten_release(Script& s) {
   const int other = s.start_agent();
   const int agent = holder(s, 20s);
@@ -148,9 +148,11 @@ void forgotten_release(Script& s) {
   s.expect(s.ask(other, {"DEL", "n"}) == "1");
   for (const int node : {0, 1}) s.server(node).crash(10ms, Memory::old);
   s.wait(15s);
-  s.expect(s.ask(agent, {"PEXPIRE", "n", "29000"}) == "error");
-  s.wait(20s);
-  s.expect(s.ask(other, {"GET", "n"}) == "nil");
+  s.expect(s.ask(agent, {"EXPIRE", "n", "3600"}) == "error");
+  s.expect(s.ttl(0) > 29s && s.ttl(0) < 31s && s.ttl(2) == 0ms);
+  s.stop_agents();
+  s.wait(31s);
+  s.expect(s.ask(s.start_agent(), {"GET", "n"}) == "nil");
 }
 
 // The agent that got the promises found too few keys to write, so only the last writer can repair the lock.
