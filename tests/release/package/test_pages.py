@@ -98,6 +98,14 @@ class Installation(unittest.TestCase):
     def test_the_first_steps_install_the_program(self) -> None:
         self.type(manual.FIRST_INSTALLATION.lines(), ["/usr/local/bin/redlock --version"])
 
+    def test_the_readme_builds_its_program(self) -> None:
+        """examples_test runs it. Here, the nodes on its fixed ports could be somebody else's."""
+        (program,) = (block.code for block in manual.blocks("README.md") if block.language == "cpp")
+        build, start = manual.README_COMPILATION.block().code.strip().split(" && ")
+        self.type(
+            manual.README_INSTALLATION.lines(), [write("main.cpp", program), build, f"ldd {start} | grep 'libredlock.* => /'"]
+        )
+
     def test_programs_build_and_run_after_an_installation_from_the_source(self) -> None:
         (completions,) = manual.inline(PAGE, "source ")
         program = ["! readelf -d /usr/local/bin/redlock | grep libredlock", completions, "complete -p redlock"]
