@@ -48,7 +48,8 @@ class REDLOCK_API Lease {
   Lease& operator=(Lease&&) noexcept;
   Lease(const Lease&) = delete;
   Lease& operator=(const Lease&) = delete;
-  // Releases the lock without waiting for the nodes. Never throws or blocks.
+  // Releases the lock without waiting for the nodes. Never throws or blocks. Other clients may therefore find
+  // the lock held for a moment longer: call release() before you tell anybody that the work is done.
   ~Lease();
 
   // False if the lease is empty, released, detached or moved from. True does not mean that the lease is still

@@ -6,7 +6,12 @@
 //   auto lease = manager->acquire("stock:42", {.wait = 5s});  // without `wait`: waits until it gets the lock
 //   if (!lease) return log(lease.error().message());
 //   ... work; stop when lease->lost() fires ...
-//   lease->release();
+//   lease->release();  // waits for the nodes, unlike the destructor
+//
+// Always store the result of an acquisition. A temporary releases its lock at the end of the expression:
+//
+//   if (auto lease = manager->try_acquire("report")) run_report();  // runs under the lock
+//   if (manager->try_acquire("report")) run_report();               // WRONG: runs without it
 //
 // Algorithm: Redlock (https://redis.io/docs/latest/develop/use/patterns/distributed-locks/), with the changes
 // that docs/internals/protocol.md lists.
@@ -60,7 +65,8 @@ class REDLOCK_API LockManager {
   [[nodiscard]] expected<Lease, Error> try_acquire(std::string_view name, AcquireOptions options = {});
 
   // Waits for the lock as long as options.wait allows. Callers that wait for the same name get the lock in
-  // order of arrival. Errors: those of try_acquire, and cancelled.
+  // order of arrival. Without options.wait, the call also outwaits an outage of the nodes, and reports that
+  // (see ClientOptions::log). Errors: those of try_acquire, and cancelled.
   [[nodiscard]] expected<Lease, Error> acquire(std::string_view name, AcquireOptions options = {});
 
   // Acquires several locks together: all of them or none. If all are free, that takes one round trip, as for
@@ -98,8 +104,8 @@ class REDLOCK_API LockManager {
   // options.fencing.
   [[nodiscard]] expected<Lease, Error> adopt(const Detached& lease, AcquireOptions options = {});
 
-  // Calls fn(std::stop_token lost) while it holds the lock, and then releases the lock. If fn throws, the
-  // lock is released and the exception propagates.
+  // Calls fn(std::stop_token lost) while it holds the lock, and then releases the lock as Lease::release()
+  // does. If fn throws, the lock is released in the same way, and the exception propagates.
   //
   // Value: what fn returned. Errors: those of acquire, and `lost` if the lease ended before fn returned.
   // After `lost`, another client may have held the lock while fn was still running.
@@ -152,18 +158,22 @@ auto LockManager::with_lock(std::string_view name, AcquireOptions options, Fn&& 
   using Value = std::invoke_result_t<Fn, std::stop_token>;
   auto lease = acquire(name, std::move(options));
   if (!lease) return unexpected<Error>(std::move(lease.error()));
+  struct Release {
+    Lease& held;
+    ~Release() {
+      if (held.valid_for().count() > 0) held.release();
+    }
+  } const at_exit{*lease};
   const auto over = [&] {
     return Error{ErrorCode::lost, "the lease ended before the work under it did", {}, {}};
   };
   if constexpr (std::is_void_v<Value>) {
     std::forward<Fn>(fn)(lease->lost());
     if (lease->valid_for().count() == 0) return unexpected<Error>(over());
-    lease->release();
     return {};
   } else {
     Value value = std::forward<Fn>(fn)(lease->lost());
     if (lease->valid_for().count() == 0) return unexpected<Error>(over());
-    lease->release();
     return value;
   }
 }

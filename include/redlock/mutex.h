@@ -93,14 +93,18 @@ class REDLOCK_API Mutex {
   // if the lease was already lost, or if the calling thread does not hold the lock.
   void unlock() noexcept;
 
-  // The functions below describe the lock that the calling thread holds. If it holds none, lost() never
-  // fires, valid_for() is 0, and fencing_token() has no value.
+  // Fires when the calling thread's lease is lost. A thread that holds none, such as a worker of the holder,
+  // gets a token that fires when any other thread loses its lease of this object. Call this after locking:
+  // while no thread has locked the mutex, the token is empty and never fires.
   [[nodiscard]] std::stop_token lost() const;
+  // The functions below describe the lock that the calling thread holds. If it holds none, valid_for() is 0,
+  // and fencing_token() has no value.
   [[nodiscard]] std::chrono::milliseconds valid_for() const;
   // Has a value only if options.acquire.fencing is set; see lease.h.
   [[nodiscard]] std::optional<std::uint64_t> fencing_token() const;
 
  private:
+  friend class RecursiveMutex;
   bool try_lock_within(std::chrono::milliseconds wait);
 
   // There can be several leases: after one is lost, a second thread may lock the mutex before the first

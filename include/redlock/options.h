@@ -71,7 +71,8 @@ struct HolderIdentity {
 struct ClientOptions {
   // The URLs of the N independent nodes, at most 15; see node_url.h. Use an odd N, usually 5 Redis masters.
   // An even N works, but causes a warning. With N = 1 the lock depends on a single node, which is usual for a
-  // database. Two URLs with the same address are refused. "host:port" is short for "redis://host:port".
+  // database. Two URLs with the same address are refused. "host:port" is short for "redis://host:port". An
+  // entry may also be a list, such as the value of REDLOCK_NODES; see split_node_urls().
   std::vector<std::string> nodes{};
   std::string prefix = "lock:";  // the key of a lock is this prefix and the lock's name; may be empty
   std::optional<std::string> password{};  // for nodes whose URL contains none
@@ -105,8 +106,8 @@ struct ClientOptions {
   std::size_t max_pending_calls = 100000;    // calls of this client that wait for any lock
 
   // Called for every log line, on the client's loop thread. It must neither block nor throw. Log lines never
-  // contain a password. Set this function to learn why calls wait, for instance because a node's name is
-  // misspelled.
+  // contain a password. Without this function, the client writes one kind of line to stderr, at most once a
+  // minute: why calls without a time limit wait although nobody holds the lock, such as a misspelled host.
   std::function<void(LogLevel, std::string_view)> log{};
   // The least important lines that `log` gets. By default it gets one for each step of each lock, which takes
   // longer than the lock itself. If you do not need these lines, choose `info` or `warning`.
@@ -140,7 +141,7 @@ struct AcquireOptions {
   static constexpr std::chrono::milliseconds kDefaultTtl{10000};
 
   // How long the lock stays on the nodes if its holder dies. While the holder runs, the watchdog extends the
-  // lock. At most ClientOptions::max_ttl. If the watchdog is on, ClientOptions::default_ttl replaces 10 s.
+  // lock. From 5 ms to ClientOptions::max_ttl. With the watchdog, ClientOptions::default_ttl replaces 10 s.
   std::chrono::milliseconds ttl = kDefaultTtl;
 
   // How long to wait if another client holds the lock, or if too few nodes vote. Without a value (the
@@ -154,7 +155,8 @@ struct AcquireOptions {
 
   // Refuse the lease unless it is valid for longer than this when it is granted.
   std::chrono::milliseconds min_validity{0};
-  // The lease ends after this time, even if the watchdog could extend it. Without a value there is no limit.
+  // The lease ends after this time, even if the watchdog could extend it. It must be at least 5 ms, and
+  // longer than min_validity. Without a value there is no limit.
   std::optional<std::chrono::milliseconds> max_hold{};
   bool watchdog = true;  // extend the lease every ttl/3 until it is released
   // If another client has the lock, report in Error::time_left how long its lock still lasts. A call that

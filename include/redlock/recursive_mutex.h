@@ -73,8 +73,7 @@ class REDLOCK_API RecursiveMutex {
   // calling thread has not locked the mutex.
   void unlock() noexcept;
 
-  // The functions below describe the lock that the calling thread holds, and return the same in inner and
-  // outer scopes. If the thread holds no lock, they return what Mutex returns then.
+  // These work like the functions of Mutex, and return the same in inner and outer scopes.
   [[nodiscard]] std::stop_token lost() const;
   [[nodiscard]] std::chrono::milliseconds valid_for() const;
   [[nodiscard]] std::optional<std::uint64_t> fencing_token() const;

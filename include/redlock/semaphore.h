@@ -13,9 +13,9 @@
 //
 // Errors and fork work as in mutex.h.
 //
-// Threads: any thread may call every member, and may release a permit that another thread has acquired. But
-// lost() only describes a permit that the calling thread acquired itself. If you pass work on to other
-// threads, give each its own lease: LockManager::acquire_permit().
+// Threads: any thread may call every member, and may release a permit that another thread has acquired. On a
+// thread without a permit, lost() fires when any permit of this object is lost. To tell permits apart across
+// threads, give each task its own lease: LockManager::acquire_permit().
 #pragma once
 
 #include <chrono>
@@ -61,8 +61,8 @@ class REDLOCK_API Semaphore {
 
   // The number of permits that this object holds. Some of them may be lost.
   [[nodiscard]] std::size_t held() const;
-  // The functions below describe the permit that the calling thread acquired last. If it has none, lost()
-  // never fires, valid_for() is 0, and fencing_token() has no value.
+  // The functions below describe the permit that the calling thread acquired last. If it has none, they work
+  // like those of Mutex.
   [[nodiscard]] std::stop_token lost() const;
   [[nodiscard]] std::chrono::milliseconds valid_for() const;
   // Clients that hold permits at the same time get fencing tokens in no particular order. So a resource

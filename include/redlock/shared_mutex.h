@@ -65,8 +65,7 @@ class REDLOCK_API SharedMutex {
   }
   void unlock_shared() noexcept;
 
-  // The functions below describe what the calling thread holds, as a writer or a reader. If it holds nothing,
-  // lost() never fires, valid_for() is 0, and fencing_token() has no value.
+  // These work like the functions of Mutex, for writers and readers alike.
   [[nodiscard]] std::stop_token lost() const;
   [[nodiscard]] std::chrono::milliseconds valid_for() const;
   // A writer's fencing token is larger than those of all readers and writers before it. Tokens of readers
@@ -77,8 +76,7 @@ class REDLOCK_API SharedMutex {
   bool try_lock_within(std::chrono::milliseconds wait);
   bool try_lock_shared_within(std::chrono::milliseconds wait);
 
-  const std::unique_ptr<detail::ThreadLeases> writer_;
-  const std::unique_ptr<detail::ThreadLeases> readers_;
+  const std::unique_ptr<detail::ThreadLeases> leases_;
 };
 
 }  // namespace redlock

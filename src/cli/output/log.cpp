@@ -111,7 +111,11 @@ class LogObserver final : public Observer {
 }  // namespace
 
 void set_log(ClientOptions& client, int verbosity, bool json, const Output& output) {
-  if (verbosity == 0 && output.quiet) return;
+  if (verbosity == 0 && output.quiet) {
+    client.log = [](LogLevel, std::string_view) {};  // without one, the library reports outages on stderr
+    client.log_level = LogLevel::error;
+    return;
+  }
   const Log log{verbosity, json, output.colored(STDERR_FILENO)};
   client.log = [log](LogLevel at, std::string_view line) {
     if (!log.wants(at)) return;

@@ -261,6 +261,17 @@ std::vector<ListEntry> list_entries(std::string_view list, Split split) {
   return entries;
 }
 
+ClientOptions with_split_nodes(ClientOptions options) {
+  for (std::string& entry : std::exchange(options.nodes, {})) {
+    // A valid URL is one node, whatever separators its password or path contains. A list with a mistake stays
+    // whole, because its parts may be pieces of a password, which an error must not show.
+    auto urls = is_url(entry) ? std::vector<std::string>{} : split_node_urls(entry);
+    if (urls.empty() || !std::ranges::all_of(urls, is_url)) urls = {std::move(entry)};
+    options.nodes.insert(options.nodes.end(), urls.begin(), urls.end());
+  }
+  return options;
+}
+
 }  // namespace redlock::options
 
 std::vector<std::string> redlock::split_node_urls(std::string_view list) {

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "redlock/options.h"
+
 namespace redlock::options {
 
 struct ListEntry {
@@ -18,5 +20,9 @@ struct ListEntry {
 enum class Split { into_urls, always };
 
 std::vector<ListEntry> list_entries(std::string_view list, Split split);
+
+// Replaces each entry of `nodes` that is a list of URLs with those URLs. Call it where options enter the
+// library, because all other code expects one node in each entry.
+ClientOptions with_split_nodes(ClientOptions options);
 
 }  // namespace redlock::options

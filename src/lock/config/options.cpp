@@ -8,6 +8,7 @@
 
 #include "lock/config/check.h"
 #include "lock/config/database_urls.h"
+#include "lock/config/node_url_list.h"
 #include "lock/config/password_file.h"
 #include "lock/config/redis_parameters.h"
 #include "lock/config/text/prefix.h"
@@ -219,7 +220,7 @@ options::Checked options::check(const ClientOptions& options, const SettingNames
 }
 
 std::optional<Error> validate(const ClientOptions& options) {
-  return options::check(options).error;
+  return options::check(options::with_split_nodes(options)).error;
 }
 
 std::optional<Error> validate(const AcquireOptions& options, const ClientOptions& client) {
@@ -272,10 +273,11 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
 }
 
 std::vector<std::string> warnings(const ClientOptions& options) {
+  const auto nodes = options::with_split_nodes(options).nodes;
   std::vector<std::string> lines;
   if (auto line = options::prefix_warning(options.prefix)) lines.push_back(std::move(*line));
-  const auto n = options.nodes.size();
-  const Urls urls = options::valid_urls(options.nodes);
+  const auto n = nodes.size();
+  const Urls urls = options::valid_urls(nodes);
   // A single database is usual: the work under the lock needs it anyway, and it keeps what it has confirmed.
   if (n == 1 && std::ranges::none_of(urls, &NodeUrl::is_database))
     lines.emplace_back(

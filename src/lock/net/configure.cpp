@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -14,6 +15,7 @@
 #include "lock/core/messages/holder_note.h"
 #include "lock/net/link/node_link.h"
 #include "lock/net/socket/tls_context.h"
+#include "lock/os/descriptors.h"
 #include "lock/os/process.h"
 #include "lock/redis/hiredis_reader.h"
 #include "redlock/node_url.h"
@@ -113,6 +115,9 @@ expected<Configuration, Error> configure(const ClientOptions& options, bool admi
   made.client.cohorts = !options.strict_order;
   made.client.max_pending_calls = options.max_pending_calls;
   made.client.log = made.host.log;
+  made.client.report_outage = [](std::string_view line) {
+    os::print_in_background("redlock: " + std::string(line) + '\n');
+  };
   made.client.log_level = options.log_level;
   made.client.observer = options.observer;
   if (!made.client.session_locks) made.client.holder = identity_of(options.holder, made.client.machine);

@@ -1,5 +1,7 @@
-// Protects the descriptors 0, 1 and 2 of a process that was started with some of them closed.
+// The standard descriptors 0, 1 and 2, which belong to the program and may be closed, full or broken.
 #pragma once
+
+#include <string>
 
 namespace redlock::os {
 
@@ -8,5 +10,9 @@ namespace redlock::os {
 // libuv would abort when it closes such a descriptor. Programs that this process starts still find them
 // closed.
 void occupy_standard_descriptors();
+
+// Writes `text` to stderr on another thread, so that a full pipe cannot stall the event loop and a broken one
+// raises no SIGPIPE. Drops the text if an earlier one is still being written.
+void print_in_background(std::string text);
 
 }  // namespace redlock::os

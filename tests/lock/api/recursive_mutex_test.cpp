@@ -140,7 +140,7 @@ TEST_F(RecursiveMutexTest, UnlockByAThreadThatDoesNotHoldItDoesNothing) {
   mutex.lock();
   std::thread([&] {
     EXPECT_EQ(mutex.valid_for(), 0ms);
-    EXPECT_FALSE(mutex.lost().stop_possible());
+    EXPECT_FALSE(mutex.try_lock());
     for (int i = 0; i < 3; ++i) mutex.unlock();
   }).join();
   mutex.unlock();

@@ -2,6 +2,7 @@
 #include "redlock/async_client.h"
 
 #include "lock/api/async/async_core.h"
+#include "lock/config/node_url_list.h"
 
 namespace redlock {
 namespace {
@@ -136,6 +137,7 @@ std::vector<Detached> AsyncMultiLease::detach() {
 // ---- client
 
 expected<AsyncClient, Error> AsyncClient::create(uv_loop_t* loop, ClientOptions options) {
+  options = options::with_split_nodes(std::move(options));
   auto configuration = net::configure(options);
   if (!configuration) return unexpected<Error>(std::move(configuration.error()));
   return AsyncClient(detail::AsyncCore::start(loop, std::move(options), std::move(*configuration)));

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "lock/api/blocking/raise.h"
+#include "lock/api/blocking/thread_leases.h"
 #include "redlock/error.h"
 
 namespace redlock {
@@ -40,9 +41,7 @@ std::optional<std::uint64_t> RecursiveMutex::fencing_token() const {
 }
 
 bool RecursiveMutex::lock_again() {
-  // An empty stop token shows that this thread has not locked the mutex yet. So the caller must acquire the
-  // lock.
-  if (!mutex_.lost().stop_possible()) return false;
+  if (!mutex_.leases_->held_here()) return false;
   if (mutex_.valid_for() == std::chrono::milliseconds{0})
     detail::raise(Error{
         ErrorCode::lost, "unlock the mutex as many times as it was locked, then lock it again", {}, {}});

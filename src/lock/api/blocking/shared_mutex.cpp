@@ -1,4 +1,4 @@
-// The public class SharedMutex. It keeps the writer's lease and the readers' leases apart.
+// The public class SharedMutex. ThreadLeases keeps the leases of the writer and the readers.
 #include "redlock/shared_mutex.h"
 
 #include <system_error>
@@ -12,18 +12,17 @@ namespace redlock {
 using std::chrono::milliseconds;
 
 SharedMutex::SharedMutex(const LockManager& manager, std::string name, MutexOptions options)
-    : writer_(std::make_unique<detail::ThreadLeases>(manager.acquirer(name, options.acquire, {}),
-                                                     options.patience)),
-      readers_(std::make_unique<detail::ThreadLeases>(
-          manager.acquirer(name, options.acquire, {.shared = true}), options.patience)) {}
+    : leases_(std::make_unique<detail::ThreadLeases>(
+          manager.acquirer(name, options.acquire, {}), options.patience,
+          manager.acquirer(name, options.acquire, {.shared = true}))) {}
 
 SharedMutex::~SharedMutex() = default;
 
 void SharedMutex::lock() {
-  if (writer_->held_here() || readers_->held_here())
+  if (leases_->held_here())
     throw std::system_error(std::make_error_code(std::errc::resource_deadlock_would_occur),
                             "this thread already holds the mutex");
-  writer_->acquire();
+  leases_->acquire();
 }
 
 bool SharedMutex::try_lock() {
@@ -31,18 +30,18 @@ bool SharedMutex::try_lock() {
 }
 
 bool SharedMutex::try_lock_within(milliseconds wait) {
-  return !writer_->held_here() && !readers_->held_here() && writer_->try_acquire(wait);
+  return !leases_->held_here() && leases_->try_acquire(wait);
 }
 
 void SharedMutex::unlock() noexcept {
-  writer_->release(false);
+  leases_->release(false);
 }
 
 void SharedMutex::lock_shared() {
-  if (writer_->held_here() || readers_->held_here())
+  if (leases_->held_here())
     throw std::system_error(std::make_error_code(std::errc::resource_deadlock_would_occur),
                             "this thread already holds the mutex");
-  readers_->acquire();
+  leases_->acquire(detail::ThreadLeases::Role::reader);
 }
 
 bool SharedMutex::try_lock_shared() {
@@ -50,23 +49,23 @@ bool SharedMutex::try_lock_shared() {
 }
 
 bool SharedMutex::try_lock_shared_within(milliseconds wait) {
-  return !writer_->held_here() && !readers_->held_here() && readers_->try_acquire(wait);
+  return !leases_->held_here() && leases_->try_acquire(wait, detail::ThreadLeases::Role::reader);
 }
 
 void SharedMutex::unlock_shared() noexcept {
-  readers_->release(false);
+  leases_->release(false, detail::ThreadLeases::Role::reader);
 }
 
 std::stop_token SharedMutex::lost() const {
-  return writer_->held_here() ? writer_->lost() : readers_->lost();
+  return leases_->lost();
 }
 
 milliseconds SharedMutex::valid_for() const {
-  return writer_->held_here() ? writer_->valid_for() : readers_->valid_for();
+  return leases_->valid_for();
 }
 
 std::optional<std::uint64_t> SharedMutex::fencing_token() const {
-  return writer_->held_here() ? writer_->fencing_token() : readers_->fencing_token();
+  return leases_->fencing_token();
 }
 
 }  // namespace redlock

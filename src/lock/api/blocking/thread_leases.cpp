@@ -9,30 +9,31 @@ namespace redlock::detail {
 
 using std::chrono::milliseconds;
 
-void ThreadLeases::acquire() {
+void ThreadLeases::acquire(Role role) {
   // If nodes are missing at the end of the given time, acquire_() tries for the same time again, and then
   // fails. So the given time is half of `outage_timeout_`.
-  auto lease = acquire_(std::max(outage_timeout_ / 2, milliseconds{1}), true);
+  auto lease = acquirer(role)(std::max(outage_timeout_ / 2, milliseconds{1}), true);
   if (!lease) raise(lease.error());
-  keep(std::move(*lease));
+  keep(std::move(*lease), role);
 }
 
-bool ThreadLeases::try_acquire(milliseconds wait) {
-  auto lease = acquire_(wait, false);
+bool ThreadLeases::try_acquire(milliseconds wait, Role role) {
+  auto lease = acquirer(role)(wait, false);
   if (lease) {
-    keep(std::move(*lease));
+    keep(std::move(*lease), role);
     return true;
   }
   if (lease.error().code != ErrorCode::contended) raise(lease.error());
   return false;
 }
 
-void ThreadLeases::release(bool of_any_thread) noexcept {
-  Lease released;
+void ThreadLeases::release(bool of_any_thread, Role role) noexcept {
+  std::list<Held> released;
   {
     const std::lock_guard lock(guard_);
-    auto found = std::find_if(held_.rbegin(), held_.rend(),
-                              [](const Held& held) { return held.owner == std::this_thread::get_id(); });
+    auto found = std::find_if(held_.rbegin(), held_.rend(), [role](const Held& held) {
+      return held.owner == std::this_thread::get_id() && held.role == role;
+    });
     if (found == held_.rend() && of_any_thread) {
       // The calling thread has no lease, so release one of another thread. Take an expired lease if there is
       // one, so that the valid leases stay.
@@ -41,15 +42,24 @@ void ThreadLeases::release(bool of_any_thread) noexcept {
       if (found == held_.rend()) found = held_.rbegin();
     }
     if (found == held_.rend()) return;
-    released = std::move(found->lease);
-    held_.erase(std::next(found).base());
+    released.splice(released.end(), held_, std::next(found).base());
+    if (held_.empty()) any_lost_.reset();
   }
-  released.release();
+  released.front().lease.release();
 }
 
-void ThreadLeases::keep(Lease lease) {
+void ThreadLeases::keep(Lease lease, Role role) {
+  std::list<Held> added;
+  added.emplace_back(*this, std::move(lease), role);
   const std::lock_guard lock(guard_);
-  held_.push_back({std::this_thread::get_id(), std::move(lease)});
+  held_.splice(held_.end(), added);
+}
+
+void ThreadLeases::ReportLoss::operator()() const {
+  std::unique_lock lock(leases.guard_);
+  auto source = std::exchange(leases.any_lost_, std::nullopt);
+  lock.unlock();  // the program's callbacks may use the mutex
+  if (source) source->request_stop();
 }
 
 const Lease* ThreadLeases::find() const {
@@ -68,11 +78,21 @@ std::size_t ThreadLeases::size() const {
   return held_.size();
 }
 
+// With -Os, g++ 12 warns about the constructor of libstdc++'s own stop_source.
+#pragma GCC diagnostic push
+#ifndef __clang__
+#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
+#endif
 std::stop_token ThreadLeases::lost() const {
   const std::lock_guard lock(guard_);
-  const Lease* lease = find();
-  return lease != nullptr ? lease->lost() : std::stop_token{};
+  if (const Lease* own = find()) return own->lost();
+  if (held_.empty()) return {};
+  for (const Held& held : held_)
+    if (held.lease.lost().stop_requested()) return held.lease.lost();
+  if (!any_lost_) any_lost_.emplace();
+  return any_lost_->get_token();
 }
+#pragma GCC diagnostic pop
 
 milliseconds ThreadLeases::valid_for() const {
   const std::lock_guard lock(guard_);

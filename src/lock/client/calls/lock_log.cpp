@@ -35,11 +35,6 @@ void LockLog::trace(const SessionSlot& slot, const core::Action& action) const {
                 name_of(slot) + ": " + std::string(to_string(slot.session.last_error())) + ", retrying");
 }
 
-void LockLog::check(const SessionSlot& slot, core::Instant now) {
-  check_outage(slot, now);
-  check_danger(slot, now);
-}
-
 void LockLog::check_outage(const SessionSlot& slot, core::Instant now) {
   const core::Session& session = slot.session;
   const ErrorCode why = session.last_error();
@@ -61,7 +56,7 @@ void LockLog::check_outage(const SessionSlot& slot, core::Instant now) {
   line += error.message();
   if (why == ErrorCode::settling)
     line += "; to skip this wait on new nodes, run 'redlock init' before the first client connects";
-  config_.log(LogLevel::error, line);
+  enabled() ? config_.log(LogLevel::error, line) : config_.report_outage(line);
 }
 
 // Warns when the watchdog could not extend a lease, and at most half of the ttl is left. The lease is then

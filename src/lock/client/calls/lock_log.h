@@ -23,15 +23,18 @@ class LockLog {
   // `config` and `reporter` must outlive this object.
   LockLog(const ClientConfig& config, const Reporter& reporter) : config_(config), reporter_(reporter) {}
 
-  // If this returns false, nobody reads the log. Then do not call the functions below: composing a line takes
-  // more CPU time than getting a lock.
+  // If this returns false, nobody reads the log. Then do not call trace(): composing a line takes more CPU
+  // time than getting a lock.
   [[nodiscard]] bool enabled() const { return static_cast<bool>(config_.log); }
 
   // Logs an attempt that failed and will be repeated.
   void trace(const SessionSlot& slot, const core::Action& action) const;
   // Call this after each step of a session. Logs an outage or a danger if there is one, unless one of the
   // same kind was logged within the last minute.
-  void check(const SessionSlot& slot, core::Instant now);
+  void check(const SessionSlot& slot, core::Instant now) {
+    if (enabled() || (config_.report_outage && !slot.give_up_at)) check_outage(slot, now);
+    if (enabled()) check_danger(slot, now);
+  }
   // Call this when any lock is granted. It ends the current outage, if there is one.
   void granted() { outage_.reset(); }
 

@@ -44,7 +44,7 @@ void Sessions::run(Entry& entry, core::Instant now) {
     if (action.kind == ActionKind::want_attempt) return attempt(entry);
     run(entry, action, now);
   }
-  if (log_.enabled()) log_.check(entry.value, now);
+  log_.check(entry.value, now);
   if (entry.value.session.phase() == Phase::ended) return drop(entry);
   if (entry.value.events.watchdog) report_watchdog(entry.value, now, false);
   entry.value.awaits_hand_over = entry.value.session.waits_in_queue();

@@ -93,6 +93,8 @@ struct ClientConfig {
   std::function<void(LogLevel, std::string_view)> log;  // may be empty
   LogLevel log_level = LogLevel::trace;                 // less important lines are not composed
   std::shared_ptr<Observer> observer;                   // may be null
+  // Without `log`: gets the line about an outage if a call waits without a time limit. May be empty.
+  std::function<void(std::string_view)> report_outage;
   // What core::holder_identity() returns for this process. Empty: store no notes about who holds a lock.
   std::string holder;
   // For the first so many locks of this client, the holder note is stored at the grant, not at the first
