@@ -5,6 +5,7 @@
 #include "admin/access/node_admin.h"
 #include "admin/doctor/doctor_checks.h"
 #include "admin/locks/long_locks.h"
+#include "lock/config/node_url_list.h"
 #include "redlock/guard_admin.h"
 
 namespace redlock::admin {
@@ -56,7 +57,8 @@ std::vector<Finding> run_checks(const ClientOptions& options, const std::vector<
   return out.sorted();
 }
 
-expected<std::vector<Finding>, Error> doctor(const ClientOptions& options, const DoctorOptions& call) {
+expected<std::vector<Finding>, Error> doctor(const ClientOptions& given, const DoctorOptions& call) {
+  const ClientOptions options = options::with_split_nodes(given);
   auto shot = OneShot::open_read_only(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   return run_checks(options, gather_facts(options, *shot, call));

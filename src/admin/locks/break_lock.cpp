@@ -36,6 +36,7 @@
 #include "admin/access/one_shot.h"
 #include "admin/access/silent_nodes.h"
 #include "admin/locks/revocation.h"
+#include "lock/config/node_url_list.h"
 #include "lock/core/vote/validity.h"
 #include "redlock/node_url.h"
 
@@ -342,8 +343,9 @@ std::optional<Error> missing_tables(const ClientOptions& options) {
 }
 
 expected<std::vector<expected<Break, Error>>, Error> break_all(
-    const ClientOptions& options, std::vector<Revocation> locks, const BreakOptions& call,
+    const ClientOptions& given, std::vector<Revocation> locks, const BreakOptions& call,
     const std::function<void(std::size_t)>& started) {
+  const ClientOptions options = options::with_split_nodes(given);
   if (auto missing = missing_tables(options)) return unexpected<Error>(std::move(*missing));
   auto shot = OneShot::open(without_guard(options));
   if (!shot) return unexpected<Error>(std::move(shot.error()));

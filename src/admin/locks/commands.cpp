@@ -9,6 +9,7 @@
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
 #include "admin/base/unanswered.h"
+#include "lock/config/node_url_list.h"
 #include "lock/core/vote/quorum.h"
 #include "redlock/admin.h"
 
@@ -35,8 +36,9 @@ void await_logins(OneShot& shot, const ClientOptions& options) {
 
 }  // namespace
 
-expected<Extension, Error> extend(const ClientOptions& options, const LockName& name, const Token& token,
+expected<Extension, Error> extend(const ClientOptions& given, const LockName& name, const Token& token,
                                   std::chrono::milliseconds ttl) {
+  const ClientOptions options = options::with_split_nodes(given);
   AcquireOptions call;
   call.ttl = ttl;
   if (auto error = validate(call, options)) return unexpected<Error>(std::move(*error));
@@ -61,7 +63,8 @@ expected<Extension, Error> extend(const ClientOptions& options, const LockName& 
   return std::move(*result);
 }
 
-expected<Release, Error> release(const ClientOptions& options, const LockName& name, const Token& token) {
+expected<Release, Error> release(const ClientOptions& given, const LockName& name, const Token& token) {
+  const ClientOptions options = options::with_split_nodes(given);
   auto shot = OneShot::open(without_guard(options));
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   await_logins(*shot, options);

@@ -14,6 +14,7 @@
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
 #include "admin/base/pattern.h"
+#include "lock/config/node_url_list.h"
 #include "redlock/admin.h"
 
 namespace redlock::admin {
@@ -165,7 +166,8 @@ FoundLocks Search::run() {
 
 }  // namespace
 
-expected<FoundLocks, Error> find_locks(const ClientOptions& options, const FindOptions& call) {
+expected<FoundLocks, Error> find_locks(const ClientOptions& given, const FindOptions& call) {
+  const ClientOptions options = options::with_split_nodes(given);
   if (call.pattern.empty()) return invalid("the pattern is empty; use '*' to match all locks");
   auto shot = OneShot::open_read_only(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));

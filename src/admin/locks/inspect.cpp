@@ -12,6 +12,7 @@
 #include "admin/access/key_probe.h"
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
+#include "lock/config/node_url_list.h"
 #include "lock/core/vote/quorum.h"
 #include "redlock/admin.h"
 
@@ -144,8 +145,9 @@ class Inspector {
 
 }  // namespace
 
-expected<void, Error> inspect_in_steps(const ClientOptions& options, std::span<const LockName> names,
+expected<void, Error> inspect_in_steps(const ClientOptions& given, std::span<const LockName> names,
                                        const std::function<bool(std::vector<Inspection>)>& take) {
+  const ClientOptions options = options::with_split_nodes(given);
   Inspector inspector(options);
   if (auto connected = inspector.connect(); !connected) return connected;
   for (std::size_t at = 0; at < names.size(); at += kLocksPerStep) {

@@ -18,6 +18,7 @@
 #include "admin/access/one_shot.h"
 #include "admin/locks/long_locks.h"
 #include "admin/rules/settings_change.h"
+#include "lock/config/node_url_list.h"
 #include "redlock/guard_admin.h"
 
 namespace redlock::admin {
@@ -163,8 +164,9 @@ class HealCall {
 
 }  // namespace
 
-expected<Init, Error> heal_nodes(const ClientOptions& options, const std::vector<std::string>& nodes,
+expected<Init, Error> heal_nodes(const ClientOptions& given, const std::vector<std::string>& nodes,
                                  const HealOptions& call) {
+  const ClientOptions options = options::with_split_nodes(given);
   if (!options.guard.enabled)
     return invalid("data-loss detection (the guard) is disabled, so the nodes need no initialization");
   if (nodes.empty()) return invalid("no node was specified");

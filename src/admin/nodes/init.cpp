@@ -14,6 +14,7 @@
 #include "admin/access/one_shot.h"
 #include "admin/locks/long_locks.h"
 #include "admin/rules/settings_change.h"
+#include "lock/config/node_url_list.h"
 #include "lock/core/base/duration_text.h"
 #include "lock/core/guard/eviction_advice.h"
 #include "lock/core/guard/marks.h"
@@ -312,7 +313,8 @@ void InitCall::read(std::size_t i, const MarkAnswer& answer) {
                                node.node);
 }
 
-expected<Init, Error> run_init(const ClientOptions& options, const InitOptions& call, bool old_is_off) {
+expected<Init, Error> run_init(const ClientOptions& given, const InitOptions& call, bool old_is_off) {
+  const ClientOptions options = options::with_split_nodes(given);
   if (!options.guard.enabled)
     return invalid("data-loss detection (the guard) is disabled, so the nodes need no initialization");
   if (call.reconfigure && (call.force || !call.force_nodes.empty()))

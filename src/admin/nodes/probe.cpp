@@ -13,6 +13,7 @@
 #include "admin/access/one_shot.h"
 #include "admin/locks/long_locks.h"
 #include "admin/nodes/repair_watch.h"
+#include "lock/config/node_url_list.h"
 #include "lock/core/guard/eviction_advice.h"
 #include "lock/core/guard/voter_list.h"
 #include "lock/net/link/node_link.h"
@@ -295,7 +296,8 @@ expected<std::unique_ptr<NodeWatch>, Error> watch_node(const ClientOptions& opti
 
 }  // namespace
 
-expected<Probed, Error> probe(const ClientOptions& options, const ProbeOptions& call) {
+expected<Probed, Error> probe(const ClientOptions& given, const ProbeOptions& call) {
+  const ClientOptions options = options::with_split_nodes(given);
   const auto start = steady_clock::now();
   std::unique_ptr<NodeWatch> watch;
   while (true) {

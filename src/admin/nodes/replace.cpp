@@ -12,6 +12,7 @@
 #include "admin/nodes/listed_nodes.h"
 #include "admin/nodes/repair_wait.h"
 #include "admin/rules/replacement.h"
+#include "lock/config/node_url_list.h"
 #include "lock/config/text/setting_name.h"
 #include "lock/core/guard/eviction_advice.h"
 #include "redlock/name.h"
@@ -291,7 +292,8 @@ class ReplaceCall {
 
 }  // namespace
 
-expected<Replaced, Error> replace(const ClientOptions& options, const ReplaceOptions& call) {
+expected<Replaced, Error> replace(const ClientOptions& given, const ReplaceOptions& call) {
+  const ClientOptions options = options::with_split_nodes(given);
   if (!options.guard.enabled)
     return invalid("cannot replace a node while data-loss detection (the guard) is disabled");
   if (options.nodes.size() < 2)

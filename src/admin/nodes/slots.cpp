@@ -6,6 +6,7 @@
 
 #include "admin/access/ask.h"
 #include "admin/access/node_probe.h"
+#include "lock/config/node_url_list.h"
 #include "lock/redis/cluster/cluster_view.h"
 
 namespace redlock::admin {
@@ -51,7 +52,8 @@ std::vector<ProposedSlot> slots_on(const redis::ClusterView& view, const NodeUrl
 
 }  // namespace
 
-expected<std::vector<ProposedSlot>, Error> propose_slots(const ClientOptions& options) {
+expected<std::vector<ProposedSlot>, Error> propose_slots(const ClientOptions& given) {
+  const ClientOptions options = options::with_split_nodes(given);
   ClientOptions first = options;
   first.nodes.resize(std::min<std::size_t>(first.nodes.size(), 1));
   auto shot = OneShot::open_read_only(first);

@@ -7,6 +7,7 @@
 #include "admin/access/node_probe.h"
 #include "admin/access/scan.h"
 #include "admin/locks/long_locks.h"
+#include "lock/config/node_url_list.h"
 #include "lock/core/guard/eviction_advice.h"
 #include "redlock/guard_admin.h"
 #include "redlock/slots.h"
@@ -70,8 +71,9 @@ expected<Status, Error> status(const ClientOptions& options, const StatusOptions
   return std::move(found->status);
 }
 
-expected<StatusWithMasters, Error> status_with_masters(const ClientOptions& options,
+expected<StatusWithMasters, Error> status_with_masters(const ClientOptions& given,
                                                        const StatusOptions& call) {
+  const ClientOptions options = options::with_split_nodes(given);
   auto shot = OneShot::open_read_only(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   auto probes = probe_nodes(*shot, options);

@@ -6,6 +6,7 @@
 
 #include "admin/access/one_shot.h"
 #include "databases/databases.h"
+#include "lock/config/node_url_list.h"
 #include "redlock/guard_admin.h"
 #include "redlock/node_url.h"
 
@@ -24,7 +25,8 @@ std::string statements_of(const sql::Dialect& dialect) {
 
 }  // namespace
 
-expected<std::vector<NodeTables>, Error> table_statements(const ClientOptions& options) {
+expected<std::vector<NodeTables>, Error> table_statements(const ClientOptions& given) {
+  const ClientOptions options = options::with_split_nodes(given);
   if (auto error = validate(options)) return unexpected<Error>(std::move(*error));
   std::vector<NodeTables> tables;
   for (const std::string& node : options.nodes) {

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <utility>
 
 #include "lock/config/database_urls.h"
 #include "lock/config/list_pieces.h"
@@ -262,12 +263,15 @@ std::vector<ListEntry> list_entries(std::string_view list, Split split) {
 }
 
 ClientOptions with_split_nodes(ClientOptions options) {
+  // Any other part may be a piece of a password, which an error must not show.
+  const auto is_node = [](const ListEntry& part) {
+    return !scheme_of(part.text).empty() || parse_node_url(part.text);
+  };
   for (std::string& entry : std::exchange(options.nodes, {})) {
-    // A valid URL is one node, whatever separators its password or path contains. A list with a mistake stays
-    // whole, because its parts may be pieces of a password, which an error must not show.
-    auto urls = is_url(entry) ? std::vector<std::string>{} : split_node_urls(entry);
-    if (urls.empty() || !std::ranges::all_of(urls, is_url)) urls = {std::move(entry)};
-    options.nodes.insert(options.nodes.end(), urls.begin(), urls.end());
+    // A valid entry is one node, whatever separators its password or path contains.
+    auto parts = parse_node_url(entry) ? std::vector<ListEntry>{} : list_entries(entry, Split::always);
+    if (parts.size() < 2 || !std::ranges::all_of(parts, is_node)) parts = {{std::move(entry)}};
+    for (ListEntry& part : parts) options.nodes.push_back(std::move(part.text));
   }
   return options;
 }

@@ -9,7 +9,9 @@
 #include <future>
 #include <stdexcept>
 
+#include "redlock/admin.h"
 #include "redlock/async_client.h"
+#include "redlock/guard_admin.h"
 #include "redlock/redlock.h"
 #include "tests/support/five_masters.h"
 #include "tests/support/mentions.h"
@@ -103,10 +105,29 @@ TEST_F(MisuseTest, AnEntryOfNodesMayBeAList) {
   EXPECT_EQ(uv_loop_close(&loop), 0);
 }
 
+TEST_F(MisuseTest, AdministrationAcceptsAListOfNodes) {
+  ClientOptions listed = options();
+  const auto urls = listed.nodes;
+  listed.nodes = {urls[0] + "," + urls[1] + "," + urls[2], urls[3] + "," + urls[4]};
+  auto locks = manager();
+  const auto lease = locks.acquire("a", {.wait = 20s}).value();
+  const auto name = LockName::make("a").value();
+  EXPECT_EQ(admin::status(listed).value().nodes.size(), 5U);
+  EXPECT_TRUE(admin::doctor(listed));
+  EXPECT_TRUE(admin::inspect(listed, {name}));
+  EXPECT_TRUE(admin::find_locks(listed));
+  EXPECT_TRUE(admin::extend(listed, name, lease.token(), 10s));
+  EXPECT_TRUE(admin::release(listed, name, lease.token()));
+  EXPECT_TRUE(admin::break_lock(listed, name, {}));
+}
+
 TEST(ListInNodes, IsCheckedLikeSeparateEntries) {
   EXPECT_FALSE(validate({.nodes = {"127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003"}}));
   EXPECT_FALSE(validate({.nodes = {"redis://:a,b@x,redis://:a,b@y,redis://:a,b@z"}}));
   EXPECT_TRUE(mentions(validate({.nodes = {"x:1,y:1", "x:1"}}).value().detail, {"node 3", "node 1"}));
+  EXPECT_TRUE(mentions(validate({.nodes = {"redis://x,redis://y:port"}}).value().detail, {"node 2"}));
+  EXPECT_FALSE(
+      mentions(validate({.nodes = {"redis://x,redis://:a,secret@y:port"}}).value().detail, {"secret"}));
   // An empty entry may be a variable that was not set, and leaving it out would change the quorum.
   EXPECT_TRUE(validate({.nodes = {"x:1,,y:1"}}));
   EXPECT_TRUE(validate({.nodes = {""}}));
