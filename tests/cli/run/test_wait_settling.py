@@ -48,6 +48,10 @@ class WaitSettling(NewNodesTest):
         waiter.send_signal(signal.SIGTERM)
         self.assertIn("interrupted by SIGTERM", waiter.communicate(timeout=LIMIT)[1])
 
+    def test_a_quiet_wait_without_limit_prints_nothing(self) -> None:
+        result = self.redlock("--quiet", "run", "job", "--", "true")
+        self.assertEqual((result.returncode, result.stderr), (0, ""))
+
     def test_it_cannot_be_combined_with_wait(self) -> None:
         self.expect(self.redlock("acquire", "--wait-settling", "--wait", "1s", "job"), 64, "--wait-settling", "--wait ")
 
