@@ -1,12 +1,13 @@
 // Asynchronous operations for Asio, on top of a LockManager. Requires Asio 1.19 or Boost 1.77.
 //
 //   redlock::AsioLocks locks(io.get_executor(), manager);
-//   auto lease = co_await locks.async_acquire("stock:42", {.wait = 5s}, asio::use_awaitable);
-//   if (lease) co_await locks.async_release(std::move(*lease), asio::use_awaitable);
+//   auto sold = co_await locks.with_lock("stock:42", {.wait = 5s}, sell);  // asio::awaitable<int> sell();
+//   if (!sold) log(sold.error().message());
 //
-// Operations accept any completion token, and count as outstanding work. A handler runs on its associated
-// executor, and never inside the initiating call. Destroying the execution context cancels its operations and
-// destroys their handlers.
+// The async_ operations accept any completion token, and count as outstanding work. A handler runs on its
+// associated executor, and never inside the initiating call. Its associated allocator provides the memory for
+// the handler and its result, and is never used on the manager's thread. Destroying the execution context
+// cancels its operations and destroys their handlers.
 //
 // This header uses Boost.Asio if you have already included it, or if standalone Asio is not installed. To
 // choose explicitly, define REDLOCK_BOOST_ASIO as 1 or 0.
@@ -14,197 +15,61 @@
 
 #include "redlock/export.h"  // must come first: checks for C++20
 
-#include <functional>
-#include <list>
+#include <exception>
 #include <memory>
-#include <mutex>
 #include <optional>
-#include <stop_token>
 #include <string>
-#include <unordered_set>
+#include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
+#include "redlock/asio_operation.h"
 #include "redlock/lock_manager.h"
 
-#ifndef REDLOCK_BOOST_ASIO
-#if defined(BOOST_ASIO_DECL) || !__has_include(<asio.hpp>)
-#define REDLOCK_BOOST_ASIO 1
-#else
-#define REDLOCK_BOOST_ASIO 0
-#endif
-#endif
-
-#if REDLOCK_BOOST_ASIO
-#include <boost/asio.hpp>
-#define REDLOCK_ASIO_NAMESPACE boost_asio
-#define REDLOCK_ASIO_VERSION BOOST_ASIO_VERSION
-#else
-#include <asio.hpp>
-#define REDLOCK_ASIO_NAMESPACE standalone_asio
-#define REDLOCK_ASIO_VERSION ASIO_VERSION
-#endif
-
-#if REDLOCK_ASIO_VERSION < 101900
-#error "redlock/asio.h needs cancellation slots: use Asio 1.19, Boost 1.77 or later"
-#endif
-
 namespace redlock {
-// Each variant has its own namespace, so that one program can contain both.
+
+#if REDLOCK_ASIO_COROUTINES
 namespace detail::REDLOCK_ASIO_NAMESPACE {
 
-#if REDLOCK_BOOST_ASIO
-namespace net = ::boost::asio;
-using SystemError = ::boost::system::error_code;
-#else
-namespace net = ::asio;
-using SystemError = ::asio::error_code;
-#endif
-
-class PendingOperation {
- public:
-  virtual ~PendingOperation() = default;
-  virtual void abandon() = 0;
-};
-
-// Owns the pending operations of an execution context, so that the manager's thread never posts to a
-// destroyed one.
-class OperationService : public net::execution_context::service {
- public:
-  static inline net::execution_context::id id;
-  explicit OperationService(net::execution_context& context) : service(context) {}
-
-  // Returns false if the context is shutting down.
-  bool add_operation(std::shared_ptr<PendingOperation> operation) {
-    const std::lock_guard lock(mutex_);
-    return !closed_ && pending_.insert(std::move(operation)).second;
-  }
-  void remove_operation(const std::shared_ptr<PendingOperation>& operation) {
-    const std::lock_guard lock(mutex_);
-    pending_.erase(operation);
-  }
-
- private:
-  void shutdown() override {
-    std::unique_lock lock(mutex_);
-    closed_ = true;
-    const auto pending = std::exchange(pending_, {});
-    lock.unlock();
-    for (const auto& operation : pending) operation->abandon();
-  }
-
-  std::mutex mutex_;
-  std::unordered_set<std::shared_ptr<PendingOperation>> pending_;
-  bool closed_ = false;
-};
-
-// Carries one result from any thread to a handler.
-template <class Result, class Handler>
-class Operation final : public PendingOperation,
-                        public std::enable_shared_from_this<Operation<Result, Handler>> {
- public:
-  Operation(const net::any_io_executor& executor, Handler handler)
-      : service_(net::use_service<OperationService>(net::query(executor, net::execution::context))),
-        waiter_(std::make_unique<Waiter>(executor, std::move(handler))) {}
-
-  // Returns false if the operation must not start.
-  bool try_register() {
-    if (!service_.add_operation(this->shared_from_this())) return false;
-    if (auto slot = net::get_associated_cancellation_slot(waiter_->handler); slot.is_connected())
-      slot.assign([stop = stop_](net::cancellation_type_t type) {
-        // Uses a copy, because the handler may reuse the slot, which destroys this function.
-        if (type != net::cancellation_type::none) std::stop_source(stop).request_stop();
-      });
-    return true;
-  }
-
-  [[nodiscard]] std::stop_token cancelled() const { return stop_.get_token(); }
-  void cancel_on(const std::stop_token& token) {
-    if (token.stop_possible())
-      callbacks_.emplace_back(token, [stop = stop_] { std::stop_source(stop).request_stop(); });
-  }
-  void complete_on(const std::stop_token& token, Result result) {
-    callbacks_.emplace_back(token, [weak = this->weak_from_this(), result] {
-      if (const auto self = weak.lock()) self->complete(result);
-    });
-  }
-
-  // Only the first result counts. Dropping a result releases its lease.
-  void complete(Result result) {
-    const std::lock_guard lock(mutex_);  // also keeps the context alive until post() has returned
-    if (!waiter_ || waiter_->result) return;
-    waiter_->result.emplace(std::move(result));
-    net::post(waiter_->io_work.get_executor(), [self = this->shared_from_this()] { self->deliver(); });
-  }
-
-  void abandon() override {
-    const auto waiter = take_waiter();
-    stop_.request_stop();
-  }
-
- private:
-  // Everything that must not outlive the execution context.
-  struct Waiter {
-    Waiter(const net::any_io_executor& executor, Handler&& given)
-        : io_work(executor),
-          handler_work(net::get_associated_executor(given, executor)),
-          handler(std::move(given)) {}
-    net::executor_work_guard<net::any_io_executor> io_work;
-    net::executor_work_guard<net::associated_executor_t<Handler, net::any_io_executor>> handler_work;
-    Handler handler;
-    std::optional<Result> result;
-  };
-
-  std::unique_ptr<Waiter> take_waiter() {
-    const std::lock_guard lock(mutex_);
-    return std::move(waiter_);
-  }
-
-  void deliver() {
-    const auto waiter = take_waiter();
-    if (!waiter) return;
-    service_.remove_operation(this->shared_from_this());
-    net::dispatch(waiter->handler_work.get_executor(),
-                  [handler = std::move(waiter->handler), result = std::move(*waiter->result)]() mutable {
-                    std::move(handler)(std::move(result));
-                  });
-  }
-
-  OperationService& service_;
-  std::mutex mutex_;  // protects waiter_
-  std::unique_ptr<Waiter> waiter_;
-  std::stop_source stop_;
-  std::list<std::stop_callback<std::function<void()>>> callbacks_;
-};
-
-// Calls start(operation) when the completion token launches the operation.
-template <class Result, class CompletionToken, class Start>
-auto initiate(const net::any_io_executor& io, CompletionToken&& token, Start start) {
-  // The parameters are values, because another thread may run the handler and free the originals before this
-  // returns.
-  auto initiation = [](auto handler, net::any_io_executor executor, Start own_start) {
-    const auto operation =
-        std::make_shared<Operation<Result, decltype(handler)>>(executor, std::move(handler));
-    if (operation->try_register()) own_start(operation);
-  };
-  return net::async_initiate<CompletionToken, void(Result)>(initiation, token, io, std::move(start));
+template <class Fn, class Held>
+auto call_work(Fn& fn, const Held& lease) {
+  if constexpr (std::is_invocable_v<Fn&, const Held&>)
+    return fn(lease);
+  else
+    return fn();
 }
 
-// `call` is one of LockManager's non-blocking calls, which still lacks its options and its callback.
-template <class Held, class CompletionToken, class Call>
-auto initiate_acquire(const net::any_io_executor& io, const AcquireOptionsView& view, CompletionToken&& token,
-                      Call call) {
-  using Result = expected<Held, Error>;
-  auto start = [options = view.copy(), call = std::move(call)](const auto& operation) mutable {
-    operation->cancel_on(std::exchange(options.stop, operation->cancelled()));
-    auto started =
-        call(std::move(options), [operation](Result result) { operation->complete(std::move(result)); });
-    if (!started) operation->complete(unexpected<Error>(std::move(started.error())));
-  };
-  return initiate<Result>(io, std::forward<CompletionToken>(token), std::move(start));
+template <class Fn, class Held>
+using WorkResult =
+    expected<typename decltype(call_work(std::declval<Fn&>(), std::declval<const Held&>()))::value_type,
+             Error>;
+
+// Asio's cancellation is not thread-safe, so the work and its signal share a strand.
+struct WorkControl {
+  explicit WorkControl(const net::any_io_executor& executor) : strand(net::make_strand(executor)) {}
+  net::any_io_executor strand;
+  net::cancellation_signal signal;
+};
+
+// Takes a weak pointer, because the caller's cancellation slot may outlive the execution context.
+inline void cancel_work(const std::weak_ptr<WorkControl>& weak, net::cancellation_type_t type) {
+  if (const auto control = weak.lock())
+    net::post(control->strand, [control, type] { control->signal.emit(type); });
+}
+
+inline bool is_abort(const std::exception_ptr& thrown) {
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const SystemException& error) {
+    return error.code() == net::error::operation_aborted;
+  } catch (...) {
+    return false;
+  }
 }
 
 }  // namespace detail::REDLOCK_ASIO_NAMESPACE
+#endif
 
 inline namespace REDLOCK_ASIO_NAMESPACE {
 
@@ -271,7 +136,8 @@ class AsioLocks {
 
   // Waits until a Lease or a MultiLease is lost; an empty one counts as lost. Completion signature:
   // `void(error_code)`. The code is operation_aborted if you cancel the wait, or release, detach or destroy
-  // the lease.
+  // the lease. Do not combine it with your work through Asio's operator||, which keeps waiting, and holding
+  // the lock, if the work throws. Use with_lock() instead.
   template <class Held, class CompletionToken>
   auto async_wait_lost(const Held& lease, CompletionToken&& token) const {
     namespace impl = detail::REDLOCK_ASIO_NAMESPACE;
@@ -285,7 +151,99 @@ class AsioLocks {
                                              std::move(start));
   }
 
+#if REDLOCK_ASIO_COROUTINES
+  // Acquires the lock, awaits fn(const Lease&) or fn(), which returns an awaitable<T>, and releases the lock.
+  // Returns an awaitable<expected<T, Error>>; co_spawn() adapts it to any completion token. Requires
+  // Asio 1.22 or Boost 1.78.
+  //
+  // `fn` runs on a strand of the awaiting coroutine's executor. It is cancelled if the lease is lost or the
+  // caller is cancelled, and the lock is not released before it has finished. Its exceptions propagate after
+  // the release, except the operation_aborted that results from such a cancellation.
+  //
+  // Errors: those of async_acquire(), `cancelled`, and `lost` if the lease ended before `fn` did. After
+  // `lost`, another client may have held the lock while `fn` was still running.
+  template <class Fn>
+  [[nodiscard]] auto with_lock(std::string_view name, AcquireOptionsView options, Fn fn) const {
+    return with_lock(async_acquire(name, options, detail::REDLOCK_ASIO_NAMESPACE::net::use_awaitable),
+                     std::move(fn));
+  }
+  // The same for any kind of lock: `with_lock(async_acquire_all(names, {}, asio::use_awaitable), fn)`.
+  template <class Held, class Fn>
+  [[nodiscard]] auto with_lock(
+      detail::REDLOCK_ASIO_NAMESPACE::net::awaitable<expected<Held, Error>> acquisition, Fn fn) const {
+    return hold(*this, std::move(acquisition), std::move(fn));
+  }
+#endif
+
  private:
+#if REDLOCK_ASIO_COROUTINES
+  template <class T>
+  using Awaitable = detail::REDLOCK_ASIO_NAMESPACE::net::awaitable<T>;
+  using WorkControl = detail::REDLOCK_ASIO_NAMESPACE::WorkControl;
+
+// g++ 12 warns if a coroutine frame contains a local lambda, and misjudges Asio's allocator for frames.
+#pragma GCC diagnostic push
+#ifndef __clang__
+#pragma GCC diagnostic ignored "-Wsubobject-linkage"
+#pragma GCC diagnostic ignored "-Wmismatched-new-delete"
+#endif
+  template <class Held, class Fn, class Result>
+  static Awaitable<void> work(AsioLocks locks, std::weak_ptr<WorkControl> control, const Held& lease, Fn& fn,
+                              std::optional<Result>& result) {
+    namespace impl = detail::REDLOCK_ASIO_NAMESPACE;
+    locks.async_wait_lost(lease, [control](const impl::SystemError& aborted) {
+      if (!aborted) impl::cancel_work(control, impl::net::cancellation_type::terminal);
+    });
+    if constexpr (std::is_void_v<typename Result::value_type>) {
+      co_await impl::call_work(fn, lease);
+      result.emplace();
+    } else {
+      auto value = co_await impl::call_work(fn, lease);
+      result.emplace(tl::in_place, std::move(value));
+    }
+  }
+
+  template <class Held, class Fn, class Result = detail::REDLOCK_ASIO_NAMESPACE::WorkResult<Fn, Held>>
+  static Awaitable<Result> hold(AsioLocks locks, Awaitable<expected<Held, Error>> acquisition, Fn fn) {
+    namespace impl = detail::REDLOCK_ASIO_NAMESPACE;
+    namespace net = impl::net;
+    auto lease = co_await std::move(acquisition);
+    if (!lease) co_return Result(tl::unexpect, std::move(lease.error()));
+    // From here on, a cancellation must not skip the release.
+    const bool throws_if_cancelled = co_await net::this_coro::throw_if_cancelled();
+    co_await net::this_coro::throw_if_cancelled(false);
+    const net::cancellation_state caller = co_await net::this_coro::cancellation_state;
+    locks.executor_ = co_await net::this_coro::executor;
+    const auto control = std::make_shared<WorkControl>(locks.executor_);
+    std::optional<Result> result;
+    std::exception_ptr thrown;
+    if (caller.cancelled() == net::cancellation_type::none && lease->valid_for().count() > 0) {
+      if (auto slot = caller.slot(); slot.is_connected())
+        slot.assign([weak = std::weak_ptr(control)](net::cancellation_type_t type) {
+          impl::cancel_work(weak, type);
+        });
+      auto running = net::co_spawn(control->strand, work(locks, control, *lease, fn, result),
+                                   net::bind_cancellation_slot(control->signal.slot(), net::use_awaitable));
+      try {
+        co_await std::move(running);
+      } catch (...) {
+        thrown = std::current_exception();
+      }
+    }
+    const bool lost = lease->valid_for().count() == 0;
+    const bool cancelled = caller.cancelled() != net::cancellation_type::none;
+    auto release = locks.async_release(std::move(*lease), net::use_awaitable);
+    co_await std::move(release);
+    co_await net::this_coro::throw_if_cancelled(throws_if_cancelled);
+    if (thrown && !((lost || cancelled) && impl::is_abort(thrown))) std::rethrow_exception(thrown);
+    if (result && !lost) co_return std::move(*result);
+    Error error{
+        lost ? ErrorCode::lost : ErrorCode::cancelled, "the work did not finish under the lock", {}, {}};
+    co_return Result(tl::unexpect, std::move(error));
+  }
+#pragma GCC diagnostic pop
+#endif
+
   executor_type executor_;
   LockManager* manager_;
 };
@@ -293,5 +251,6 @@ class AsioLocks {
 }  // namespace REDLOCK_ASIO_NAMESPACE
 }  // namespace redlock
 
+#undef REDLOCK_ASIO_COROUTINES
 #undef REDLOCK_ASIO_NAMESPACE
 #undef REDLOCK_ASIO_VERSION

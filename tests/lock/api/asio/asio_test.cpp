@@ -195,6 +195,105 @@ TEST_F(AsioTest, AWaitForLossEndsWithTheLeaseOrIsAborted) {
   EXPECT_EQ(expiring.valid_for(), 0ms);
 }
 
+struct Allocations {
+  int total = 0;
+  int live = 0;
+  std::thread::id thread = std::this_thread::get_id();
+};
+
+template <class T>
+struct CountingAllocator {
+  using value_type = T;
+  explicit CountingAllocator(Allocations& counts) : counted(&counts) {}
+  template <class U>
+  CountingAllocator(const CountingAllocator<U>& other)
+      : counted(other.counted) {}  // NOLINT(google-explicit-constructor)
+  T* allocate(std::size_t n) {
+    EXPECT_EQ(std::this_thread::get_id(), counted->thread);
+    ++counted->total;
+    ++counted->live;
+    return std::allocator<T>().allocate(n);
+  }
+  void deallocate(T* memory, std::size_t n) {
+    EXPECT_EQ(std::this_thread::get_id(), counted->thread);
+    --counted->live;
+    std::allocator<T>().deallocate(memory, n);
+  }
+  bool operator==(const CountingAllocator&) const = default;
+  Allocations* counted;
+};
+
+struct CountedHandler {
+  using allocator_type = CountingAllocator<void>;
+  [[nodiscard]] allocator_type get_allocator() const { return allocator_type(*counted); }
+  void operator()(const auto&) const { EXPECT_EQ(counted->live, 0); }
+  Allocations* counted;
+};
+
+TEST_F(AsioTest, OperationsUseTheHandlersAllocatorAndFreeItsMemoryFirst) {
+  asio::io_context own;
+  std::array<Allocations, 4> counts;
+  locks().async_acquire("a", {}, CountedHandler{&counts[0]});
+  locks().async_release(manager_->acquire("b").value(), CountedHandler{&counts[1]});
+  locks().async_wait_lost(Lease(), CountedHandler{&counts[2]});
+  locks().async_acquire("c", {}, asio::bind_executor(own.get_executor(), CountedHandler{&counts[3]}));
+  io_->run();
+  EXPECT_EQ(counts[3].live, 1) << "the other context has queued the handler";
+  own.run();
+  for (const Allocations& each : counts) EXPECT_GT(each.total, 0);
+
+  Allocations abandoned;
+  locks().async_acquire("d", {}, CountedHandler{&abandoned});
+  io_.reset();
+  EXPECT_EQ(abandoned.live, 0);
+}
+
+// Asks for the executor of an operation, as cancel_after does in Asio 1.31 and later.
+struct ExecutorProbe {};
+
+}  // namespace
+}  // namespace redlock::test
+
+template <class Signature>
+class asio::async_result<redlock::test::ExecutorProbe, Signature> {
+ public:
+  template <class Initiation>
+  static typename Initiation::executor_type initiate(const Initiation& initiation, const auto&...) {
+    return initiation.get_executor();
+  }
+};
+
+namespace redlock::test {
+namespace {
+
+TEST_F(AsioTest, EveryOperationTellsItsExecutorToCompletionTokens) {
+  const ExecutorProbe probe;
+  for (const auto& executor :
+       {locks().async_acquire("a", {}, probe), locks().async_acquire_shared("a", {}, probe),
+        locks().async_acquire_permit("a", 2, {}, probe), locks().async_acquire_all({"a"}, {}, probe),
+        locks().async_release(Lease(), probe), locks().async_wait_lost(Lease(), probe)})
+    EXPECT_TRUE(executor == locks().get_executor());
+}
+
+#if ASIO_VERSION >= 103100 || BOOST_ASIO_VERSION >= 103100
+asio::awaitable<void> time_out(AsioLocks locks, const Lease& held) {
+  const auto lease = co_await locks.async_acquire("a", {}, asio::cancel_after(10ms));
+  EXPECT_EQ(lease.error().code, ErrorCode::cancelled);
+  const auto [code] = co_await locks.async_wait_lost(held, asio::cancel_after(10ms, asio::as_tuple));
+  EXPECT_EQ(code, asio::error::operation_aborted);
+  auto call = locks.with_lock("b", {}, [] { return pause_for(1h); });
+  const auto result = co_await asio::co_spawn(co_await asio::this_coro::executor, std::move(call),
+                                              asio::cancel_after(200ms, use_awaitable));
+  EXPECT_EQ(result.error().code, ErrorCode::cancelled);
+}
+
+TEST_F(AsioTest, CancelAfterLimitsAnOperation) {
+  const auto held = manager_->acquire("a").value();
+  spawn(time_out(locks(), held));
+  io_->run();
+}
+#endif
+
 TEST_F(AsioTest, EveryKindOfLockWorksWithFutures) {
   auto shared = locks().async_acquire_shared("a", {}, asio::use_future);
   auto permit = locks().async_acquire_permit("b", 2, {}, asio::use_future);

@@ -3,6 +3,7 @@
 // right, it prints the version and exits with 0.
 #include <redlock/admin.h>
 #include <redlock/asio.h>
+#include <redlock/asio_operation.h>
 #include <redlock/async_client.h>
 #include <redlock/async_wait.h>
 #include <redlock/copyable_lease.h>
