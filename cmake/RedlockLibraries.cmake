@@ -1,6 +1,6 @@
 # The libraries that users link. Within the project each layer is a static library of its own, so that a wrong include is a
 # link error. The shared library and the installed ones are made of the same object files, without compiling them again.
-# redlock::testing and redlock::prometheus use only public names, and are always static libraries: the first is for unit
+# redlock::testing and redlock::prometheus use only exported names, and are always static libraries: the first is for unit
 # tests and never deployed, and the second is small. So are the drivers of databases: who wants none links no client library.
 include(RedlockVersion)
 

@@ -8,7 +8,7 @@ add_subdirectory(databases)
 add_subdirectory(agent)
 add_subdirectory(cli)
 add_subdirectory(prometheus)
-redlock_test(testing_test GROUP quick LABELS threads FOLDERS testing LINK redlock::testing redlock::lock)
+redlock_test(testing_test GROUP quick LABELS threads FOLDERS testing LINK redlock::testing redlock_asio_flags)
 
 # These test several products together.
 add_subdirectory(model)

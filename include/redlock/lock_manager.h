@@ -18,6 +18,8 @@
 //
 // Threads: any thread may call every member. Callbacks of `Lease::lost()` and the log function run on the
 // manager's own loop thread. A blocking call inside such a callback fails with `wrong_thread`.
+//
+// Unit tests get a manager that needs no servers from testing::World (testing.h).
 #pragma once
 
 #include <chrono>
@@ -44,6 +46,7 @@ namespace redlock {
 namespace detail {
 struct LockMode;
 class ManagerCore;
+class Simulation;
 }  // namespace detail
 
 class REDLOCK_API LockManager {
@@ -139,6 +142,7 @@ class REDLOCK_API LockManager {
   friend class Mutex;
   friend class Semaphore;
   friend class SharedMutex;
+  friend class detail::Simulation;
   static expected<Lease, Error> acquire_from(const std::shared_ptr<detail::ManagerCore>& core,
                                              std::string_view name, AcquireOptions&& options,
                                              const detail::LockMode& mode);

@@ -1,91 +1,99 @@
-// The test double: a lock manager in memory for users' unit tests (redlock/testing.h). Start reading here.
-// lock_manager.cpp and multi_lease.cpp have the public classes, which pass their calls on to a Model.
+// Simulated nodes and a clock for users' unit tests (redlock/testing.h). Start reading here. An ordinary
+// LockManager uses a Model in place of its event loop; world.cpp has the test's side.
 //
-// The Model simulates the nodes. Each lock has one key
-// here, instead of one on each of N nodes. Time passes only when the test moves the clock. A thread that
-// changes a key or moves the clock also grants locks to waiting calls, and ends expired leases. Waiting
-// threads only fetch their result.
+// Each lock has one key here, instead of one on each of N nodes. A thread that changes a key or moves the
+// clock also grants locks to waiting calls, and ends expired leases. The real client is not used: its
+// polling, random pauses and safety margins would keep a test from knowing when exactly something happens.
 //
-// No user code runs while the mutex is locked: it is released for the callbacks of lost().
+// Public functions lock the mutex, and private ones expect that it is locked. It is released for callbacks.
 #pragma once
 
-#include <chrono>
 #include <condition_variable>
+#include <cstddef>
 #include <cstdint>
+#include <deque>
+#include <functional>
 #include <list>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
-#include <stop_token>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
+#include "lock/api/blocking/simulation.h"
+#include "lock/core/api/lock_request.h"
 #include "lock/core/base/share.h"
 #include "lock/core/base/time.h"
 #include "redlock/error.h"
 #include "redlock/lease.h"
 #include "redlock/options.h"
-#include "redlock/result.h"
 #include "redlock/token.h"
 
 namespace redlock::testing::detail {
 
 using core::Micros;
 using core::Millis;
-using Identity = std::shared_ptr<const int>;
+using redlock::detail::SimulatedLease;
+using redlock::detail::Simulation;
 
-class Model;
+// A call for one or several locks, and then its lease.
+struct Held : SimulatedLease, std::enable_shared_from_this<Held> {
+  Held(Simulation::ManagerId owner, core::LockRequest wanted, std::function<void()> lost)
+      : manager(owner), request(std::move(wanted)), on_lost(std::move(lost)) {}
 
-// A lease. It is `live` until it is released, detached or lost.
-struct Held {
-  std::shared_ptr<Model> model;
-  Identity manager;
-  std::string name;
-  Token token;
-  std::optional<std::uint64_t> fencing;
-  AcquireOptions options;
-  core::Sharing sharing = core::Sharing::exclusive;
+  [[nodiscard]] const std::string& name(std::size_t index = 0) const { return request.names()[index].str(); }
+  [[nodiscard]] bool wants(const std::string& lock) const;
+
+  const Simulation::ManagerId manager;
+  const core::LockRequest request;
+  const std::function<void()> on_lost;
+
+  // ---- the call
+  Simulation::AcquireCallback done;  // empty if a thread blocks instead
+  std::optional<Micros> give_up_at;
+  bool cancelled = false;
+  bool reported = false;  // stderr has a line about its long wait
+  bool answered = false;
+  std::optional<Error> error;
+
+  // ---- the lease
+  bool live = false;  // until it is released, detached or lost
   core::Share share = core::Share::whole;
-  Millis max_ttl{0};
   Micros valid_until{0};
   Micros extend_at{0};
   std::optional<Micros> hold_ends;
   Micros keep_until{0};  // end of the minimum hold
-  bool live = false;
-  std::stop_source lost;
-  // ---- only for several locks that are held together; they share `lost`
-  // Only in the first lock's lease: the leases of the other locks.
-  std::vector<std::shared_ptr<Held>> others{};
-  std::weak_ptr<Held> first{};  // only in the others' leases: the lease of the first lock
 };
 using HeldPtr = std::shared_ptr<Held>;
 
-// A call that waits for a lock. It is stored on the stack of the calling thread.
-struct Waiter {
-  HeldPtr lease;  // the lease that the call will get; it may have `others`
-  std::optional<Micros> give_up_at;
-  std::optional<expected<HeldPtr, Error>> result;
-};
-
-class Model : public std::enable_shared_from_this<Model> {
+class Model final : public Simulation, public std::enable_shared_from_this<Model> {
  public:
+  // ---- for World
   void advance(Millis by);
   [[nodiscard]] Millis now() const;
+  void ignore_other_threads();
   void cut_off(std::optional<ErrorCode> why);
   void forget(const std::string& name);
   [[nodiscard]] std::optional<Token> owner(const std::string& name) const;
   [[nodiscard]] std::size_t waiting(const std::string& name) const;
 
-  expected<HeldPtr, Error> acquire(HeldPtr lease, std::size_t max_waiters);
-  expected<HeldPtr, Error> adopt(HeldPtr lease);
-  expected<Millis, Error> extend(Held& lease, Millis ttl);
-  Released release(Held& lease, bool at_once = false);
-  void detach(Held& lease);
-  void close(const Identity& manager);
-  [[nodiscard]] Millis left(const Held& lease) const;
+  // ---- for LockManager
+  ManagerId open(const ClientOptions& options) override;
+  void close(ManagerId id) override;
+  bool post(ManagerId id, std::function<void()> callback) override;
+  [[nodiscard]] bool in_callback() const override;
+  std::shared_ptr<SimulatedLease> prepare(ManagerId id, const core::LockRequest& request,
+                                          std::function<void()> on_lost) override;
+  std::optional<Error> acquire(SimulatedLease& prepared) override;
+  bool acquire_async(SimulatedLease& prepared, AcquireCallback done) override;
+  void cancel(SimulatedLease& prepared) override;
+  [[nodiscard]] Millis valid_for(const SimulatedLease& granted) const override;
+  std::optional<Error> extend(SimulatedLease& granted, std::optional<Millis> ttl) override;
+  Released release(SimulatedLease& granted, bool at_once) override;
+  void detach(SimulatedLease& granted) override;
 
  private:
   // A key shows that a client has a lock, or one share of it.
@@ -94,41 +102,76 @@ class Model : public std::enable_shared_from_this<Model> {
     Micros expires{0};
     core::Share share = core::Share::whole;
   };
+  struct Manager {
+    std::size_t max_waiters = 0;
+    bool closed = false;
+    std::list<std::function<void()>> callbacks{};
+    std::thread thread{};  // runs the callbacks
+  };
   using Lock = std::unique_lock<std::mutex>;
 
+  // Locks the mutex, and notes that the test is active.
+  [[nodiscard]] Lock enter() const;
+
+  // ---- model.cpp
   void move_to(Micros target, Lock& lock);
-  std::optional<Micros> next_event() const;
+  [[nodiscard]] std::optional<Micros> next_event() const;
+  [[nodiscard]] std::optional<Micros> next_change() const;
   void due(Lock& lock);
-  [[nodiscard]] bool is_free(const Held& lease) const;
-  bool grant(const HeldPtr& lease);
-  bool grant_one(const HeldPtr& lease);
+  bool begin_lease(Held& lease);
   bool confirm(Held& lease, Millis ttl);
+  void end_lease(Held& lease);
+  void lose(Held& lease, Lock& lock);
+
+  // ---- calls.cpp
+  void start(Held& call);
+  std::optional<Error> grant(Held& call);
+  std::optional<Error> adopt(Held& call);
+  void set_deadline(Held& call) const;
+  void answer(Held& call, std::optional<Error> error);
   void serve();
-  void lose(const HeldPtr& lease, Lock& lock);
-  void remove_key(const Held& lease);
-  void erase_key(const Held& lease);
-  Key* find_key(const Held& lease);
-  // Whether the lease can have its share alongside those that others hold.
-  bool fits(const Held& lease) const;
-  std::optional<core::Share> free_share(const std::string& name, core::Sharing sharing) const;
-  bool must_wait(const Held& lease) const;
-  Error refusal(const Held& lease, bool with_time) const;
+  [[nodiscard]] std::size_t count_waiters(const std::string& name) const;
+
+  // ---- keys.cpp
+  Key* find_key(const Held& lease, std::size_t index);
+  [[nodiscard]] bool has_key(const Held& lease, std::size_t index) const;
+  [[nodiscard]] bool has_all_keys(const Held& lease) const;
+  void remove_keys(const Held& lease);
+  void erase_keys(const Held& lease);
+  [[nodiscard]] bool fits(const std::string& name, core::Share share) const;
+  [[nodiscard]] bool is_taken(const Held& lease) const;
+  [[nodiscard]] std::optional<core::Share> free_share(const std::string& name, core::Sharing sharing) const;
+  [[nodiscard]] bool is_free(const Held& call) const;
+  [[nodiscard]] bool must_wait(const Held& call) const;
+  [[nodiscard]] Error refusal(const Held& call, bool with_time) const;
+
+  // ---- threads.cpp
+  void start_thread(Manager& manager);
+  void run_callbacks(Manager& manager);
+  void enqueue(Manager& manager, std::function<void()> callback);
+  void await_callbacks(Lock& lock);
+  static void tell_holder(const Held& lease, Lock& lock);
+  void wait(Lock& lock, const std::function<bool()>& over, Held* call);
+  [[nodiscard]] bool is_alone(const Held& call) const;
+  void skip_wait(Held& call, Lock& lock);
+  void report_waiters();
 
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   Micros now_{0};
   std::optional<ErrorCode> cut_off_;
   std::uint64_t tokens_ = 0;
-  std::set<Identity> closed_;                     // managers that have ended
+  std::deque<Manager> managers_;                  // by ManagerId
   std::map<std::string, std::vector<Key>> keys_;  // for each lock that is held, who holds it
   std::vector<HeldPtr> held_;                     // the leases that are `live`
-  std::list<Waiter*> waiters_;  // oldest first; a free lock goes to the first call that waits for it
+  std::list<HeldPtr> waiters_;  // oldest first; a free lock goes to the first call that waits for it
+
+  mutable std::uint64_t uses_ = 0;  // calls of enter()
+  bool ignores_other_threads_ = false;
+  std::size_t unfinished_callbacks_ = 0;
+  bool callback_is_stuck_ = false;
 };
 
 Error error_of(ErrorCode code);
-
-// Returns whether this thread is running a callback of lost(). Blocking calls fail there, as with a real
-// manager, whose thread would wait for itself.
-bool in_callback();
 
 }  // namespace redlock::testing::detail

@@ -10,9 +10,9 @@ import sys
 from collections.abc import Iterator
 
 INNER = re.compile(r"\bredlock::(\w+::)*(core|client|record|redis|os|net|sql|detail)::")
-# Not for users: the components for databases call them.
+# Not for users: the components for databases and for tests call them.
 FOR_COMPONENTS = ("redlock::sql::add_driver(", "redlock::os::look_up(", "redlock::os::make_bell(",
-                  "redlock::os::start_thread(")
+                  "redlock::os::start_thread(", "redlock::detail::Simulation::make_manager(")
 # The libraries that a user must have installed. A new one would also have to be a dependency of the packages. The
 # loader is a part of the C library; thread-local variables need it.
 NEEDED = {"libssl", "libcrypto", "libuv", "libstdc++", "libgcc_s", "libc", "libm"}

@@ -62,8 +62,7 @@ std::optional<std::uint64_t> Lease::fencing_token() const {
 }
 
 std::chrono::milliseconds Lease::valid_for() const {
-  // A child after fork does not hold its parent's locks, so it gets 0.
-  return state_ && state_->core->in_own_process() ? state_->valid_for() : std::chrono::milliseconds{0};
+  return state_ ? state_->core->valid_for(*state_) : std::chrono::milliseconds{0};
 }
 
 std::stop_token Lease::lost() const {
@@ -89,9 +88,9 @@ expected<std::chrono::milliseconds, Error> Lease::extend(std::optional<std::chro
   Call call(Command::Kind::extend);
   call.command.lease = state_;
   call.ttl = ttl;
-  if (auto refused = state_->core->ask(call)) return unexpected<Error>(std::move(*refused));
+  if (auto refused = state_->core->ask(call, {})) return unexpected<Error>(std::move(*refused));
   if (call.error) return unexpected<Error>(std::move(*call.error));
-  return detail::time_until(call.valid_until);
+  return valid_for();
 }
 
 Released Lease::release() {
@@ -105,7 +104,7 @@ Released Lease::release() {
   state->give_up();
   Call call(Command::Kind::release);
   call.command.lease = state;
-  if (state->core->ask(call)) return Released::unknown;
+  if (state->core->ask(call, {})) return Released::unknown;
   return call.released;
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "lock/api/blocking/loop_core.h"
 #include "lock/api/blocking/manager_core.h"
 #include "lock/config/node_url_list.h"
 
@@ -47,7 +48,7 @@ void finish(std::shared_ptr<detail::ManagerCore>& core) {
 }  // namespace
 
 expected<LockManager, Error> LockManager::create(ClientOptions options) {
-  auto core = detail::ManagerCore::start(options::with_split_nodes(std::move(options)));
+  auto core = detail::LoopCore::start(options::with_split_nodes(std::move(options)));
   if (!core) return unexpected<Error>(std::move(core.error()));
   return LockManager(std::move(*core));
 }

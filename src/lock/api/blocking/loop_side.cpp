@@ -33,7 +33,7 @@ bool can_lend(const ClientOptions& options) {
 
 }  // namespace
 
-LoopSide::LoopSide(std::unique_ptr<net::Engine> engine, ManagerCore& manager)
+LoopSide::LoopSide(std::unique_ptr<net::Engine> engine, LoopCore& manager)
     : engine_(std::move(engine)),
       client_(engine_->host().client()),
       manager_(manager),
@@ -202,7 +202,6 @@ void LoopSide::extend(Call& call, const std::shared_ptr<LeaseState>& lease) {
       client_.extend(lease->call, call.ttl, [this, &call, lease](expected<core::Instant, Error> result) {
         auto until = HeldLeases::extend(*lease, std::move(result));
         if (!until) return fail(call, std::move(until.error()));
-        call.valid_until = *until;
         answer(call);
       });
   if (!started) fail(call, std::move(started.error()));

@@ -9,14 +9,14 @@
 #include <string>
 #include <vector>
 
-#include "lock/api/blocking/manager_core.h"
+#include "lock/api/blocking/loop_core.h"
 #include "lock/net/engine.h"
 
 namespace redlock::detail {
 
 class LoopSide {
  public:
-  LoopSide(std::unique_ptr<net::Engine> engine, ManagerCore& manager);
+  LoopSide(std::unique_ptr<net::Engine> engine, LoopCore& manager);
   ~LoopSide();
   LoopSide(const LoopSide&) = delete;
   LoopSide& operator=(const LoopSide&) = delete;
@@ -55,7 +55,7 @@ class LoopSide {
 
   std::unique_ptr<net::Engine> engine_;
   client::Client& client_;
-  ManagerCore& manager_;
+  LoopCore& manager_;
   Wakeups& wakeups_ = manager_.wakeups_;  // of the threads that wait for answers
   LoopTurns& turns_ = manager_.turns_;
   const bool lends_;

@@ -1,27 +1,21 @@
-// The state that a LockManager, its leases and its loop thread share, and how a thread gets a command
-// executed: it runs the loop itself if that is free, and otherwise queues the command. The loop thread is the
-// library's own and talks to the nodes. This state exists as long as any lease. After the loop has ended,
-// every call gets `closed`.
+// The state that a LockManager and its leases share, and the commands that they have executed. Real nodes are
+// behind a LoopCore (loop_core.h), simulated ones behind simulated_core.cpp. This state exists as long as any
+// lease. After the manager has ended, every call gets `closed`.
 #pragma once
-
-#include <sys/types.h>
 
 #include <memory>
 #include <optional>
 #include <stop_token>
-#include <thread>
 #include <utility>
 
 #include "lock/api/blocking/command.h"
-#include "lock/api/blocking/loop_turns.h"
 #include "lock/api/blocking/wakeups.h"
 #include "lock/api/leases.h"
-#include "lock/os/event_fd.h"
-#include "lock/os/thread.h"
 
 namespace redlock::detail {
 
 class ManagerCore;
+struct SimulatedLease;
 
 // What a Lease shares with the loop.
 struct LeaseState : LeaseRecord {
@@ -33,6 +27,7 @@ struct LeaseState : LeaseRecord {
 
   const std::shared_ptr<ManagerCore> core;
   std::stop_source on_give_up{std::nostopstate};  // created when the holder first asks
+  std::shared_ptr<SimulatedLease> simulated;      // null with real nodes
   // ---- commands to the loop for which no caller waits; each is posted once at most
   Command cancel{Command::Kind::cancel};
   Command ending;  // release or detach
@@ -55,64 +50,52 @@ struct Call : ListItem<Call> {
 
   // ---- set by the loop, before it answers
   std::optional<Error> error;
-  core::Instant valid_until;              // for an extend
   Released released = Released::unknown;  // for a release
 
   Answered answered;
 };
 
-class LoopSide;
-
 class ManagerCore {
  public:
-  // Checks the options and starts the loop thread.
-  static expected<std::shared_ptr<ManagerCore>, Error> start(ClientOptions options);
-  explicit ManagerCore(ClientOptions options);
+  explicit ManagerCore(ClientOptions options) : options_(std::move(options)) {}
+  virtual ~ManagerCore() = default;
 
   [[nodiscard]] const ClientOptions& options() const { return options_; }
   // Returns whether this process created the manager. A child after fork has no loop thread. So it must not
   // wait for that thread, nor end connections that its parent still uses.
-  [[nodiscard]] bool in_own_process() const;
-  [[nodiscard]] bool on_loop_thread() const { return std::this_thread::get_id() == loop_thread_id_; }
+  [[nodiscard]] virtual bool in_own_process() const = 0;
+  [[nodiscard]] virtual bool on_loop_thread() const = 0;
+  [[nodiscard]] virtual core::Millis valid_for(const LeaseState& lease) const = 0;
 
   // Has the loop execute the call, and waits for the answer. Returns the error `closed` or `wrong_thread` if
   // that is not possible. If `stop` is requested, an acquire is cancelled.
-  std::optional<Error> ask(Call& call, const std::stop_token& stop = {});
+  virtual std::optional<Error> ask(Call& call, const std::stop_token& stop) = 0;
   // Has the loop execute a command for which nobody waits. Returns false, without effect, once the manager
   // has ended.
-  bool post(Command& command) noexcept;
-  // Like post(), but never runs the loop on the calling thread.
-  bool push(Command& command) noexcept;
-  // Cancels the acquire that would get this lease. Call it after that was pushed, since the loop keeps the
+  virtual bool post(Command& command) noexcept = 0;
+  // Like post(), for a call that has `on_answer`.
+  virtual bool submit(const std::shared_ptr<Call>& call) = 0;
+  // Cancels the acquire that would get this lease. Call it after that was submitted, since the loop keeps the
   // order.
-  void cancel(const std::shared_ptr<LeaseState>& lease) noexcept;
+  virtual void cancel(const std::shared_ptr<LeaseState>& lease) noexcept = 0;
   // Ends the loop and waits for its thread. If this runs on the loop thread itself, it returns at once, and
   // the loop ends later.
-  void shut_down();
+  virtual void shut_down() = 0;
   // For a child after fork, which cannot destroy the std::thread in the core. Makes the core own itself, so
   // that it is never freed.
   void abandon(std::shared_ptr<ManagerCore> itself) { abandoned_ = std::move(itself); }
 
  private:
-  friend class LoopSide;
-
-  // Returns true if this thread has taken the loop and executed the command. Signals are then blocked by
-  // `signals`, which the caller must keep until the loop is given back.
-  [[nodiscard]] bool start_here(Command& command, std::optional<os::SignalsBlocked>& signals) noexcept;
-
   const ClientOptions options_;
-  const pid_t process_;
-  CommandStack commands_;
-  os::EventFd has_commands_;  // wakes the loop
-  Wakeups wakeups_;
-  LoopTurns turns_{commands_};
-  LoopSide* side_ = nullptr;  // only for the thread that runs the loop
-  Command shut_down_{Command::Kind::shut_down};
-  std::thread thread_;
-  std::thread::id loop_thread_id_;  // kept here, since thread_ has no id after join()
   std::shared_ptr<ManagerCore> abandoned_;
 };
 
-Error closed_error();
+inline Error closed_error() {
+  return Error{ErrorCode::closed, "the lock manager was destroyed or belongs to another process", {}, {}};
+}
+
+inline Error wrong_thread_error() {
+  return Error{ErrorCode::wrong_thread, "this would deadlock; use a different thread", {}, {}};
+}
 
 }  // namespace redlock::detail

@@ -36,7 +36,7 @@ expected<void, Error> submit(const std::shared_ptr<PendingCall>& call,
   call->command.lease = lease;
   call->on_answer = complete;
   call->self = call;
-  if (!lease->core->push(call->command)) {
+  if (!lease->core->submit(call)) {
     call->self.reset();
     return unexpected<Error>(detail::closed_error());
   }

@@ -1,6 +1,6 @@
 // Starts and ends the loop thread, which talks to the nodes. All signals are blocked in that thread, so that
 // the program's signal handlers run on the program's own threads.
-#include "lock/api/blocking/manager_core.h"
+#include "lock/api/blocking/loop_core.h"
 
 #include <signal.h>
 
@@ -67,16 +67,12 @@ expected<std::unique_ptr<net::Engine>, Error> make_engine(ClientOptions options,
 
 }  // namespace
 
-Error closed_error() {
-  return Error{ErrorCode::closed, "the lock manager was destroyed or belongs to another process", {}, {}};
-}
+LoopCore::LoopCore(ClientOptions options)
+    : ManagerCore(options::with_default_ttl(std::move(options))), process_(os::process_id()) {}
 
-ManagerCore::ManagerCore(ClientOptions options)
-    : options_(options::with_default_ttl(std::move(options))), process_(os::process_id()) {}
-
-expected<std::shared_ptr<ManagerCore>, Error> ManagerCore::start(ClientOptions options) {
-  auto core = std::make_shared<ManagerCore>(std::move(options));
-  auto engine = make_engine(core->options_, core->turns_, core->wakeups_);
+expected<std::shared_ptr<LoopCore>, Error> LoopCore::start(ClientOptions options) {
+  auto core = std::make_shared<LoopCore>(std::move(options));
+  auto engine = make_engine(core->options(), core->turns_, core->wakeups_);
   if (!engine) return unexpected<Error>(std::move(engine.error()));
   if (const int status = core->has_commands_.open(); status != 0)
     return unexpected<Error>(cannot_start("cannot create an eventfd", std::strerror(status)));
@@ -100,14 +96,18 @@ expected<std::shared_ptr<ManagerCore>, Error> ManagerCore::start(ClientOptions o
   return core;
 }
 
-bool ManagerCore::in_own_process() const {
+bool LoopCore::in_own_process() const {
   return os::process_id() == process_;
 }
 
-std::optional<Error> ManagerCore::ask(Call& call, const std::stop_token& stop) {
+// A child after fork does not hold its parent's locks.
+core::Millis LoopCore::valid_for(const LeaseState& lease) const {
+  return in_own_process() ? lease.valid_for() : core::Millis{0};
+}
+
+std::optional<Error> LoopCore::ask(Call& call, const std::stop_token& stop) {
   if (!in_own_process()) return closed_error();
-  if (on_loop_thread())
-    return Error{ErrorCode::wrong_thread, "this would deadlock; use a different thread", {}, {}};
+  if (on_loop_thread()) return wrong_thread_error();
   const os::NotCancelled here;
   // An extension is always left to the loop thread. If it finds that the lease is lost, the holder's
   // callbacks must run before the lock is freed. This thread could not wait for them, since it may have
@@ -124,7 +124,7 @@ std::optional<Error> ManagerCore::ask(Call& call, const std::stop_token& stop) {
   return std::nullopt;
 }
 
-bool ManagerCore::post(Command& command) noexcept {
+bool LoopCore::post(Command& command) noexcept {
   const os::NotCancelled here;
   const int error = errno;  // a destructor must not change it
   std::optional<os::SignalsBlocked> signals;
@@ -136,7 +136,7 @@ bool ManagerCore::post(Command& command) noexcept {
   return posted;
 }
 
-bool ManagerCore::start_here(Command& command, std::optional<os::SignalsBlocked>& signals) noexcept {
+bool LoopCore::start_here(Command& command, std::optional<os::SignalsBlocked>& signals) noexcept {
   if (!turns_.is_free() || on_loop_thread() || !os::has_stack_for_loop()) return false;
   signals.emplace(kNeverBlocked);
   if (turns_.try_take() && side_->start_here(command)) return true;
@@ -144,7 +144,7 @@ bool ManagerCore::start_here(Command& command, std::optional<os::SignalsBlocked>
   return false;
 }
 
-bool ManagerCore::push(Command& command) noexcept {
+bool LoopCore::push(Command& command) noexcept {
   const auto pushed = commands_.push(command);
   if (pushed == CommandStack::Pushed::refused) return false;
   // Only the first command wakes the loop. It then takes all of them, including those that other threads have
@@ -155,12 +155,12 @@ bool ManagerCore::push(Command& command) noexcept {
 }
 
 // The command is a part of the lease, because the loop may execute it after the acquire has returned.
-void ManagerCore::cancel(const std::shared_ptr<LeaseState>& lease) noexcept {
+void LoopCore::cancel(const std::shared_ptr<LeaseState>& lease) noexcept {
   lease->cancel.lease = lease;
   if (!push(lease->cancel)) lease->cancel.lease.reset();
 }
 
-void ManagerCore::shut_down() {
+void LoopCore::shut_down() {
   if (!in_own_process()) return;
   push(shut_down_);
   if (on_loop_thread()) {

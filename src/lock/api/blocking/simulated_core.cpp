@@ -1,0 +1,97 @@
+// The core of a LockManager in a unit test. It executes commands on the calling thread, by passing them to
+// simulated nodes (simulation.h).
+#include <memory>
+#include <stop_token>
+#include <utility>
+
+#include "lock/api/blocking/manager_core.h"
+#include "lock/api/blocking/simulation.h"
+
+namespace redlock::detail {
+namespace {
+
+void note_result(Call& call, std::optional<Error> error) {
+  call.error = std::move(error);
+  if (call.error) return;
+  LeaseState& lease = *call.command.lease;
+  lease.grant.all = lease.simulated->tokens;
+  lease.grant.token = lease.grant.all.front();
+  lease.grant.fencing = client::to_fencing(lease.simulated->fencing_token);
+}
+
+class SimulatedCore final : public ManagerCore {
+ public:
+  SimulatedCore(std::shared_ptr<Simulation> simulation, ClientOptions given)
+      : ManagerCore(std::move(given)),
+        simulation_(std::move(simulation)),
+        id_(simulation_->open(options())) {}
+
+  // A child after fork, such as that of a death test, has its own copy of the nodes.
+  [[nodiscard]] bool in_own_process() const override { return true; }
+  [[nodiscard]] bool on_loop_thread() const override { return simulation_->in_callback(); }
+  [[nodiscard]] core::Millis valid_for(const LeaseState& lease) const override {
+    return simulation_->valid_for(*lease.simulated);
+  }
+
+  std::optional<Error> ask(Call& call, const std::stop_token& stop) override {
+    if (on_loop_thread()) return wrong_thread_error();
+    if (call.command.kind == Command::Kind::acquire) {
+      SimulatedLease& prepared = prepare(call);
+      const std::stop_callback on_stop(stop, [&] { simulation_->cancel(prepared); });
+      note_result(call, simulation_->acquire(prepared));
+    } else if (call.command.kind == Command::Kind::extend) {
+      call.error = simulation_->extend(*call.command.lease->simulated, call.ttl);
+    } else {
+      call.released = release(*call.command.lease);
+    }
+    return std::nullopt;
+  }
+
+  bool submit(const std::shared_ptr<Call>& call) override {
+    if (call->command.kind == Command::Kind::acquire)
+      return simulation_->acquire_async(prepare(*call), [call](std::optional<Error> error) {
+        note_result(*call, std::move(error));
+        call->on_answer(*call);
+      });
+    call->released = release(*call->command.lease);
+    return simulation_->post(id_, [call] { call->on_answer(*call); });
+  }
+
+  bool post(Command& command) noexcept override {
+    const auto lease = std::move(command.lease);  // the command is a part of it
+    if (command.kind == Command::Kind::detach) {
+      simulation_->detach(*lease->simulated);
+    } else {
+      release(*lease);
+    }
+    return true;
+  }
+
+  void cancel(const std::shared_ptr<LeaseState>& lease) noexcept override {
+    simulation_->cancel(*lease->simulated);
+  }
+  void shut_down() override { simulation_->close(id_); }
+
+ private:
+  SimulatedLease& prepare(const Call& call) {
+    const auto& lease = call.command.lease;
+    lease->simulated = simulation_->prepare(id_, *call.request, [weak = std::weak_ptr(lease)] {
+      if (const auto lost = weak.lock()) lost->tell_holder();
+    });
+    return *lease->simulated;
+  }
+  Released release(const LeaseState& lease) {
+    return simulation_->release(*lease.simulated, lease.frees_at_once);
+  }
+
+  const std::shared_ptr<Simulation> simulation_;
+  const Simulation::ManagerId id_;
+};
+
+}  // namespace
+
+LockManager Simulation::make_manager(std::shared_ptr<Simulation> simulation, ClientOptions options) {
+  return LockManager(std::make_shared<SimulatedCore>(std::move(simulation), std::move(options)));
+}
+
+}  // namespace redlock::detail
