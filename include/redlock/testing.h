@@ -30,8 +30,10 @@
 #include <cstddef>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "redlock/error.h"
 #include "redlock/export.h"
@@ -87,14 +89,55 @@ class REDLOCK_API World {
   std::shared_ptr<detail::Model> model_;
 };
 
-// Another way to write World::manager().
-class REDLOCK_API LockManager : public redlock::LockManager {
+// The following classes add nothing to the real ones. They are types of their own for tests that name or
+// overload on them.
+class Lease : public redlock::Lease {
  public:
-  explicit LockManager(const World& world, ClientOptions options = {})
-      : redlock::LockManager(world.manager(std::move(options))) {}
+  Lease() = default;
+  // NOLINTNEXTLINE(google-explicit-constructor)
+  Lease(redlock::Lease&& lease) noexcept : redlock::Lease(std::move(lease)) {}
 };
 
-using Lease = redlock::Lease;
-using MultiLease = redlock::MultiLease;
+// See testing::Lease.
+class MultiLease : public redlock::MultiLease {
+ public:
+  MultiLease() = default;
+  // NOLINTNEXTLINE(google-explicit-constructor)
+  MultiLease(redlock::MultiLease&& lease) noexcept : redlock::MultiLease(std::move(lease)) {}
+};
+
+// Like the result of World::manager(), but with the lease types above.
+class LockManager : public redlock::LockManager {
+  using Real = redlock::LockManager;
+
+ public:
+  explicit LockManager(const World& world, ClientOptions options = {})
+      : Real(world.manager(std::move(options))) {}
+
+  [[nodiscard]] expected<Lease, Error> try_acquire(std::string_view name, AcquireOptions options = {}) {
+    return Real::try_acquire(name, std::move(options));
+  }
+  [[nodiscard]] expected<Lease, Error> acquire(std::string_view name, AcquireOptions options = {}) {
+    return Real::acquire(name, std::move(options));
+  }
+  [[nodiscard]] expected<MultiLease, Error> acquire_all(const std::vector<std::string>& names,
+                                                        AcquireOptions options = {}) {
+    return Real::acquire_all(names, std::move(options));
+  }
+  [[nodiscard]] expected<Lease, Error> acquire_shared(std::string_view name, AcquireOptions options = {}) {
+    return Real::acquire_shared(name, std::move(options));
+  }
+  [[nodiscard]] expected<Lease, Error> acquire_permit(std::string_view name, int permits,
+                                                      AcquireOptions options = {}) {
+    return Real::acquire_permit(name, permits, std::move(options));
+  }
+  [[nodiscard]] expected<Lease, Error> adopt(std::string_view name, const Token& token,
+                                             AcquireOptions options = {}) {
+    return Real::adopt(name, token, std::move(options));
+  }
+  [[nodiscard]] expected<Lease, Error> adopt(const Detached& lease, AcquireOptions options = {}) {
+    return Real::adopt(lease, std::move(options));
+  }
+};
 
 }  // namespace redlock::testing
