@@ -25,7 +25,7 @@ TEST(Failure, EveryErrorOfTheLibraryHasItsLineAndItsRemedy) {
       {ErrorCode::overloaded, 70, "ulimit -n"},
   };
   for (const auto& [code, exit, remedy] : table) {
-    const NodeReport node{"h:1", Vote::refused, Cause::other, "a\nb", {}, {}};
+    const NodeReport node{"h:1", Vote::unknown, Cause::not_connected, "a\nb", {}, {}};
     const Failure made = failure({}, Error{code, {}, {node}, {}}, "name");
     EXPECT_EQ(made.exit, exit);
     EXPECT_EQ(made.code, to_string(code));
@@ -55,12 +55,30 @@ TEST(Failure, NodesThatAnsweredAreNotSaidToBeDown) {
   const NodeReport granted{"a:1", Vote::granted, Cause::none, {}, {}, {}};
   for (const auto& [cause, remedy] : {std::pair{Cause::out_of_memory, "maxmemory"},
                                       {Cause::max_clients, "maxclients"},
+                                      {Cause::other, "doctor"},
                                       {Cause::read_only, "REPLICAOF NO ONE"}}) {
     const NodeReport refused{"b:1", Vote::refused, cause, {}, {}, {}};
     const auto line = failure({}, Error{ErrorCode::no_quorum, {}, {granted, refused, refused}, {}}).message;
     EXPECT_THAT(line, HasSubstr(remedy));
     EXPECT_FALSE(mentions(line, {"--nodes"}));
   }
+}
+
+TEST(Failure, NodesThatAreStillConnectingMayBeSlow) {
+  const NodeReport slow{"a:1", Vote::unknown, Cause::connecting, {}, {}, {}};
+  EXPECT_TRUE(mentions(failure({}, Error{ErrorCode::no_quorum, {}, {slow}, {}}).message,
+                       {"--nodes", "--connect-timeout"}));
+}
+
+TEST(Failure, InitIsNotSuggestedForADeploymentInUse) {
+  const NodeReport settling{"a:1", Vote::unknown, Cause::settling, {}, {}, {}};
+  const NodeReport granted{"b:1", Vote::granted, Cause::none, {}, {}, {}};
+  const auto suggests_init = [&](const NodeReport& third) {
+    return mentions(failure({}, Error{ErrorCode::settling, {}, {settling, settling, third}, {}}).message,
+                    {"redlock init"});
+  };
+  EXPECT_TRUE(suggests_init(settling));
+  EXPECT_FALSE(suggests_init(granted));
 }
 
 // If the error's detail has a remedy, the message has no second one.

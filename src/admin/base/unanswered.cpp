@@ -1,7 +1,6 @@
 #include "admin/base/unanswered.h"
 
 #include <algorithm>
-#include <string>
 #include <utility>
 
 namespace redlock::admin {
@@ -16,7 +15,6 @@ Error unanswered(std::vector<NodeReport> nodes) {
   const auto quorum = static_cast<std::ptrdiff_t>(nodes.size() / 2 + 1);
   Error error;
   error.code = denied > 0 && answered + denied >= quorum ? ErrorCode::denied : ErrorCode::no_quorum;
-  error.detail = "fewer than " + std::to_string(quorum) + " nodes responded";
   error.nodes = std::move(nodes);
   return error;
 }

@@ -19,13 +19,6 @@ int release(const ClientOptions& client, const ReleaseArguments& arguments, Outp
   const auto release = admin::release(client, arguments.name, arguments.token);
   if (!release) return output.fail(failure(client, release.error(), arguments.name.str()));
   const std::string& name = arguments.name.str();
-  if (release->result == Released::unknown)
-    return output.fail(failure(
-        ErrorCode::no_quorum,
-        fmt::format(
-            "'{}' could not be released on a majority of the nodes; it will expire when its TTL runs out",
-            name),
-        release->nodes));
   const Json json = {{"name", name},
                      {"token", arguments.token.to_string()},
                      {"result", identifier(to_string(release->result))},

@@ -94,7 +94,10 @@ std::string_view remedy_without_quorum(const std::vector<NodeUrl>& urls,
       {Cause::max_clients,
        "disconnect some clients, then raise maxclients or look for a connection leak (CLIENT LIST)"},
       {Cause::read_only,
-       "replicas cannot vote: use their masters, or promote the replicas (REPLICAOF NO ONE)"}};
+       "replicas cannot vote: use their masters, or promote the replicas (REPLICAOF NO ONE)"},
+      {Cause::other, "see 'redlock doctor'"},
+      {Cause::connecting,
+       "check the nodes and their addresses (--nodes); if they are only slow, increase --connect-timeout"}};
   static constexpr std::pair<Cause, std::string_view> kForDatabases[] = {
       {Cause::out_of_memory, "check the database's memory usage"},
       {Cause::max_clients, "disconnect some clients, or raise the database's max_connections"},
@@ -105,6 +108,13 @@ std::string_view remedy_without_quorum(const std::vector<NodeUrl>& urls,
     if (lacks_only(nodes, cause)) return remedy;
   return "check that the nodes are running and that their addresses are correct (--nodes, REDLOCK_NODES, "
          "'redlock config')";
+}
+
+// If any node has voted, the deployment is in use, and `redlock init` is the wrong advice.
+bool may_be_new(const std::vector<NodeReport>& nodes) {
+  return !nodes.empty() && std::ranges::all_of(nodes, [](const NodeReport& node) {
+    return node.vote == Vote::pending || node.vote == Vote::unknown;
+  });
 }
 
 // Returns what to do about an error of the library. Empty if there is nothing to do, or if the error's own
@@ -133,6 +143,7 @@ std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
       if (std::ranges::any_of(error.nodes,
                               [](const NodeReport& node) { return node.cause == Cause::own_clock; }))
         return "check this machine's clock source";
+      if (!may_be_new(error.nodes)) return "wait until the quarantine ends (see 'redlock status')";
       return "wait until the quarantine ends (see 'redlock status'); new nodes are not quarantined if you "
              "run 'redlock init' before first use";
     case ErrorCode::denied:

@@ -177,10 +177,10 @@ Failure lost_while_running(const RunArguments& arguments, const Supervisor::Outc
       : outcome.killed ? "the command was killed"
       : outcome.told   ? "the command was terminated"
                        : "the command did not exit in time";
-  return failure(
-      ErrorCode::lost,
-      fmt::format("{} '{}' after {}: {}; {}; {}", outcome.outlasted ? "released the lock" : "lost the lock",
-                  arguments.lock.title(), time_text(held), loss.reason, end, loss.remedy));
+  return failure(ErrorCode::lost,
+                 fmt::format("{} '{}': {}; {} ({} after it started); {}",
+                             outcome.outlasted ? "released the lock" : "lost the lock",
+                             arguments.lock.title(), loss.reason, end, time_text(held), loss.remedy));
 }
 
 Failure gone(const std::string& name) {
@@ -254,8 +254,10 @@ int finish_run(const ClientOptions& client, const RunArguments& arguments, const
   const std::string name = arguments.lock.title();
   if (released == Released::already_gone) return output.fail(gone(name));
   if (released == Released::unknown)
-    output.note(fmt::format("'{}' could not be released on a majority of the nodes; it will expire within {}",
-                            name, format_duration(std::max(options.ttl, options.min_hold))));
+    output.note(
+        fmt::format("'{}' may not have been released, because no majority of the nodes confirmed it in time; "
+                    "it will expire within {}",
+                    name, format_duration(std::max(options.ttl, options.min_hold))));
   return outcome.change.exit_code;
 }
 

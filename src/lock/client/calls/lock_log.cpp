@@ -51,10 +51,12 @@ void LockLog::check_outage(const SessionSlot& slot, core::Instant now) {
   const auto settles = [](const NodeReport& node) {
     return node.vote == Vote::pending || node.cause == Cause::settling;
   };
+  // If any node has voted, the deployment is in use, and `redlock init` is the wrong advice.
+  const bool may_be_new = (session.votes().tally().granted() | session.votes().tally().refused()).empty();
   if (why == ErrorCode::settling && std::all_of(error.nodes.begin(), error.nodes.end(), settles))
     error.nodes.clear();
   line += error.message();
-  if (why == ErrorCode::settling)
+  if (why == ErrorCode::settling && may_be_new)
     line += "; to skip this wait on new nodes, run 'redlock init' before the first client connects";
   enabled() ? config_.log(LogLevel::error, line) : config_.report_outage(line);
 }
@@ -73,8 +75,8 @@ void LockLog::check_danger(const SessionSlot& slot, core::Instant now) {
   const core::Millis at_least =  // rounded down, so that the log never names more time than is left
       left < std::chrono::seconds(1) ? std::chrono::floor<core::Millis>(left)
                                      : std::chrono::floor<std::chrono::seconds>(left);
-  config_.log(LogLevel::error, name_of(slot) + " cannot be extended and expires in " +
-                                   core::duration_text(at_least) + ": " +
+  config_.log(LogLevel::error, name_of(slot) + " has not been extended yet, and expires in " +
+                                   core::duration_text(at_least) + " unless the nodes recover: " +
                                    reporter_.error(round.reason(), round.votes(), slot.messages).message());
 }
 

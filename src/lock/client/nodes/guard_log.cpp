@@ -42,7 +42,9 @@ void GuardLog::write(LogLevel level, core::Node node, const std::string& text) c
 void GuardLog::order(core::Node node, const core::GuardOrder& order, core::Instant now) {
   if (!order.settle)
     return write(LogLevel::info, node,
-                 "the node gained a replica or had its statistics reset; no data was lost");
+                 order.of_slot ? "the slot's master received another slot, gained a replica or had its "
+                                 "statistics reset; no data was lost"
+                               : "the node gained a replica or had its statistics reset; no data was lost");
   auto& logged_at = node_logged_at_[static_cast<std::size_t>(core::index(node))];
   if (order.why == core::Why::again && !claim_log_turn(logged_at, now)) return;
   write(LogLevel::warning, node,

@@ -3,6 +3,7 @@
 #include "redlock/error.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "lock/core/base/duration_text.h"
@@ -157,7 +158,7 @@ std::string_view meaning(Cause cause) {
     case Cause::timed_out:
       return "timed out";
     case Cause::connecting:
-      return "still connecting";
+      return "not connected yet";
     case Cause::not_connected:
       return "not connected";
     case Cause::tls:
@@ -215,13 +216,46 @@ std::string_view meaning(Vote vote) {
     case Vote::pending:
       return "no reply yet";
     case Vote::granted:
-      return "granted";
+      return "responded";  // also to requests that grant nothing, such as a search or a release
     case Vote::refused:
       return "refused";
     case Vote::unknown:
       return "no vote";
   }
   return "";
+}
+
+// Whether the node was reached, but could not carry out the request.
+bool has_rejected(const NodeReport& node) {
+  constexpr std::array kCauses{Cause::read_only,     Cause::loading,    Cause::out_of_memory,
+                               Cause::misconfigured, Cause::wrong_type, Cause::master_down,
+                               Cause::evicting,      Cause::no_fencing, Cause::other};
+  return std::ranges::count(kCauses, node.cause) > 0;
+}
+
+// Some codes cover several situations, which the nodes' answers tell apart.
+std::string_view headline(const Error& error) {
+  const auto count = [&](auto&& fits) { return std::ranges::count_if(error.nodes, fits); };
+  if (error.code == ErrorCode::settling &&
+      count([](const NodeReport& node) { return node.cause == Cause::own_clock; }) > 0)
+    return "this client cannot acquire locks";
+  if (error.code == ErrorCode::invalid && error.detail.empty() && !error.nodes.empty())
+    return "the configuration is invalid for these nodes";
+  const auto rejected = count(has_rejected);
+  const auto usable = count([](const NodeReport& node) {
+    return node.cause == Cause::none || node.cause == Cause::held || node.cause == Cause::missing;
+  });
+  if (error.code == ErrorCode::no_quorum && rejected > 0 && rejected + usable > std::ssize(error.nodes) / 2)
+    return "no majority of the nodes accepted the request";
+  return meaning(error.code);
+}
+
+// Votes store a time in 32 bits of milliseconds, so any longer one arrives as 24.8 days.
+constexpr std::chrono::days kMaxExactTime{24};
+
+std::string for_another(std::chrono::milliseconds time) {
+  return time > kMaxExactTime ? " for more than " + core::duration_text(kMaxExactTime)
+                              : " for another " + core::duration_text(time);
 }
 
 bool same_answer(const NodeReport& a, const NodeReport& b) {
@@ -235,17 +269,23 @@ std::string answer(const NodeReport& report, std::optional<std::chrono::millisec
   std::string line(meaning(report.vote));
   const auto cause = meaning(report.cause);
   if (!cause.empty()) (line += line.empty() ? "" : ", ") += cause;
-  if (time_left) (line += " for another ") += core::duration_text(*time_left);
+  if (time_left && report.vote != Vote::granted) line += for_another(*time_left);
   if (report.text.empty()) return line;
   if (cause.empty()) return line + ", " + report.text;
   return line + " (" + report.text + ")";
 }
 
 // Groups the nodes by their answer, and orders the groups by their first node. So five nodes that are down
-// make one clause, not five.
+// make one clause, not five. Once the failed nodes rule out a majority, the client stops waiting for the
+// others. Their silence says nothing about them, so they are left out.
 std::string all_answers(const std::vector<NodeReport>& nodes) {
   std::string line;
-  std::vector<bool> told(nodes.size(), false);
+  const auto possible = std::ranges::count_if(
+      nodes, [](const NodeReport& node) { return node.vote == Vote::pending || node.vote == Vote::granted; });
+  const bool is_decided = possible <= std::ssize(nodes) / 2;
+  std::vector<bool> told;
+  for (const NodeReport& node : nodes)
+    told.push_back(is_decided && node.vote == Vote::pending && node.text.empty());
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     if (told[i]) continue;
     std::string names;
@@ -265,13 +305,10 @@ std::string all_answers(const std::vector<NodeReport>& nodes) {
 }  // namespace
 
 std::string Error::message() const {
-  const bool own_clock = code == ErrorCode::settling &&
-                         std::any_of(nodes.begin(), nodes.end(),
-                                     [](const NodeReport& node) { return node.cause == Cause::own_clock; });
-  std::string line(own_clock ? "this client cannot acquire locks" : meaning(code));
+  std::string line(headline(*this));
   if (time_left) {
-    line += " for another " + core::duration_text(*time_left);
-    if (code == ErrorCode::contended) line += " at most, unless extended";
+    line += for_another(*time_left);
+    if (code == ErrorCode::contended && *time_left <= kMaxExactTime) line += " at most, unless extended";
   }
   if (!detail.empty()) line += ": " + detail;
   line += all_answers(nodes);

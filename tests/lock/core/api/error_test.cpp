@@ -79,7 +79,7 @@ TEST(Message, GroupsNodesWithTheSameAnswer) {
   ASSERT_EQ(clauses.size(), 5U) << error.message();
   EXPECT_TRUE(mentions(clauses[0], {"majority"}));
   EXPECT_TRUE(mentions(clauses[1], {"a:1, c:1:", "no vote", "not connected", "connection refused"}));
-  EXPECT_TRUE(mentions(clauses[2], {"b:1:", "granted"}));
+  EXPECT_TRUE(mentions(clauses[2], {"b:1:", "responded"}));
   EXPECT_TRUE(mentions(clauses[3], {"d:1:", "no vote", "timed out"}));
   EXPECT_TRUE(mentions(clauses[4], {"e:1:", "refused", "ERR strange"}));
 }
@@ -91,10 +91,50 @@ TEST(Message, SaysHowLongTheOtherClientMayHoldTheLock) {
                      report("b:1", Vote::refused, Cause::held, "", 6934ms), report("c:1", Vote::pending)},
                     6934ms};
   const auto clauses = clauses_of(error.message());
-  ASSERT_EQ(clauses.size(), 3U) << error.message();
+  ASSERT_EQ(clauses.size(), 2U) << error.message();
   EXPECT_TRUE(mentions(clauses[0], {"held", "7s", "unless extended"}));
   EXPECT_TRUE(mentions(clauses[1], {"a:1, b:1:", "refused", "held", "7s"}));
-  EXPECT_TRUE(mentions(clauses[2], {"c:1:", "no reply"}));
+}
+
+TEST(Message, NamesASilentNodeOnlyIfItsAnswerMattered) {
+  const NodeReport down = report("down:1", Vote::unknown, Cause::not_connected);
+  const NodeReport silent = report("silent:1", Vote::pending);
+  const auto names_it = [](std::vector<NodeReport> nodes) {
+    return mentions(Error{ErrorCode::no_quorum, "", std::move(nodes), {}}.message(), {"silent:1"});
+  };
+  EXPECT_FALSE(names_it({silent, down, down}));
+  EXPECT_FALSE(names_it({silent, silent, down, down}));
+  EXPECT_TRUE(names_it({silent, report("up:1", Vote::granted), down}));
+  EXPECT_TRUE(names_it({report("silent:1", Vote::pending, Cause::none, "why it is late"), down, down}));
+}
+
+// `break` and the agent count a node that has another client's key as a vote.
+TEST(Message, DoesNotSayThatAHealthyNodeGrantedALock) {
+  const NodeReport down = report("down:1", Vote::unknown, Cause::not_connected);
+  const Error error{
+      ErrorCode::no_quorum, "", {report("up:1", Vote::granted, Cause::none, "", 32s), down, down}, {}};
+  EXPECT_THAT(error.message(), Not(HasSubstr("granted")));
+  EXPECT_THAT(error.message(), Not(HasSubstr("32s")));
+}
+
+TEST(Message, TellsNodesThatRejectARequestFromUnreachableOnes) {
+  const auto headline = [](Cause cause) {
+    const NodeReport node = report("a:1", Vote::refused, cause);
+    return clauses_of(
+        Error{ErrorCode::no_quorum, "", {node, node, report("b:1", Vote::pending)}, {}}.message())[0];
+  };
+  EXPECT_TRUE(mentions(headline(Cause::not_connected), {"majority", "reach"}));
+  for (const Cause cause : {Cause::other, Cause::out_of_memory, Cause::read_only}) {
+    EXPECT_TRUE(mentions(headline(cause), {"majority"}));
+    EXPECT_FALSE(mentions(headline(cause), {"reach"}));
+  }
+}
+
+TEST(Message, GivesNoUpperBoundForATimeThatWasCutOff) {
+  const std::chrono::milliseconds cut{INT32_MAX};
+  const std::string message = Error{ErrorCode::contended, "", {}, cut}.message();
+  EXPECT_TRUE(mentions(message, {"more than", "24d"}));
+  EXPECT_FALSE(mentions(message, {"at most"}));
 }
 
 TEST(Message, IsOnePrintableLineWhateverTheNodesAnswer) {
