@@ -36,6 +36,10 @@ constexpr milliseconds kPauseBetweenSurveys{1000};
 constexpr milliseconds kShortPause{200};
 constexpr milliseconds kStopNoticedIn{100};
 
+constexpr const char* kNeedsSingle =
+    "the node is new or empty and no other nodes are configured, so probing it would create a single-node "
+    "deployment; list all nodes";
+
 std::optional<core::VoterRecord> copy_of_list(const NodeProbe& probe) {
   return probe.known() ? core::parse_voters(probe.found.voters.value_or("")) : std::nullopt;
 }
@@ -245,9 +249,7 @@ class NodeWatch {
         own.state != GuardState::off && own.found.reading.mark_state == core::MarkState::missing;
     if (result.why.empty() && unmarked && probes.size() == 1 && !call_.single) {
       result.needs_single = true;
-      result.why =
-          "the node is new or empty and no other nodes are configured, so probing it would create a "
-          "single-node deployment; list all nodes";
+      result.why = kNeedsSingle;
     }
     if (result.why.empty()) approved_ = own.found.server;
     result.votes = result.why.empty() && own.state == GuardState::off;
@@ -289,9 +291,30 @@ expected<std::unique_ptr<NodeWatch>, Error> watch_node(const ClientOptions& opti
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   auto ours = find_node(call.node, shot->engine().labels());
   if (!ours) return unexpected<Error>(std::move(ours.error()));
-  if (call.local && parse_node_url(options.nodes[*ours])->is_database())
-    return invalid("only a Redis server can be probed as a local node");
   return std::make_unique<NodeWatch>(std::move(*shot), *ours, options, call);
+}
+
+// An ordinary client creates missing tables and SQLite files as soon as it connects. So refuse what can be
+// refused with a read-only client first. Returns nothing if the probe may go on.
+std::optional<expected<Probed, Error>> refusal_for_databases(const ClientOptions& options,
+                                                             const ProbeOptions& call) {
+  const auto is_database = [](const std::string& node) {
+    const auto url = parse_node_url(node);
+    return url && url->is_database();
+  };
+  if (std::ranges::none_of(options.nodes, is_database)) return std::nullopt;
+  auto shot = OneShot::open_read_only(options);
+  if (!shot) return unexpected<Error>(std::move(shot.error()));
+  auto ours = find_node(call.node, shot->engine().labels());
+  if (!ours) return unexpected<Error>(std::move(ours.error()));
+  if (call.local && is_database(options.nodes[*ours]))
+    return invalid("only a Redis server can be probed as a local node");
+  if (shot->size() > 1 || call.single || call.stay) return std::nullopt;
+  const NodeProbe own = probe_nodes(*shot, options).front();
+  if (own.state != GuardState::unmarked) return std::nullopt;
+  const Probed found{.node = own.node, .state = own.state, .why = kNeedsSingle, .needs_single = true};
+  if (call.progress) call.progress(found);
+  return found;
 }
 
 }  // namespace
@@ -299,6 +322,7 @@ expected<std::unique_ptr<NodeWatch>, Error> watch_node(const ClientOptions& opti
 expected<Probed, Error> probe(const ClientOptions& given, const ProbeOptions& call) {
   const ClientOptions options = options::with_split_nodes(given);
   const auto start = steady_clock::now();
+  if (auto refused = refusal_for_databases(options, call)) return std::move(*refused);
   std::unique_ptr<NodeWatch> watch;
   while (true) {
     if (!watch) {

@@ -46,8 +46,8 @@ std::string masked_nodes(const std::vector<std::string>& nodes) {
 // once the nodes have settled.
 std::string reconfigure_question(const ClientOptions& client) {
   return fmt::format(
-      "Reconfiguring can revoke every lock on these nodes. Clients with different settings\nwill be "
-      "rejected, and no new locks will be granted for at least {}.\nReconfigure the nodes? [y/N] ",
+      "Reconfiguring can revoke every lock on these nodes. Clients with different\nsettings will be "
+      "rejected, and no locks will be granted for at least {}.\nReconfigure the nodes? [y/N] ",
       format_duration(client.max_ttl));
 }
 
@@ -62,7 +62,7 @@ std::string force_question(const ClientOptions& client, const admin::InitOptions
 
 std::string heal_question(const std::vector<std::string>& nodes) {
   return fmt::format(
-      "Clients using the current settings of {} will be rejected and lose their locks.\nContinue? [y/N] ",
+      "Clients using the current settings of {}\nwill be rejected and lose their locks.\nContinue? [y/N] ",
       masked_nodes(nodes));
 }
 
@@ -112,15 +112,18 @@ std::string init_json(const admin::Init& init) {
 }
 
 // Says why not all nodes were initialized.
-Failure failure_of(const admin::Init& init) {
+Failure failure_of(const admin::Init& init, const InitArguments& arguments) {
   const auto any = [&](auto&& fits) { return std::ranges::any_of(init.nodes, fits); };
-  const char* const message =
-      init.written ? "init: only some of the nodes were initialized; the table shows how to fix the rest"
-      : std::ranges::any_of(init.nodes, [](const auto& node) { return node.outcome == InitOutcome::failed; })
-          ? "init: no nodes were initialized; see the table for details"
+  const bool heals = !arguments.heal.empty();
+  const char* const done = heals ? "healed" : arguments.options.reconfigure ? "reconfigured" : "initialized";
+  const std::string message =
+      init.written ? fmt::format("init: not all nodes were {}; the table shows what to do", done)
+      : any([](const auto& node) { return node.outcome == InitOutcome::failed; })
+          ? fmt::format("init: no nodes were {}; the table shows why", done)
+      : heals ? "init: nothing was written, because --heal was refused; see the table"
       : std::ranges::all_of(init.nodes, was_ready)
           ? "init: nothing was written; all nodes are already initialized"
-          : "init: nothing was written; see the table for the nodes that could not be initialized";
+          : "init: nothing was written; the table shows why";
 
   if (any([](const auto& node) { return is_denied(node.cause); })) return failure(ErrorCode::denied, message);
   if (any([](const auto& node) { return node.cause != Cause::none; }))
@@ -164,7 +167,7 @@ int init_nodes(const ClientOptions& client, const InitArguments& arguments, Outp
   for (const std::string& note : init->notes) output.note(note);
   if (init->done) return number(Exit::ok);
   if (output.json) output.leave_stdout();  // standard output has the result; no error may follow it
-  return output.fail(failure_of(*init));
+  return output.fail(failure_of(*init, arguments));
 }
 
 Action prepare_init(const Input& input) {
@@ -174,6 +177,9 @@ Action prepare_init(const Input& input) {
                      options.has("print-sql"),
                      options.texts("heal"),
                      options.has("old-is-off")};
+  for (const std::string& node : init.heal)
+    if (node.starts_with('-'))
+      reject(fmt::format("--heal: expected a node, but found '{}'", printable(node)));
   if (init.old_is_off && !init.options.reconfigure) reject("--old-is-off requires --reconfigure");
   if (!init.heal.empty() && (init.forces() || init.options.reconfigure))
     reject("--heal cannot be used with --force, --force-node or --reconfigure");

@@ -52,10 +52,14 @@ int probe(const ClientOptions& client, const ProbeArguments& arguments, Signals&
   admin::ProbeOptions call = arguments.options;
   // A probe that stays logs each change. One that waits says only what takes long.
   std::optional<std::string> last;
+  std::string logged;
   call.progress = [&](const admin::Probed& found) {
     latest.set({found.votes, probe_line(found)});
     const bool worth = call.stay || (found.votes_in && *found.votes_in < call.wait && !output.json);
-    if (std::exchange(last, found.why) != found.why && worth) output.note(probe_line(found));
+    if (std::exchange(last, found.why) != found.why && worth && !output.quiet) {
+      logged = probe_line(found);
+      output.note(logged);
+    }
   };
   std::optional<expected<admin::Probed, Error>> result;
   const int signal = run_until_signal(signals, [&](const std::stop_token& stop) {
@@ -68,9 +72,9 @@ int probe(const ClientOptions& client, const ProbeArguments& arguments, Signals&
   if (found.needs_single) return output.fail(usage(probe_line(found)));
   if (output.json && !output.print(probe_json(found))) return number(Exit::internal);
   if (found.votes) return output.finish(output.json || output.quiet ? "" : probe_line(found) + "\n");
+  const int code = signal != 0 ? kSignalBase + signal : number(Exit::no_quorum);
   output.leave_stdout();
-  return output.fail(
-      {signal != 0 ? kSignalBase + signal : number(Exit::no_quorum), {}, probe_line(found), {}});
+  return probe_line(found) == logged ? code : output.fail({code, {}, probe_line(found), {}});
 }
 
 Action prepare_probe(const Input& input) {

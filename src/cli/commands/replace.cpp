@@ -13,6 +13,7 @@
 #include "cli/system/synchronized.h"
 #include "cli/system/text.h"
 #include "lock/config/redis_string.h"
+#include "redlock/name.h"
 #include "redlock/node_url.h"
 #include "redlock/replace.h"
 
@@ -122,6 +123,9 @@ int replace(const ClientOptions& client, const ReplaceArguments& arguments, Sign
   reporter.reset();  // removes its line
   if (!*result) {
     Failure failed = failure(client, result->error());
+    // The library has no code but `invalid` for a refusal, whose cause is usually the state of a node.
+    if (const Error& error = result->error(); error.code == ErrorCode::invalid && error.nodes.empty())
+      failed.message = printable(error.detail);
     if (signal != 0) failed.exit = kSignalBase + signal;
     return output.fail(failed);
   }

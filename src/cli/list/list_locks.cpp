@@ -112,10 +112,10 @@ ListArguments read_list_arguments(const Input& input) {
     list.pattern = pattern;
   if (first_unprintable(list.pattern))
     reject("PATTERN is not printable UTF-8; use ? to match unprintable bytes");
-  if (const auto order = input.line.text("sort")) {
-    if (auto error = value_error(*OptionName("sort"), "--sort", *order)) reject(*error);
+  if (const auto order = input.settings.find("sort")) {
+    if (auto error = value_error(*OptionName("sort"), "--sort", *input.line.text("sort"))) reject(*error);
     for (const ListOrder each : {ListOrder::left, ListOrder::waiting, ListOrder::name})
-      if (*order == to_string(each)) list.order = each;
+      if (order->text == to_string(each)) list.order = each;
   }
   list.older_than = input.settings.duration("older-than");
   list.waited_for = input.line.has("waited-for");

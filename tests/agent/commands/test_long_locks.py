@@ -93,7 +93,7 @@ class OnRedis(LongLockTest):
         for node in others:
             node.command("DEL", "redlock:agent")  # as after four times max_ttl
         self.expect(self.redlock("probe", self.urls[0]), 69, "not ready", "no agent", "1 long lock")
-        self.assertEqual(self.redlock("probe", self.urls[0], "--wait", "300ms").returncode, 69)
+        self.expect(self.redlock("probe", self.urls[0], "--wait", "300ms"), 69, "no agent")
         becomes(self.sidecar(), 200, "votes", "no agent")
         self.cluster.nodes[0].command("SET", f"lock:{self.name}", "in the way")
         self.agent()
