@@ -7,12 +7,14 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 #include <variant>
 
 #include "cli/output/log.h"
 #include "cli/parse/client_options.h"
 #include "cli/parse/environment.h"
 #include "cli/parse/grammar.h"
+#include "cli/parse/pasted_text.h"
 #include "cli/settings/config_file.h"
 #include "cli/system/standard_error.h"
 #include "lock/config/text/setting_name.h"
@@ -58,6 +60,7 @@ ParseResult read_command_line(const std::vector<std::string>& arguments, Output&
   const std::optional<ConfigFile> no_file;
   const auto wrong_color = set_color(output, Settings(line, no_file).find("color"));
   if (!parsed.text.empty()) return parsed;
+  if (const auto error = pasted_option_error({arguments.begin(), dashes}, parsed)) reject(*error);
   // Without "--", the parser took the program for names and options. Report the cause, and not the errors
   // that follow.
   if (starts_program && !has_dashes && line.repeated.size() > 1)
@@ -85,6 +88,7 @@ void prepare_command(const Command& command, const CommandLine& line, Invocation
     const auto ignored = ignore_bad_variables(settings, line);
     warnings.insert(warnings.end(), ignored.begin(), ignored.end());
     if (file) warnings.insert(warnings.end(), file->warnings.begin(), file->warnings.end());
+    if (auto warning = pasted_name_warning(line)) warnings.push_back(std::move(*warning));
     if (file) invocation.config_file = file->path;
     if (const auto wrong = set_color(output, settings.find("color"))) reject(*wrong);
     const auto log_format = settings.find("log-format");
