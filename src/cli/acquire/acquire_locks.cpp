@@ -64,9 +64,9 @@ std::string reason_to_wait(ClientOptions client, const std::vector<LockName>& lo
   client.log = nullptr;  // the manager already logs the errors of these nodes
   const auto status = admin::status(client, {.count_locks = false});
   if (status && !status->ready) return why_not_ready(*status);
-  std::string names;
-  for (const LockName& lock : locks) names += " " + lock.str();
-  const std::string who = fmt::format("'redlock inspect{}' shows who", names);
+  const std::string who = locks.size() == 1
+                              ? fmt::format("'redlock inspect {}' shows who", locks.front().str())
+                              : "'redlock list' shows who";
   const auto seen = admin::inspect(client, locks);
   if (!seen) return who + " holds it, and for how long";
   const auto held =

@@ -3,14 +3,21 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <utility>
+#include <set>
+#include <string_view>
+
+#include "cli/display/table.h"
+#include "lock/core/api/lock_request.h"
 
 namespace redlock::cli {
 
 std::string AcquireArguments::title() const {
-  std::string all;
-  for (const LockName& name : names) all += (all.empty() ? "" : ", ") + name.str();
-  return all;
+  if (names.size() == 1) return names.front().str();
+  constexpr std::size_t kMaxShown = 4, kMaxWidth = 60;
+  std::string text;
+  for (std::size_t i = 0; i < std::min(names.size(), kMaxShown); ++i)
+    text += (i == 0 ? "" : ", ") + shortened(names[i].str(), kMaxWidth, false);
+  return names.size() > kMaxShown ? fmt::format("{} and {} more", text, names.size() - kMaxShown) : text;
 }
 
 AcquireArguments read_acquire_arguments(const Input& input) {
@@ -35,10 +42,11 @@ AcquireArguments read_acquire_arguments(const Input& input) {
   }
   if (lock.shared && lock.permits) reject("--shared and --permits cannot be used together");
   if (input.line.repeated.empty()) lock.names.push_back(input.lock_name());
-  for (const std::string& text : input.line.repeated) {
-    LockName name = or_reject(parse_name(text));
-    if (std::ranges::count(lock.names, name) == 0) lock.names.push_back(std::move(name));
-  }
+  std::set<std::string_view> known;
+  for (const std::string& text : input.line.repeated)
+    if (known.insert(text).second) lock.names.push_back(or_reject(parse_name(text)));
+  if (lock.names.size() > core::kMaxNames)
+    reject(fmt::format("{} lock names were given; the maximum is {}", lock.names.size(), core::kMaxNames));
   if (lock.names.size() > 1 && (lock.shared || lock.permits))
     reject("only one NAME is allowed with --shared or --permits");
   AcquireOptions checked = lock.options;

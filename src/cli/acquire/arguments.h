@@ -17,7 +17,7 @@ struct AcquireArguments {
   std::optional<int> permits{};  // acquire a permit; at most so many clients may hold one at a time
   bool wait_settling = false;    // with `try_once`: try again while the nodes settle
 
-  // Returns the names as messages show them: "a, b".
+  // Returns the names as messages show them: "a, b", or "a, b, c, d and 96 more".
   [[nodiscard]] std::string title() const;
 };
 

@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <optional>
 #include <thread>
 #include <utility>
 
@@ -27,6 +28,7 @@
 #include "lock/config/default_ttl.h"
 #include "lock/os/thread.h"
 #include "redlock/duration.h"
+#include "redlock/token.h"
 
 namespace redlock::cli {
 
@@ -154,11 +156,31 @@ int run_locked(const ClientOptions& client, const RunArguments& arguments, Signa
   return reason.exit;
 }
 
+// Linux limits each environment variable to 32 pages; see execve(2). Checking that first saves waiting for
+// locks whose command can never start.
+std::optional<Failure> check_size_of_names(const std::vector<LockName>& names) {
+  std::vector<OuterLock> locks;
+  for (const LockName& name : names) locks.push_back({name.str(), Token{}.to_string()});
+  const auto limit = 32 * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+  const char* const none = nullptr;
+  for (const std::string& variable : command_environment(&none, locks, std::nullopt))
+    if (variable.size() >= limit)
+      return Failure{
+          number(Exit::not_executable),
+          "not_executable",
+          fmt::format("cannot start the command: the {} lock names need {} bytes in REDLOCK_OUTER, but the "
+                      "system allows only {}; use fewer or shorter names",
+                      names.size(), variable.size() + 1, limit),
+          {}};
+  return std::nullopt;
+}
+
 int run_command(const ClientOptions& client, const RunArguments& arguments, Signals& signals,
                 Output& output) {
   const std::string& file = arguments.metrics_file;
   if (!file.empty())
     if (auto error = metrics_file_error(file)) return output.fail(usage(std::move(*error)));
+  if (const auto error = check_size_of_names(arguments.lock.names)) return output.fail(*error);
   ClientOptions named = client;
   // Others see the name of the command as the holder, but not its arguments, which may contain secrets.
   named.holder = {.program = std::filesystem::path(arguments.command.front()).filename().string()};

@@ -49,6 +49,17 @@ class Refusals(OwnNodesTest):
         self.assertEqual(os.listdir(self.directory), [])
         self.expect(self.redlock("--nodes", url, "probe", "--single", url), 69, "settling")
 
+    def test_many_names_do_not_hide_the_error(self) -> None:
+        def error(names: list[str], code: int, *facts: str) -> None:
+            self.assertLess(len(self.expect(self.redlock("run", "--try", *names, "--", "true"), code, *facts).stderr), 600)
+
+        for node in self.cluster.nodes:
+            node.kill()
+        error([f"stock:{i}" for i in range(10_000)], 64, "10000", "1000")
+        error([f"stock:{i}" for i in range(200)] * 10, 69, "stock:0", "196 more", "majority")
+        if os.sysconf("SC_PAGESIZE") == 4096:
+            error([f"{i:04}" + "x" * 996 for i in range(140)], 126, "140", "REDLOCK_OUTER", "131072")
+
     def test_the_sort_key_may_have_capitals(self) -> None:
         for name in ("b", "c", "a"):
             self.take(name)
