@@ -62,6 +62,13 @@ TEST(TimeText, RoundsDown) {
   EXPECT_EQ(time_text(59999ms), "59.9s");
   EXPECT_EQ(time_text(725s), "12m 5s");
   EXPECT_EQ(time_text(2h + 59s), "2h 0m");
+  EXPECT_EQ(time_text(24h), "1d 0h");
+  EXPECT_EQ(time_text(10000h), "416d 16h");
+}
+
+TEST(TtlText, ACenturyIsNoTime) {
+  EXPECT_EQ(ttl_text(10000h), "416d 16h");
+  EXPECT_EQ(ttl_text(std::chrono::years{100} - 1h).find_first_of("0123456789"), std::string::npos);
 }
 
 }  // namespace

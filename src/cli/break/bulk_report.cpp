@@ -116,7 +116,7 @@ std::string bulk_table(const std::vector<BulkLock>& locks, int descriptor, const
     rows.push_back({{name_in_table(lock.seen.name)},
                     {holder_cell(lock.seen), lock.seen.holder ? Paint::none : Paint::dim},
                     {age_cell(lock.seen)},
-                    {lock.seen.left ? time_text(*lock.seen.left) : "-"},
+                    {lock.seen.left ? ttl_text(*lock.seen.left) : "-"},
                     {std::string(result_cell(lock)), result_names(lock.result).paint}});
   return format_table({{.title = "NAME", .min_width = kMinNameWidth},
                        {.title = "HOLDER", .min_width = 18},

@@ -24,7 +24,10 @@ Confirmation ask_to_confirm(std::string_view question, Signals& signals) {
   pollfd events[] = {{STDIN_FILENO, POLLIN, 0}, {signals.descriptor(), POLLIN, 0}};
   while (true) {
     ::poll(events, 2, -1);
-    if (const auto signal = end_requested(signals)) return {false, *signal};
+    if (const auto signal = end_requested(signals)) {
+      Output::prompt("\n");
+      return {false, *signal};
+    }
     if (events[0].revents == 0) continue;
     char byte = 0;
     const ssize_t got = ::read(STDIN_FILENO, &byte, 1);

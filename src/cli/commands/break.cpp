@@ -11,9 +11,11 @@
 #include "cli/break/bulk.h"
 #include "cli/break/dialog.h"
 #include "cli/display/lock_table.h"
+#include "cli/display/table.h"
 #include "cli/list/given_names.h"
 #include "cli/output/json.h"
 #include "cli/parse/command.h"
+#include "cli/system/standard_error.h"
 #include "cli/system/text.h"
 #include "redlock/admin.h"
 
@@ -103,9 +105,11 @@ int report(const OneBreak& arguments, const admin::Break& broken, Output& output
   } else if (!output.quiet) {
     const auto number_broken =
         std::ranges::count_if(broken.nodes, [](const admin::BrokenKey& key) { return key.broken; });
-    text = break_table(name, broken, output.colored(STDOUT_FILENO));
-    text += fmt::format("  broken on {} of {} nodes; {}\n", number_broken, broken.nodes.size(),
-                        what_the_holder_knows(broken, arguments.now));
+    const std::size_t width = terminal_width(STDOUT_FILENO);
+    text = break_table(name, broken, width, output.colored(STDOUT_FILENO));
+    text += indented(fmt::format("broken on {} of {} nodes; {}", number_broken, broken.nodes.size(),
+                                 what_the_holder_knows(broken, arguments.now)),
+                     width);
   }
   if (!output.print(text)) return number(Exit::internal);
   const bool missed =
@@ -137,7 +141,7 @@ expected<std::vector<std::string>, int> look_and_ask(const ClientOptions& client
   if (foreign) return unexpected<int>(output.fail(*foreign));
   // Without an owner there is nothing to ask: admin::break_lock() reports that nobody holds the lock.
   if (owners.empty() || arguments.yes) return owners;
-  Output::prompt(inspection_table({seen}, output.colored(STDERR_FILENO)));
+  write_error(inspection_table({seen}, terminal_width(STDERR_FILENO), output.colored(STDERR_FILENO)));
   const Confirmation answer = ask_to_confirm(question(seen, arguments.now, client.max_ttl), signals);
   if (answer.signal != 0)
     return unexpected<int>(output.fail(

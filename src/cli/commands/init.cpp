@@ -62,7 +62,7 @@ std::string force_question(const ClientOptions& client, const admin::InitOptions
 
 std::string heal_question(const std::vector<std::string>& nodes) {
   return fmt::format(
-      "Clients using the current settings of {}\nwill be rejected and lose their locks.\nContinue? [y/N] ",
+      "Clients using the current settings of {} will be rejected and lose their locks.\nContinue? [y/N] ",
       masked_nodes(nodes));
 }
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "cli/display/lock_table.h"
+#include "cli/display/table.h"
 #include "cli/list/given_names.h"
 #include "cli/output/json.h"
 #include "cli/parse/command.h"
@@ -102,7 +103,8 @@ int inspect(const ClientOptions& client, const InspectArguments& arguments, Outp
   for (std::size_t i = 0; i < names.size(); ++i) (*inspections)[i].name = (*given)[i].label;
   if (arguments.held) return answer_held(*inspections, output);
   const std::string text = output.json ? inspection_json(*inspections)
-                                       : inspection_table(*inspections, output.colored(STDOUT_FILENO));
+                                       : inspection_table(*inspections, terminal_width(STDOUT_FILENO),
+                                                          output.colored(STDOUT_FILENO));
   return output.finish(text, inspection_exit(*inspections));
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "cli/display/fold.h"
 #include "cli/display/table.h"
 #include "cli/list/list_locks.h"
 #include "cli/list/list_text.h"
@@ -89,7 +90,8 @@ int list(const ClientOptions& client, const ListArguments& arguments, Output& ou
   } else {
     if (!seen->locks.empty()) text = locks_table(seen->locks, width, output.colored(STDOUT_FILENO)) + "\n";
     // If nothing was found because nodes did not answer, locks may be held all the same.
-    if (held > 0 || !failure) text += "  " + locks_summary(seen->locks, held, arguments) + "\n";
+    if (held > 0 || !failure)
+      text += folded("  " + locks_summary(seen->locks, held, arguments) + "\n", width);
     text += doubts_text(*seen, width);
   }
   if (!output.print(text)) return number(Exit::internal);

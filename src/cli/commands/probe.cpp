@@ -7,11 +7,11 @@
 #include <string>
 #include <utility>
 
+#include "cli/display/status_table.h"
 #include "cli/health/latest.h"
 #include "cli/output/json.h"
 #include "cli/parse/command.h"
 #include "cli/system/service_manager.h"
-#include "redlock/duration.h"
 #include "redlock/probe.h"
 
 namespace redlock::cli {
@@ -36,7 +36,7 @@ std::string probe_line(const admin::Probed& found) {
   if (found.awaits_repair()) return found.node + " is not ready: " + found.why;
   std::string line = fmt::format("{} does not vote: {}", found.node, found.why);
   if (found.votes_in)
-    line += " and will vote in " + format_duration(std::chrono::ceil<std::chrono::seconds>(*found.votes_in));
+    line += " and will vote in " + long_time(std::chrono::ceil<std::chrono::seconds>(*found.votes_in));
   return found.needs_single ? line + ", or pass --single if this is the only node" : line;
 }
 

@@ -1,11 +1,14 @@
 // `redlock replace`: shows what it waits for, until the new node votes or a signal ends the CLI.
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <optional>
 #include <stop_token>
 #include <string>
 
+#include "cli/display/fold.h"
 #include "cli/display/lock_table.h"
+#include "cli/display/table.h"
 #include "cli/output/json.h"
 #include "cli/output/progress.h"
 #include "cli/parse/command.h"
@@ -52,7 +55,7 @@ std::string text_of(const ReplaceArguments& arguments, const admin::Replaced& re
     return fmt::format("Nothing to do: {} already votes, and {} does not.\n", new_node, old_node);
   const bool is_slot = arguments.old_node.find("+cluster://") != std::string::npos;
   const std::string repair = fmt::format(
-      "Agents with the new list will copy the long locks to {0}. Before you restart or\nreplace another "
+      "Agents with the new list will copy the long locks to {0}. Before you restart or replace another "
       "node, wait for that: redlock probe {0} --wait 10m\n",
       new_node);
   return fmt::format("{} has replaced {}.\nUpdate the node list on all hosts, in any order{}.\n{}", new_node,
@@ -129,7 +132,8 @@ int replace(const ClientOptions& client, const ReplaceArguments& arguments, Sign
     if (signal != 0) failed.exit = kSignalBase + signal;
     return output.fail(failed);
   }
-  const std::string text = output.json ? replace_json(shown, **result) : text_of(shown, **result);
+  const std::string text = output.json ? replace_json(shown, **result)
+                                       : folded(text_of(shown, **result), terminal_width(STDOUT_FILENO));
   return output.finish(output.json || !output.quiet ? text : "");
 }
 

@@ -1,13 +1,13 @@
-// Formats the tables of `inspect` and `break`. Each column is as wide as its widest cell. Labels of nodes,
-// owners and server texts are printable ASCII here, so one byte is one column. Names of locks may have wide
-// characters, so they get lines of their own.
+// Formats the tables of `inspect` and `break`. Each node has a row. Its error text is printed below the
+// table, where there is room for it.
 #include "cli/display/lock_table.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
+#include <utility>
 
+#include "cli/display/fold.h"
 #include "cli/display/holder.h"
 #include "cli/display/table.h"
 #include "cli/system/text.h"
@@ -21,6 +21,9 @@ using admin::Inspection;
 using admin::KeyState;
 using admin::NodeKey;
 using admin::Verdict;
+
+// An agent stores a lock without expiry with a TTL of a century.
+constexpr std::chrono::years kEndless{99};
 
 Paint paint(KeyState state) {
   return state == KeyState::free ? Paint::green : state == KeyState::held ? Paint::yellow : Paint::red;
@@ -44,11 +47,15 @@ std::string owner_text(const NodeKey& key) {
 
 std::string time_left_text(const NodeKey& key) {
   if (key.state == KeyState::no_expiry) return "never expires";
-  if (key.time_left) return time_text(*key.time_left);
-  // Show the server's own text if there is one: it says more than the name of the cause.
+  return key.time_left ? ttl_text(*key.time_left) : "";
+}
+
+// Returns the server's own text if there is one: it says more than the name of the cause.
+std::string error_of(const NodeKey& key) {
+  if (key.cause == Cause::none || !time_left_text(key).empty()) return {};
   std::string text = key.text.empty() ? std::string(to_string(key.cause)) : printable(key.text);
   if (key.text.empty()) std::replace(text.begin(), text.end(), '_', ' ');
-  return key.cause == Cause::none ? std::string() : text;
+  return text;
 }
 
 // Returns who holds a lock, since when, and what for.
@@ -81,7 +88,10 @@ std::string verdict_text(const Inspection& lock) {
       if (!lock.holders.empty()) return shared_text(lock.holders);
       return fmt::format("held by {} on {} of {} nodes{}", printable(lock.owner),
                          count([&](const NodeKey& key) { return key.owner == lock.owner; }), nodes,
-                         lock.time_left ? fmt::format(", {} left", time_text(*lock.time_left)) : "");
+                         !lock.time_left ? ""
+                         : *lock.time_left >= kEndless
+                             ? ", without expiry"
+                             : fmt::format(", {} left", time_text(*lock.time_left)));
     case Verdict::split:
       return "split: no owner has a majority, but the existing keys block other clients";
     case Verdict::uncertain:
@@ -93,42 +103,36 @@ std::string verdict_text(const Inspection& lock) {
   return {};
 }
 
-using Row = std::array<std::string, 5>;
-
-// Formats the rows as a table. The first row is the heading. `states` has one entry for each other row, which
-// sets the color of its second cell.
-std::string grid(const std::vector<Row>& rows, const std::vector<KeyState>& states, bool colored) {
-  std::array<std::size_t, 5> width{};
-  for (const Row& row : rows)
-    for (std::size_t i = 0; i < row.size(); ++i) width[i] = std::max(width[i], row[i].size());
-  std::string text;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    const Row& row = rows[i];
-    const std::string state = fmt::format("{:<{}}", row[1], width[1]);
-    std::string line = fmt::format("  {:<{}}  {}  {:<{}}  {:<{}}  {}", row[0], width[0],
-                                   i == 0 ? state : painted(state, paint(states[i - 1]), colored), row[2],
-                                   width[2], row[3], width[3], row[4]);
-    line.erase(line.find_last_not_of(' ') + 1);
-    text += line + "\n";
+// `results` is empty, or has a cell for each key.
+std::string key_table(const std::vector<NodeKey>& keys, const std::vector<std::string>& results,
+                      std::size_t width, bool colored) {
+  constexpr std::size_t kMinOwnerWidth = 12;
+  std::vector<Column> columns = {{"NODE"},
+                                 {results.empty() ? "STATE" : "WAS"},
+                                 {.title = "OWNER", .min_width = kMinOwnerWidth, .loses_end = true},
+                                 {"TIME LEFT"}};
+  if (!results.empty()) columns.push_back({"NOW"});
+  std::vector<std::vector<Cell>> rows;
+  std::vector<std::pair<std::string, std::string>> errors;
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    const NodeKey& key = keys[i];
+    rows.push_back(
+        {{key.node}, {state_text(key), paint(key.state)}, {owner_text(key)}, {time_left_text(key)}});
+    if (!results.empty()) rows.back().push_back({results[i]});
+    errors.emplace_back(key.node, error_of(key));
   }
-  return text;
+  return format_table(std::move(columns), std::move(rows), width, colored) + grouped(errors, width);
 }
 
-std::string one_table(const Inspection& lock, bool colored) {
-  std::vector<Row> rows = {{"NODE", "STATE", "OWNER", "TIME LEFT", ""}};
-  std::vector<KeyState> states;
-  for (const NodeKey& key : lock.nodes) {
-    rows.push_back({key.node, state_text(key), owner_text(key), time_left_text(key), ""});
-    states.push_back(key.state);
-  }
-  std::string text = fmt::format("{}\n{}  {}\n", lock.name, grid(rows, states, colored), verdict_text(lock));
+std::string one_table(const Inspection& lock, std::size_t width, bool colored) {
+  std::string text = fmt::format("  {}\n", verdict_text(lock));
   if (lock.info) text += fmt::format("  holder: {}\n", info_text(*lock.info));
   if (lock.waiting > 0U)
-    text += fmt::format("  {} client{} for it\n", *lock.waiting,
+    text += fmt::format("  {} client{} for it (threads of one client count once)\n", *lock.waiting,
                         lock.waiting == 1U ? " is waiting" : "s are waiting");
   for (const std::string& problem : lock.faults)
     text += fmt::format("  {} {}\n", painted("problem:", Paint::red, colored), problem);
-  return text;
+  return fmt::format("{}\n{}{}", lock.name, key_table(lock.nodes, {}, width, colored), folded(text, width));
 }
 
 }  // namespace
@@ -138,27 +142,23 @@ std::string holders_text(const std::vector<admin::Holder>& holders) {
   return fmt::format("{} {}{}", holders.size(), what, holders.size() == 1 ? "" : "s");
 }
 
-std::string inspection_table(const std::vector<Inspection>& inspections, bool colored) {
+std::string inspection_table(const std::vector<Inspection>& inspections, std::size_t width, bool colored) {
   std::string text;
   for (const Inspection& lock : inspections) {
     if (!text.empty()) text += "\n";
-    text += one_table(lock, colored);
+    text += one_table(lock, width, colored);
   }
   return text;
 }
 
-std::string break_table(std::string_view name, const admin::Break& broken, bool colored) {
-  std::vector<Row> rows = {{"NODE", "WAS", "OWNER", "TIME LEFT", "NOW"}};
-  std::vector<KeyState> states;
+std::string break_table(std::string_view name, const admin::Break& broken, std::size_t width, bool colored) {
+  std::vector<NodeKey> keys;
+  std::vector<std::string> results;
   for (const auto& [found, done] : broken.nodes) {
-    const bool free = found.state == KeyState::free;
-    rows.push_back({found.node, state_text(found), owner_text(found), time_left_text(found),
-                    free   ? "free"
-                    : done ? "broken"
-                           : "not broken"});
-    states.push_back(found.state);
+    keys.push_back(found);
+    results.emplace_back(found.state == KeyState::free ? "free" : done ? "broken" : "not broken");
   }
-  return fmt::format("{}\n{}", name, grid(rows, states, colored));
+  return fmt::format("{}\n{}", name, key_table(keys, results, width, colored));
 }
 
 std::string time_text(std::chrono::milliseconds time) {
@@ -166,7 +166,12 @@ std::string time_text(std::chrono::milliseconds time) {
   if (ms < 1000) return fmt::format("{}ms", ms);
   if (ms < 60000) return fmt::format("{}.{}s", ms / 1000, ms % 1000 / 100);
   if (ms < 3600000) return fmt::format("{}m {}s", ms / 60000, ms / 1000 % 60);
-  return fmt::format("{}h {}m", ms / 3600000, ms / 60000 % 60);
+  if (ms < 86400000) return fmt::format("{}h {}m", ms / 3600000, ms / 60000 % 60);
+  return fmt::format("{}d {}h", ms / 86400000, ms / 3600000 % 24);
+}
+
+std::string ttl_text(std::chrono::milliseconds time) {
+  return time >= kEndless ? "no expiry" : time_text(time);
 }
 
 }  // namespace redlock::cli

@@ -131,7 +131,6 @@ std::string summary(const admin::Status& status, bool colored) {
 
 std::string long_time(std::chrono::seconds time) {
   const auto seconds = time.count();
-  if (seconds >= 86400) return fmt::format("{}d {}h", seconds / 86400, seconds / 3600 % 24);
   return seconds < 60 ? fmt::format("{}s", seconds) : time_text(time);
 }
 

@@ -65,7 +65,7 @@ std::string locks_table(const std::vector<HeldLock>& locks, std::size_t width, b
     row = {{name_in_table(lock.name)},
            {holder_cell(lock), lock.holder ? Paint::none : Paint::dim},
            {age_cell(lock)},
-           {lock.left ? time_text(*lock.left) : "-"},
+           {lock.left ? ttl_text(*lock.left) : "-"},
            {waiting_text(lock), lock.waiting.value_or(0) > 0 ? Paint::yellow : Paint::none}};
     if (notes) row.push_back({lock.holder ? visible(lock.holder->note) : ""});
   }

@@ -75,7 +75,8 @@ struct Log {
     return verbosity > 1 || at != LogLevel::trace;
   }
   void write(LogLevel at, std::string_view line) const {
-    queue_error(beginning(at) + mask_passwords(line) + "\n");
+    const std::string text = mask_passwords(line);
+    queue_error(json || verbosity > 0 ? beginning(at) + text + "\n" : message_line(beginning(at), text));
   }
 
   void write_json(LogLevel at, const Json& entry) const {
@@ -91,7 +92,7 @@ struct Log {
     const char* const off = colored ? "\033[m" : "";
     if (verbosity > 0) return fmt::format("{} {}{:<7}{} ", log_time(), on, name, off);
     // On a terminal, the line begins with codes that erase the progress line; see progress.h.
-    return fmt::format("{}{}redlock:{} ", ::isatty(STDERR_FILENO) == 1 ? "\r\033[K" : "", on, off);
+    return fmt::format("{}{}redlock:{}", ::isatty(STDERR_FILENO) == 1 ? "\r\033[K" : "", on, off);
   }
 };
 

@@ -14,6 +14,7 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "cli/display/fold.h"
 #include "cli/display/table.h"
 #include "cli/output/json.h"
 #include "cli/password/password_command.h"
@@ -26,6 +27,8 @@
 namespace redlock::cli {
 
 namespace {
+
+constexpr std::string_view kProgramLabel = "redlock:";
 
 // Whether a signal has asked the CLI to terminate. Commands that hold or wait for something block these
 // signals.
@@ -190,9 +193,15 @@ Failure failure(const ClientOptions& client, const Error& error, std::string_vie
   return failure(error.code, message, error.nodes);
 }
 
+std::string message_line(std::string_view label, std::string_view message) {
+  const std::string text =
+      folded(fmt::format("{} {}\n", kProgramLabel, message), terminal_width(STDERR_FILENO));
+  return std::string(label) + text.substr(kProgramLabel.size());
+}
+
 int Output::fail(const Failure& failure) {
   const std::string message = mask_passwords(failure.message);
-  write_error(fmt::format("{} {}\n", painted("redlock:", Paint::red, colored(STDERR_FILENO)), message));
+  write_error(message_line(painted(kProgramLabel, Paint::red, colored(STDERR_FILENO)), message));
   if (json && stdout_is_ours_)
     write_out(
         line({{"error", {{"code", failure.code}, {"message", message}, {"nodes", reports(failure.nodes)}}}}));
@@ -200,11 +209,11 @@ int Output::fail(const Failure& failure) {
 }
 
 void Output::note(std::string_view line) const {
-  if (!quiet) write_error(fmt::format("redlock: {}\n", mask_passwords(line)));
+  if (!quiet) write_error(message_line(kProgramLabel, mask_passwords(line)));
 }
 
 void Output::prompt(std::string_view text) {
-  write_error(std::string(text));
+  write_error(folded(text, terminal_width(STDERR_FILENO)));
 }
 
 bool Output::print(std::string_view text) {

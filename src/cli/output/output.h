@@ -1,5 +1,6 @@
 // Prints everything that the CLI itself says. Results go to standard output, errors to standard error as
-// one line. With --json the error is printed to standard output as well, always in this form:
+// one line, which is folded only on a terminal. With --json the error is printed to standard output as well,
+// always in this form:
 //   {"error": {"code": "contended", "message": "...", "nodes": [{"node", "vote", "ms", "error"}, ...]}}
 #pragma once
 
@@ -35,6 +36,9 @@ Failure failure(const ClientOptions& client, const Error& error, std::string_vie
 constexpr bool is_denied(Cause cause) {
   return cause == Cause::authentication || cause == Cause::permission;
 }
+
+// Returns the message as it is written to standard error. `label` is "redlock:", with any terminal codes.
+std::string message_line(std::string_view label, std::string_view message);
 
 class Output {
  public:

@@ -168,7 +168,7 @@ class Top(Listed):
         self.without_right("scan")
         program = self.typed("top")
         self.assertEqual(program.wait(), 77)
-        self.assertRegex(program.seen, r"\033\[\?1049l.*add \+scan to its ACL")
+        self.assertRegex(program.seen, r"(?s)\033\[\?1049l.*add \+scan to its ACL")
 
 
 if __name__ == "__main__":

@@ -48,7 +48,7 @@ class Holder(ProgramTest):
         holder = self.hold()
         waiters = [self.start(*PATIENT, "run", self.name, "--", "true") for _ in range(3)]
         eventually(lambda: self.inspect()["waiting"] == 3, "three clients wait")
-        self.assertIn("  3 clients are waiting for it\n", self.redlock("inspect", self.name).stdout)
+        self.assertIn("  3 clients are waiting for it", self.redlock("inspect", self.name).stdout)
         holder.communicate("\n")
         for waiter in waiters:
             self.assertEqual(waiter.wait(60), 0)

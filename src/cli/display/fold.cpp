@@ -1,0 +1,53 @@
+#include "cli/display/fold.h"
+
+#include <algorithm>
+
+#include "cli/display/table.h"
+
+namespace redlock::cli {
+
+namespace {
+
+constexpr std::size_t kNone = std::string_view::npos;
+
+// Returns the position of the space at which to break `line`, or kNone if it fits or cannot be broken. This
+// row has `room` columns, and the following ones `next_room`.
+std::size_t break_position(std::string_view line, std::size_t room, std::size_t next_room) {
+  if (columns_of(line) <= room) return kNone;
+  // A break after a short label, such as "redlock:", would leave a nearly empty row.
+  const std::size_t min_label = room / 4;
+  std::size_t last = kNone, after_colon = kNone;
+  for (auto at = line.find(' ', line.find_first_not_of(' ')); at != kNone; at = line.find(' ', at + 1)) {
+    if (at + 1 == line.size() || (last != kNone && columns_of(line.substr(0, at)) > room)) break;
+    if (line[at - 1] == ';') return at;
+    if (line[at - 1] == ':' && at >= min_label) after_colon = at;
+    last = at;
+  }
+  if (after_colon == kNone) return last;
+  const std::string_view rest = line.substr(after_colon + 1);
+  return columns_of(rest.substr(0, rest.find("; "))) < next_room ? after_colon : last;
+}
+
+}  // namespace
+
+std::string folded(std::string_view text, std::size_t width) {
+  constexpr std::size_t kMinWidth = 20, kIndent = 2;
+  if (width < kMinWidth) return std::string(text);
+  std::string result;
+  while (true) {
+    std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(line.size());
+    const std::size_t indent = std::min(line.find_first_not_of(' '), width / 2) + kIndent;
+    for (auto at = break_position(line, width, width - indent); at != kNone;
+         at = break_position(line, width - indent, width - indent)) {
+      result.append(line.substr(0, at)).append(1, '\n').append(indent, ' ');
+      line.remove_prefix(at + 1);
+    }
+    result += line;
+    if (text.empty()) return result;
+    result += '\n';
+    text.remove_prefix(1);
+  }
+}
+
+}  // namespace redlock::cli

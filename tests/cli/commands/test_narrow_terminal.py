@@ -1,0 +1,47 @@
+"""What commands show on a terminal of 80 columns."""
+
+import re
+
+from support import OwnNodesTest, Typed, main
+
+WIDTH = 80
+
+
+class NarrowTerminal(OwnNodesTest):
+    count = 3
+
+    def typed(self, *arguments: str) -> Typed:
+        program = Typed(arguments, self.env(TERM="xterm"), columns=WIDTH)
+        self.addCleanup(program.close)
+        return program
+
+    def assert_fits(self, text: str) -> None:
+        for line in re.split("[\r\n]", re.sub(r"\x1b\[[0-9;]*[A-Za-z]", "", text)):
+            self.assertLessEqual(len(line), WIDTH, text)
+
+    def shown(self, code: int, *arguments: str) -> str:
+        program = self.typed(*arguments)
+        self.assertEqual(program.wait(), code, program.seen)
+        self.assert_fits(program.seen)
+        return program.seen
+
+    def test_tables_questions_and_errors_fit(self) -> None:
+        self.expect(self.redlock("acquire", "--ttl", "30s", "--note", "a long note " * 8, "job"), 0)
+        self.cluster.held_everywhere("job")
+        self.cluster.nodes[2].kill()
+        self.assert_mentions(self.shown(0, "inspect", "job"), "refused", "a long note")
+        self.shown(75, "run", "--try", "job", "--", "true")
+        self.shown(0, "status")
+        self.shown(0, "list")
+        self.shown(69, "init")
+        question = self.typed("break", "--now", "job")
+        question.expect(r"\[y/N\] ")
+        question.type("y\n")
+        self.assertEqual(question.wait(), 0)
+        self.assert_fits(question.seen)
+        self.cluster.nodes[1].kill()
+        self.assert_mentions(self.shown(69, "acquire", "--try", "job"), f"127.0.0.1:{self.cluster.nodes[1].port}", "--nodes")
+
+
+if __name__ == "__main__":
+    main()
