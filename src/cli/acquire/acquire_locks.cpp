@@ -16,14 +16,11 @@
 
 #include "cli/acquire/outer_locks.h"
 #include "cli/acquire/refusal.h"
-#include "cli/display/holder.h"
-#include "cli/display/lock_table.h"
+#include "cli/acquire/wait_reason.h"
+#include "cli/display/status_table.h"
 #include "cli/output/progress.h"
 #include "cli/password/password_command.h"
 #include "cli/system/synchronized.h"
-#include "redlock/admin.h"
-#include "redlock/duration.h"
-#include "redlock/guard_admin.h"
 
 namespace redlock::cli {
 
@@ -38,42 +35,18 @@ struct Waited {
   std::jthread asks;
 };
 
-// Returns who holds one of the locks.
-std::string holder_of(const admin::Inspection& lock, bool alone) {
-  const std::string name = alone ? "it" : "'" + lock.name + "'";
-  if (lock.info)
-    return fmt::format("{} is held by {}, which acquired it {} ago", name, holder_text(*lock.info),
-                       time_text(age(*lock.info)));
-  return fmt::format("{} is held for another {}, or longer if its holder extends it", name,
-                     format_duration(std::chrono::ceil<std::chrono::seconds>(*lock.time_left)));
+std::string waited_text(std::int64_t seconds) {
+  return seconds < 60 ? fmt::format("{} s", seconds) : long_time(std::chrono::seconds{seconds});
 }
 
-// A settling node has a text only if it has evicted keys, which may keep it from ever becoming ready.
-std::string why_not_ready(const admin::Status& status) {
-  if (!status.ready_in) return "the nodes are not ready; see 'redlock status'";
-  const bool evicts = std::ranges::any_of(
-      status.nodes, [](const admin::NodeStatus& node) { return node.settling_left && !node.text.empty(); });
-  return fmt::format("the nodes will be ready in {}{}",
-                     format_duration(std::chrono::ceil<std::chrono::seconds>(*status.ready_in)),
-                     evicts ? ", unless they evict more keys; see 'redlock status'" : "");
-}
-
-// Asks the nodes why the lock is not granted yet. This takes seconds if some of them are silent. With
-// `advice`, the text also says which command tells more.
-std::string reason_to_wait(ClientOptions client, const std::vector<LockName>& locks, bool advice) {
-  client.log = nullptr;  // the manager already logs the errors of these nodes
-  const auto status = admin::status(client, {.count_locks = false});
-  if (status && !status->ready) return why_not_ready(*status);
-  const std::string who = locks.size() == 1
-                              ? fmt::format("'redlock inspect {}' shows who", locks.front().str())
-                              : "'redlock list' shows who";
-  const auto seen = admin::inspect(client, locks);
-  if (!seen) return who + " holds it, and for how long";
-  const auto held =
-      std::find_if(seen->begin(), seen->end(), [](const admin::Inspection& lock) { return lock.time_left; });
-  if (held == seen->end()) return who + " holds it, and for how long";
-  const std::string reason = holder_of(*held, locks.size() == 1);
-  return advice && !held->info ? reason + "; " + who + " holds it" : reason;
+// On a narrow terminal, the reason matters more than the name, which the user has just seen.
+void show_wait(Progress& progress, const std::string& title, std::int64_t seconds, const WaitReason& reason) {
+  const std::string waited = waited_text(seconds);
+  const std::string why = reason.brief.empty() ? "" : ": " + reason.now();
+  progress.show_best({fmt::format("waiting for '{}' ({}; ^C to cancel){}", title, waited, why),
+                      fmt::format("waiting for '{}' ({}){}", title, waited, why),
+                      why.empty() ? fmt::format("waiting for '{}' ({})", title, waited)
+                                  : fmt::format("waiting ({}){}", waited, why)});
 }
 
 // A single attempt waits for slow nodes for most of the TTL, which may be longer than --wait. Returns when to
@@ -117,7 +90,7 @@ Waited wait_for_lock(const ClientOptions& client, LockManager& manager, const Ac
     // When to find out next why the call waits, in seconds since its start. On a terminal, the result is
     // shown after the progress. Elsewhere it gets a line of its own, after 10 s and then each minute.
     std::int64_t next_look = progress.seen() ? 2 : 10;
-    const auto reason = std::make_shared<Synchronized<std::string>>();
+    const auto reason = std::make_shared<Synchronized<WaitReason>>();
     const auto limit = limit_of_attempt(client, arguments);
     while (waited.signal == 0) {
       const auto left = limit - std::chrono::floor<std::chrono::milliseconds>(Clock::now() - start);
@@ -126,17 +99,17 @@ Waited wait_for_lock(const ClientOptions& client, LockManager& manager, const Ac
       if (const auto signal = end_requested(signals)) waited.signal = *signal;
       if ((events[0].revents & POLLIN) != 0) break;
       const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(Clock::now() - start).count();
-      if (seconds >= 1)
-        progress.show(fmt::format("waiting for '{}' ({} s; ^C to cancel){}", title, seconds, reason->get()));
+      if (seconds >= 1) show_wait(progress, title, seconds, reason->get());
       if (output.json || seconds < next_look) continue;
       next_look = seconds + (progress.seen() ? 15 : 60);
       // The thread may outlive this call, so it gets copies of the arguments.
       const auto ask = [client, locks = arguments.names, title, &output, seconds, reason,
                         shown = progress.seen()](const std::stop_token& over) {
-        const std::string why = reason_to_wait(client, locks, !shown);
-        if (shown) return reason->set("; " + why);
+        const WaitReason why = reason_to_wait(client, locks);
+        if (shown) return reason->set(why);
         if (over.stop_requested()) return;
-        output.note(fmt::format("waiting for '{}' ({} s so far); {}", title, seconds, why));
+        output.note(fmt::format("waiting for '{}' ({} so far); {}{}", title, waited_text(seconds), why.now(),
+                                why.details));
       };
       try {
         waited.asks = std::jthread(ask);

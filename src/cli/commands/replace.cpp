@@ -90,7 +90,7 @@ class Reporter {
 
   void report(const admin::ReplaceProgress& now) {
     const std::string line = line_of(arguments_, now);
-    if (progress_.seen()) return progress_.show(line + " (^C pauses)");
+    if (progress_.seen()) return progress_.show_best({line + " (^C pauses)", line});
     const bool news = !last_ || last_->stage != now.stage || last_->missing != now.missing ||
                       (last_->long_locks == 0) != (now.long_locks == 0) ||
                       now.long_locks < last_->long_locks / 2;

@@ -15,14 +15,18 @@ Progress::~Progress() {
   if (shown_) write_error("\r\033[K");
 }
 
-void Progress::show(std::string_view line) {
+void Progress::show_best(std::initializer_list<std::string_view> forms) {
   if (!enabled_ || !terminal_.ours()) return;
   shown_ = true;
   // Cut the text to the terminal's width. A longer line would wrap, and only its last row would be erased
   // later.
-  const std::string text = fmt::format("redlock: {}", line);
   const std::size_t width = terminal_width(STDERR_FILENO);
-  write_error("\r\033[K" + (width == 0 ? text : wrapped(text, width).front()));
+  std::string text;
+  for (const std::string_view form : forms) {
+    text = fmt::format("redlock: {}", form);
+    if (width == 0 || columns_of(text) <= width) break;
+  }
+  write_error("\r\033[K" + (width == 0 ? text : shortened(text, width, false)));
 }
 
 }  // namespace redlock::cli

@@ -2,6 +2,7 @@
 // has in the foreground.
 #pragma once
 
+#include <initializer_list>
 #include <string_view>
 
 #include "cli/output/output.h"
@@ -17,7 +18,10 @@ class Progress {
   // Wipes the line.
   ~Progress();
 
-  void show(std::string_view line);
+  // A line that is too long loses its middle, so put names there, and figures at the end.
+  void show(std::string_view line) { show_best({line}); }
+  // Shows the first of these forms that fits, or else the last.
+  void show_best(std::initializer_list<std::string_view> forms);
   // Whether progress can be shown: standard error is a terminal, and neither -q nor --json was given.
   [[nodiscard]] bool seen() const { return enabled_; }
 

@@ -42,6 +42,24 @@ class NarrowTerminal(OwnNodesTest):
         self.cluster.nodes[1].kill()
         self.assert_mentions(self.shown(69, "acquire", "--try", "job"), f"127.0.0.1:{self.cluster.nodes[1].port}", "--nodes")
 
+    def test_progress_keeps_the_holder_and_the_time(self) -> None:
+        name = "invoices:" + "x" * 70
+        holder = self.start("run", name, "--", "sleep", "600")
+        self.cluster.held_everywhere(name)
+        waiter = self.typed("run", name, "--", "true")
+        waiter.expect(rf"sleep.*pid {holder.pid}")
+        breaker = self.typed("break", "--yes", name)
+        breaker.expect(r"invoices:.*expires in \d")
+        self.assert_fits(waiter.seen)
+        self.assert_fits(breaker.seen)
+
+    def test_progress_counts_the_nodes_that_vote(self) -> None:
+        for node in self.cluster.nodes[1:]:
+            node.kill()
+        waiter = self.typed("run", "job", "--", "true")
+        waiter.expect("1 of 3 nodes")
+        self.assert_fits(waiter.seen)
+
 
 if __name__ == "__main__":
     main()
