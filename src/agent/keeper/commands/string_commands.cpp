@@ -14,7 +14,7 @@ namespace {
 
 constexpr auto kString = Contents::Type::string;
 constexpr const char* kUnsupportedCondition =
-    "ERR redlock agent does not support IFNE, IFDEQ or IFDNE; use IFEQ to compare the lock's value";
+    "ERR redlock agent does not support this condition; use IFEQ to compare the lock's value";
 
 Reply get(Transaction& keys, const Arguments& args) {
   Key& key = keys.at(args[1]);
