@@ -124,7 +124,7 @@ async def restart_master(c: Any) -> None:
     async with with_ttl(c, 30) as worst_moment:
         await worst_moment()
         async with master_restart(c, c.nodes):
-            await asyncio.sleep(3)
+            await asyncio.sleep(2)  # it then refuses writes until its replica reconnects, which takes up to a second more
 
 
 async def crash_master(c: Any) -> None:
