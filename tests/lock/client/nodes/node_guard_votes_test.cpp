@@ -234,6 +234,13 @@ TEST_F(NodeGuardVotes, AHandOverNeedsACheckAndAKnownHeartbeat) {  // S7
   EXPECT_EQ(hand_over(kA), uncounted(Cause::settling, 3s));
 }
 
+TEST_F(NodeGuardVotes, AHandOverReportsTheFencingTokensThatTheNodeSkipped) {
+  connect();
+  core::HandOverMessage message{.fencing = 9};
+  message.skipped = 4;
+  EXPECT_EQ(guard->check_hand_over(kA, message, &reading(kA), host.time).skipped, 4);
+}
+
 TEST_F(NodeGuardVotes, AHandOverIsAsOldAsItsHeartbeat) {  // S7
   connect();
   host.time = host.time + 2001ms;

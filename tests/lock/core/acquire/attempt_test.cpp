@@ -144,6 +144,28 @@ TEST(Attempt, AStalledAttemptRepeatsItsRequestUnderTheSameRound) {  // L10
   EXPECT_EQ(stalled.deadline(), at(7500ms));
 }
 
+TEST(Attempt, ALostAttemptRepeatsNothing) {  // L10
+  Actions out;
+  Attempt machine = attempt(1, 10s, out);
+  machine.on_reply(node_at(0), kAttemptRound, test::timed_out(), at(1ms), out);
+  ASSERT_TRUE(machine.is_stalled());
+  machine.on_wake(machine.deadline());
+  ASSERT_EQ(machine.verdict(), Verdict::lost);
+  EXPECT_EQ(machine.repeat_at(), std::nullopt);
+}
+
+TEST(Attempt, AStalledSecondRoundDoesNotRepeatTheFirst) {  // L10
+  Actions out;
+  Attempt machine({3, 10s, 0ms, false, 5, 30s}, test::token(9), kAttemptRound, at(0us), out);
+  machine.on_reply(node_at(0), kAttemptRound, test::counted(5), at(1ms), out);
+  machine.on_reply(node_at(1), kAttemptRound, test::counted(9), at(1ms), out);
+  const Round second = machine.last_round();
+  ASSERT_TRUE(machine.raised_in(second));
+  for (const int node : {0, 2}) machine.on_reply(node_at(node), second, test::timed_out(), at(50ms), out);
+  ASSERT_TRUE(machine.is_stalled());
+  EXPECT_EQ(machine.repeat_at(), std::nullopt);
+}
+
 TEST(Attempt, AHungNodeDelaysNothing) {  // L1
   Actions out;
   Attempt machine = attempt(5, 10s, out);

@@ -290,5 +290,34 @@ TEST(ClusterMembers, AFormerMasterIsDismissedOnlyAfterItsConfirmationHasCounted)
   EXPECT_EQ(cluster.asked(), "abd");
 }
 
+TEST(ClusterMembers, AnAnswerThatConfirmsNoTransferDoesNotDelayTheDismissal) {  // C6
+  const Roster failed_over = Surveyed::roster("abd", "ce");
+  const auto replica = [&](char name) {
+    Roster roster = failed_over;
+    roster.self = Surveyed::id(name);
+    return roster;
+  };
+  const Roster master = Surveyed::roster("cab", "de");
+  Roster failed_master = master;
+  failed_master.masters[0].is_down = true;
+  const struct {
+    const char* what;
+    Roster before;
+    Roster after;
+  } rows[] = {
+      {"another server has the address", master, replica('e')},
+      {"it was a replica already", replica('c'), replica('c')},
+      {"it has failed, but still has slots", master, failed_master},
+  };
+  for (const auto& row : rows) {
+    Surveyed cluster("a");
+    cluster.answer('a', Surveyed::roster("abc", "de"));
+    cluster.answer('c', row.before);
+    cluster.members.answered(Surveyed::host('a'), failed_over);
+    cluster.answer('c', row.after);
+    EXPECT_EQ(cluster.asked(), "abd") << row.what;
+  }
+}
+
 }  // namespace
 }  // namespace redlock::core

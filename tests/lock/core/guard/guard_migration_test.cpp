@@ -21,11 +21,11 @@ class GuardMigration : public GuardTest {
     ASSERT_EQ(check(0), kCounts);
   }
   // A second passes, in which the server runs MIGRATE so many times.
-  void migrate(int calls) {
+  void migrate(int calls, Cause failed = Cause::no_owner) {
     now = now + 1s;
     slot.lost += calls;
     Verification found = verification(0);
-    found.reading.failed = Cause::no_owner;
+    found.reading.failed = failed;
     guard.verified(kA, found, now, commands);
   }
   // For how many whole seconds a vote may be renewed.
@@ -103,6 +103,42 @@ TEST_F(GuardMigration, OnlyTheServerThatVotedRenews) {
     EXPECT_EQ(renewable(), 0) << &change - changes.data();
     commands.clear();
   }
+}
+
+TEST_F(GuardMigration, ACheckThatFailsWithoutARedirectionProvesNothing) {
+  migrate(1, Cause::permission);
+  EXPECT_EQ(renewable(), 0);
+}
+
+TEST_F(GuardMigration, OnlyTheServerThatTheConnectionHasIdentifiedRenews) {
+  guard.connected(kA, {9, 9}, now);
+  migrate(1);
+  EXPECT_EQ(renewable(), 0);
+}
+
+TEST_F(GuardMigration, TheClockOfAServerWithoutAnIdCastsNoDoubt) {
+  slot.run_id = {};
+  slot.clock += 5s;
+  guard.connected(kA, slot.run_id, now);
+  migrate(1);
+  EXPECT_EQ(take_commands(), "");
+}
+
+TEST_F(GuardMigration, AnOwnerThatMustSettleRenewsNothing) {
+  slot.evicts = true;
+  verify(0);
+  migrate(1);
+  EXPECT_EQ(renewable(), 0);
+}
+
+TEST_F(GuardMigration, NothingIsRenewedIfOurClockWasEverWrong) {
+  slot.clock += 40s;
+  pass(20s);
+  slot.settling = false;
+  pass(20s);
+  ASSERT_EQ(check(0), kCounts);
+  migrate(1);
+  EXPECT_EQ(renewable(), 0);
 }
 
 TEST_F(GuardMigration, OneOfSeveralSlotsRenewsNothing) {

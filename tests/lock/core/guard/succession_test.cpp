@@ -187,5 +187,34 @@ TEST_F(SlotSuccession, AnOwnerThatSettlesMustFinishEvenIfItHasKeptTheSlot) {
   EXPECT_FALSE(succession.has_kept_slot(reading, kLimits, kStart));
 }
 
+TEST_F(SlotSuccession, OwnersThatRestartedFromSnapshotsNeedTheGraceEvenWithoutReplicas) {  // C6
+  Reading former = owner(kOld, 1, kStart);
+  Reading successor = owner(kNew, 2, kStart + 1s);
+  former.from_snapshot = successor.from_snapshot = true;
+  succession.voted(former);
+  EXPECT_FALSE(renews(successor, 1s));
+}
+
+TEST_F(SlotSuccession, ARedirectionMakesANewEpochNeedSettlingOnlyIfKeysHaveMoved) {  // C7, C8
+  for (const int calls : {0, 1}) {
+    Reading migrating = owner(kOld, 1, kStart + 1s);
+    migrating.lost += calls;
+    succession.redirected(kOld, migrating, true);
+    // The count matches the mark again, as it does after CONFIG RESETSTAT.
+    EXPECT_EQ(succession.has_kept_slot(owner(kOld, 2, kStart + 2s), kLimits, kStart + 2s), calls == 0);
+  }
+}
+
+TEST_F(SlotSuccession, OnlyANegativeCountIsTooUncertainToShowAMigration) {  // C8
+  for (const int count : {-1, 0}) {
+    Reading reading = owner(kOld, 1, kStart);
+    reading.lost = count;
+    succession.voted(reading);
+    reading.lost = 1;
+    succession.redirected(kOld, reading, true);
+    EXPECT_EQ(succession.closed_until(kLimits).has_value(), count == 0);
+  }
+}
+
 }  // namespace
 }  // namespace redlock::core::test

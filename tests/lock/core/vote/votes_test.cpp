@@ -44,6 +44,15 @@ TEST(Votes, RecordsTheAnswerOfEachNode) {
   }
 }
 
+TEST(Votes, ANodeIsLateIfItIsSlowToAnswerToConnectOrToTakeRequests) {
+  Votes votes(5, Round{1}, at(0us));
+  int node = 0;
+  for (const Cause cause :
+       {Cause::timed_out, Cause::connecting, Cause::backlog, Cause::disconnected, Cause::not_connected})
+    votes.record(node_at(node++), test::unknown(cause), false, at(1ms));
+  EXPECT_EQ(votes.late(), test::nodes({0, 1, 2}));
+}
+
 TEST(Votes, ALateReplyReplacesTheTimeout) {
   Votes votes(3, Round{1}, at(0us));
   votes.record(kA, test::timed_out(), false, at(50ms));
