@@ -152,6 +152,8 @@ class LockTest(TwoAgents):
         self.assertTrue(waiter.answer()[2], "a message wakes it")
         self.assertFalse(holder.ask("release", self.name))
 
+
+class WakeUpTimed(TwoAgents):
     def test_waiter_wakes_within_50_ms(self) -> None:
         """The lock goes back and forth between the agents. A stall of the machine delays some hand-overs, but not the median."""
         holder, waiter = self.client(0), self.client(1)
