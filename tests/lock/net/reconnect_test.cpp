@@ -18,6 +18,15 @@ TEST(Reconnect, ALostGoodConnectionIsReplacedAtOnce) {
   EXPECT_GT(young.after_loss(Millis{1}, 7), Millis{0});
 }
 
+TEST(Reconnect, CallsWaitOnlyBrieflyIfConnectionsKeepBreaking) {
+  Reconnect reconnect;
+  Millis wait{0};
+  for (int i = 0; i < 10; ++i) wait = reconnect.after_loss(Millis{10}, 0);
+  EXPECT_EQ(wait, Millis{1000});  // of an idle client
+  EXPECT_EQ(Reconnect::hurried(wait, true), Millis{25});
+  EXPECT_EQ(Reconnect::hurried(wait, false), Millis{250});
+}
+
 TEST(Reconnect, FailuresDoubleThePauseUpToALimit) {
   for (const std::uint64_t jitter : {std::uint64_t{0}, ~std::uint64_t{0}, std::uint64_t{123456789}}) {
     Reconnect reconnect;

@@ -39,8 +39,12 @@ class Reconnect {
   }
 
   // Returns the shorter wait that applies if a call needs the node: half a second at most. So after a network
-  // failure, clients with waiting calls reconnect first.
-  static core::Millis hurried(core::Millis wait) { return wait > kMaxWait / 4 ? wait / 4 : wait; }
+  // failure, clients with waiting calls reconnect first. If the last attempt had succeeded, the next one
+  // probably will, and calls wait for it.
+  static core::Millis hurried(core::Millis wait, bool had_succeeded) {
+    if (had_succeeded) return std::min(wait, kFirstWait / 2);
+    return wait > kMaxWait / 4 ? wait / 4 : wait;
+  }
 
   // Call this if an attempt failed, or if the server broke the protocol.
   core::Millis after_failure(std::uint64_t jitter) {

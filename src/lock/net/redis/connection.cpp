@@ -377,7 +377,7 @@ void Connection::go_down(Failure failure) {
   const core::Millis wait =
       lost ? reconnect_.after_loss(now - up_since_, jitter) : reconnect_.after_failure(jitter);
   retry_at_ = now + wait;
-  hurried_retry_at_ = now + Reconnect::hurried(wait);
+  hurried_retry_at_ = now + Reconnect::hurried(wait, lost);
   arm(retry_at_);
   log_.down(failure.log_line, wait, now);
 }

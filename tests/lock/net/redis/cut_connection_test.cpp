@@ -4,7 +4,6 @@
 #include <gtest/gtest.h>
 #include <malloc.h>
 
-#include <atomic>
 #include <random>
 #include <string>
 #include <thread>
@@ -28,19 +27,6 @@ struct Count {
   int released = 0;
 };
 
-// Each cut doubles the client's pause before it reconnects, and calls wait for that. So each manager suffers
-// only a few.
-struct Cuts {
-  static constexpr int kOfEach = 4;
-  std::atomic<int> left = 0;
-  std::minstd_rand random{7};
-
-  std::optional<std::size_t> next() {
-    if (left-- <= 0) return std::nullopt;
-    return 1 + random() % 25000;  // the text of a script has up to 9000 bytes
-  }
-};
-
 ClientOptions through(const Relay& relay, const char* scheme) {
   ClientOptions options;
   options.guard.enabled = false;
@@ -48,8 +34,7 @@ ClientOptions through(const Relay& relay, const char* scheme) {
   return options;
 }
 
-void run_cycles(const ClientOptions& options, Cuts& cuts, Count& count) {
-  cuts.left = Cuts::kOfEach;
+void run_cycles(const ClientOptions& options, Count& count) {
   auto locks = LockManager::create(options);
   ASSERT_TRUE(locks) << locks.error().message();
   for (int i = 0; i < kCyclesOfEach; ++i) {
@@ -70,13 +55,16 @@ void run_cycles(const ClientOptions& options, Cuts& cuts, Count& count) {
 
 TEST(CutConnection, TenThousandCyclesLeaveNoKeys) {
   RedisServer server({.durable = false, .password = {}, .settings = {}});
-  Cuts cuts;
-  Relay relay(server.port(), {.byte_by_byte = false, .cut_after = [&](int) { return cuts.next(); }});
+  std::minstd_rand random(7);
+  Relay relay(server.port(), {.byte_by_byte = false, .cut_after = [&](int) {
+                                return std::optional<std::size_t>(
+                                    1 + random() % 25000);  // the text of a script has up to 9000 bytes
+                              }});
   const auto options = through(relay, "redis://");
   Count count;
-  run_cycles(options, cuts, count);  // the first run allocates what later runs reuse
+  run_cycles(options, count);  // the first run allocates what later runs reuse
   const auto before = mallinfo2();
-  for (int i = 1; i < kManagers; ++i) run_cycles(options, cuts, count);
+  for (int i = 1; i < kManagers; ++i) run_cycles(options, count);
   const auto after = mallinfo2();
 
   EXPECT_EQ(count.granted + count.contended + count.failed, kManagers * kCyclesOfEach);
@@ -101,14 +89,15 @@ TEST(CutConnection, AThousandCyclesOverTlsLeaveNoKeys) {
                       .settings = {"tls-port " + std::to_string(tls_port),
                                    "tls-cert-file " + pair.certificate_file, "tls-key-file " + pair.key_file,
                                    "tls-ca-cert-file " + ca.file(), "tls-auth-clients no"}});
-  Cuts cuts;
-  Relay relay(tls_port, {.byte_by_byte = false, .cut_after = [&](int) { return cuts.next(); }});
+  std::minstd_rand random(7);
+  Relay relay(tls_port, {.byte_by_byte = false,
+                         .cut_after = [&](int) { return std::optional<std::size_t>(1 + random() % 25000); }});
   auto options = through(relay, "rediss://");
   options.tls.ca_file = ca.file();
   Count count;
-  run_cycles(options, cuts, count);
+  run_cycles(options, count);
   const auto before = mallinfo2();
-  for (int i = 1; i < 5; ++i) run_cycles(options, cuts, count);
+  for (int i = 1; i < 5; ++i) run_cycles(options, count);
   const auto after = mallinfo2();
 
   EXPECT_EQ(count.granted + count.contended + count.failed, 5 * kCyclesOfEach);
