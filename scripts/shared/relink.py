@@ -12,6 +12,7 @@ from .lua_embedding import DIRECTORIES, embed_command
 
 FOLDERS = ("src", "include")
 INCLUDES = "-include random -include thread"  # so that a change may delay something by chance
+QUICKLY = "-Og -g0 -w"  # unlike -O0, it can use the precompiled headers of -O2
 
 
 class Failed(Exception):
@@ -66,7 +67,8 @@ def patched_program(root: Path, build: Path, target: str, texts: dict[str, str],
         else:
             beside = source.parent
         objects.append(str(work / f"unit{len(objects)}.o"))
-        output(f"nice -n 19 {in_work(found[1])} -iquote {beside} {INCLUDES} -o {objects[-1]} -c {source}", build)
+        compiler = in_work(found[1]).replace(" -O2 ", f" {QUICKLY} ")
+        output(f"nice -n 19 {compiler} -iquote {beside} {INCLUDES} -o {objects[-1]} -c {source}", build)
         link = link.replace(f" {found[2]} ", " ")
     if not objects:
         raise Failed(f"no unit of {target} contains {' or '.join(texts)}")
