@@ -13,6 +13,9 @@ function(redlock_entry name)
   endif()
   # The timeout only ends tests that hang, so it leaves long tests room for a slow machine.
   set(timeout 900)
+  if(labels MATCHES computes)
+    set(timeout 3600) # it gets only the processor time that other tests leave
+  endif()
   if(seconds)
     math(EXPR timeout "${timeout} + 3 * ${seconds}")
   endif()

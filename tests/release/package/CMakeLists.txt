@@ -14,22 +14,23 @@ redlock_python_test(package_warnings GROUP packages LABELS computes SECONDS 600 
 redlock_python_test(package_added GROUP packages FILE test_added.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
 
 if(TARGET redlock_program)
-  redlock_python_test(package_applications GROUP packages SECONDS 60 FILE test_applications.py
+  redlock_python_test(package_applications GROUP packages LABELS computes SECONDS 60 FILE test_applications.py
     NEEDS redlock_shared redlock_static redlock_program
     ENVIRONMENT "REDLOCK_BUILD=${PROJECT_BINARY_DIR}" "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
-  redlock_python_test(package_hiredis GROUP packages SECONDS 100 FILE test_hiredis.py NEEDS redlock_program
-    ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
+  redlock_python_test(package_hiredis GROUP packages LABELS computes SECONDS 100 FILE test_hiredis.py
+    NEEDS redlock_program ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
   set(parts Package.test_moved)
   # With another prefix, the directories are not those of a Debian package.
   if(CMAKE_INSTALL_PREFIX STREQUAL "/usr")
     list(APPEND parts Package.test_packages)
   endif()
-  redlock_python_test(package_installed GROUP packages SECONDS 100 FILE test_package.py ARGUMENTS ${parts}
+  redlock_python_test(package_installed GROUP packages LABELS computes SECONDS 100 FILE test_package.py ARGUMENTS ${parts}
     NEEDS redlock_shared redlock_static redlock_lock_only ${shipped} redlock_program redlock_man_page redlock_completions
     ENVIRONMENT "REDLOCK_SOURCE=${PROJECT_SOURCE_DIR}" "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")
   # It takes the object files of a unity build with all parts, as the preset dev configures it.
   if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/dev")
-    redlock_python_test(package_pages GROUP packages SECONDS 100 FILE test_pages.py NEEDS redlock_shared ${shipped} redlock_program
+    redlock_python_test(package_pages GROUP packages LABELS computes SECONDS 100 FILE test_pages.py
+      NEEDS redlock_shared ${shipped} redlock_program
       ENVIRONMENT "REDLOCK_SOURCE=${PROJECT_SOURCE_DIR}" "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")
   endif()
 endif()
