@@ -28,8 +28,10 @@ verify::TwoClocks both(Instant at) {
   return {at.boot, at.raw};
 }
 
+// Each machine numbers its own slots.
 verify::Promises::RoundId id(const client::RequestTag& tag) {
-  return {tag.slot, tag.generation, static_cast<std::uint64_t>(tag.round)};
+  const auto slot = std::uint64_t{tag.slot} * client::kMachines + static_cast<std::uint64_t>(tag.machine);
+  return {slot, tag.generation, static_cast<std::uint64_t>(tag.round)};
 }
 
 verify::Promises::Kind kind_of(const core::Request& request) {
@@ -86,7 +88,7 @@ void Observer::sent(Process& process, int node, client::RequestTag tag, const co
     // The client has decided on this request at some moment of the present loop iteration.
     const auto decided = both(process.clocks().read(world_.queue.now()));
     if (tag.machine == client::Machine::extension)
-      promises_.restores(process.name(), id(token), {tag.slot, tag.generation, 1}, decided);
+      promises_.restores(process.name(), id(token), {id(tag).slot, tag.generation, 1}, decided);
     else
       lease.extensions.insert(id(tag));
   }
