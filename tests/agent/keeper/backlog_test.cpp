@@ -243,6 +243,22 @@ TEST_F(FailedCommand, AReadAfterWatchWaitsForNodesThatAreDown) {
   EXPECT_LT(now() - began, 4500ms);
 }
 
+TEST_F(FailedCommand, ReadsAfterWatchThatShareARefusalGetOneReplyEach) {
+  Program get{{"n"}, 0, [](Transaction& keys) { return keys.execute({"GET", "n"}); }};
+  get.use = Program::Use::watches;
+  second.unreachable = kAll;
+  second.why_unreachable = Cause::mismatch;
+  std::vector<Reply> replies;
+  for (int i = 0; i < 3; ++i)
+    operations_of(second).start(get,
+                                [&](Reply got, auto /*good_until*/) { replies.push_back(std::move(got)); });
+  pass(1s);
+  ASSERT_EQ(replies.size(), 3U);
+  for (const Reply& reply : replies) EXPECT_FALSE(reply.is_error(WireError::no_quorum)) << reply.text;
+  second.unreachable = {};
+  EXPECT_EQ(ask(second, get), Reply::nil());
+}
+
 TEST_F(FailedCommand, AnAgentThatStopsNamesTheReleasesThatItOwes) {
   std::vector<std::string> dropped;
   operations_of(second).backlog().gave_up = [&](const std::string& name) { dropped.push_back(name); };

@@ -46,6 +46,7 @@ class KeeperDriver : public testing::Test {
     client::test::FakeHost host;
     std::optional<Keeper> keeper;
     NodeSet unreachable;
+    Cause why_unreachable = Cause::not_connected;
     std::array<std::size_t, kNodes>
         served{};  // for each node, the position in `host.sent` that it has reached
   };
@@ -129,7 +130,7 @@ class KeeperDriver : public testing::Test {
     const client::test::Sent sent = agent.host.sent.at(next++);
     if (sent.key == kKey) ++requests_[&agent == &first ? 0 : 1];
     if (agent.unreachable.has(node))
-      return agent.host.answer(node, {core::ReplyKind::unknown, Cause::not_connected});
+      return agent.host.answer(node, {core::ReplyKind::unknown, agent.why_unreachable});
     const auto value = core::value_request(sent.request);
     auto result = value ? nodes[index].execute_value(now(), *value, sent.key)
                         : record::ValueResult{nodes[index].execute(now(), sent.request, sent.key)};

@@ -213,6 +213,7 @@ void Operations::see(Operation& one, const std::string& name, const expected<Key
 void Operations::look(const Shared& one, const std::vector<std::string>& names) {
   if (names.size() > core::kMaxNames)
     one->error = "ERR a script can read at most " + std::to_string(core::kMaxNames) + " keys";
+  ++one->missing;  // for this loop, since a read may end at once
   for (const std::string& name : names) {
     if (!one->error) one->error = refusal_of(nodes_.config(), name);
     if (one->error) break;
@@ -232,7 +233,7 @@ void Operations::look(const Shared& one, const std::vector<std::string>& names) 
       hear(name, asked_for, std::move(found));
     });
   }
-  if (one->missing == 0) advance(one);
+  if (--one->missing == 0) advance(one);
 }
 
 void Operations::on_looked(const Shared& one, const std::string& name,
