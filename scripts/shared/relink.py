@@ -35,8 +35,15 @@ def uses(compiler: str, source: Path, files: list[Path], build: Path) -> bool:
     return any(str(file) in named for file in files)
 
 
-def patched_program(root: Path, build: Path, target: str, texts: dict[str, str], work: Path) -> tuple[Path, Path]:
-    """Returns the path of the target's program in `build`, and that of its copy in `work`. `texts` are the changed files."""
+def has_suite(source: Path, suite: str) -> bool:
+    """Whether a source, or one that a unity file names, has tests of this GoogleTest suite."""
+    included = re.findall(r'^#include "(/.*\.cpp)"', source.read_text(encoding="utf-8"), re.MULTILINE)
+    return any(f"({suite}," in Path(file).read_text(encoding="utf-8") for file in (source, *included))
+
+
+def patched_program(root: Path, build: Path, target: str, suite: str, texts: dict[str, str], work: Path) -> tuple[Path, Path]:
+    """Returns the path of the target's program in `build`, and that of its copy in `work`. `texts` are the changed files.
+    Of the tests, only those of `suite` are compiled again."""
 
     def in_work(text: str) -> str:
         return re.sub(rf"{re.escape(str(root))}/({'|'.join(FOLDERS)})\b", lambda found: str(work / found[1]), text)
@@ -57,7 +64,9 @@ def patched_program(root: Path, build: Path, target: str, texts: dict[str, str],
     objects: list[str] = []
     for step in steps:
         found = re.fullmatch(r"(.*) -MD -MT \S+ -MF \S+ -o (\S+\.o) -c (\S+)", step)
-        if not found or not uses(found[1], build / found[3], changed, build):
+        if not found or found[2].startswith("tests/") and not has_suite(build / found[3], suite):
+            continue
+        if not uses(found[1], build / found[3], changed, build):
             continue
         source = Path(in_work(str(build / found[3])))
         if not source.is_relative_to(work):
