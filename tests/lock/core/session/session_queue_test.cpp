@@ -58,6 +58,16 @@ struct QueueDriver : SessionDriver {
   }
 };
 
+TEST(SessionQueue, ACallOnSlowNodesAsksForAKeyWithItsWholeTtl) {  // L10
+  QueueDriver driver(setup());
+  driver.begin();
+  driver.attempt();
+  driver.now = 2s;
+  driver.reply(0, held());
+  driver.reply(1, held());
+  EXPECT_EQ(driver.attempt(), (Lines{"send {0,1,2} round=2 enter token=2 ttl=10000ms heartbeat=2"}));
+}
+
 TEST(SessionQueue, ARefusedCallQueuesUnderAFreshToken) {
   QueueDriver driver(setup());
   driver.begin();
