@@ -36,7 +36,7 @@ std::optional<Failure> obstacle(const ClientOptions& client, admin::Inspection s
     return foreign;
   const auto answered = std::ranges::count(seen.nodes, Cause::none, &admin::NodeKey::cause);
   if (answered > std::ssize(seen.nodes) / 2) return std::nullopt;
-  Error error{ErrorCode::no_quorum, "too few nodes responded", {}, {}};
+  Error error{ErrorCode::no_quorum, {}, {}, {}};
   for (const admin::NodeKey& key : seen.nodes) {
     if (is_denied(key.cause)) error.code = ErrorCode::denied;
     if (key.cause != Cause::none)

@@ -227,7 +227,7 @@ std::optional<Failure> refusal(const ClientOptions& client, const std::stop_toke
   if (!found) return failure(client, found.error());
   if (found->names.empty()) {
     auto failed = incomplete_search(client, *found);
-    if (failed)
+    if (failed && std::ranges::count(found->nodes, Cause::permission, &NodeReport::cause) > 0)
       failed->message += ". Other clients may be using the nodes; add --in-use to run the benchmark anyway";
     return failed;
   }

@@ -41,6 +41,12 @@ class BenchTest(ProgramTest):
         self.cluster.nodes[0].resume()
         self.assertIn("Only 4 of 5 nodes responded", shown)
 
+    def test_missing_majority(self) -> None:
+        for node in self.cluster.nodes[:3]:
+            node.pause()
+            self.addCleanup(node.resume)
+        self.assertNotIn("--in-use", self.expect(self.redlock("bench", "--for", "100ms"), 69).stderr)
+
     def test_mistakes(self) -> None:
         self.expect(self.redlock("bench", "--for", "1ms"), 64, "between 100ms and 10m")
 
