@@ -8,6 +8,7 @@ import os
 import resource
 import select
 import socket
+import time
 
 import support
 from agent_client import EXTEND, RELEASE, AgentTest, Refusal, command
@@ -130,7 +131,9 @@ class Memory(AgentTest):
         self.addCleanup(self.holder.ask, "DEL", "read")  # it waits for all the commands before it
         sockets = self.crowd(CONNECTIONS)
         self.send(sockets, command("GET", "read") * 3)
-        support.eventually(lambda: self.with_answers(sockets) == CONNECTIONS, "all have an answer")
+        while (answered := self.with_answers(sockets)) < CONNECTIONS:
+            support.eventually(lambda: self.with_answers(sockets) > answered, "another one has an answer", interval=0.2)
+            time.sleep(0.2)  # polling so many sockets takes the agent's processor time
         self.assert_serves()
 
     def test_small_transactions_with_huge_answers(self) -> None:

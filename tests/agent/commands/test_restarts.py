@@ -5,6 +5,7 @@ from pathlib import Path
 
 import support
 from agent_client import EXTEND, HASH_RELEASE, HASH_TAKE, RELEASE, AgentTest, Client, Refusal, take
+from shared.polling import poll
 
 TTL_MS = "4000"
 # As in RedLock.net, which acquires the lock again if it is free.
@@ -48,7 +49,8 @@ class Restarts(support.OwnNodesTest, AgentTest):
         self.assert_no_quorum(worker.ask("DEL", "while-down"))
         for node in restarting:
             node.start()
-        support.eventually(lambda: not any(self.cluster.owners("while-down")), "the first release takes effect")
+        is_released = poll(lambda: not self.cluster.holder("while-down"), limit=20)  # before the nodes have settled
+        self.assertTrue(is_released, self.cluster.owners("while-down"))
         self.assert_no_quorum(worker.ask("DEL", "deleted"))
         self.assert_no_quorum(worker.ask("EVAL", RELEASE, "1", "script", "me"))
         self.assert_no_quorum(worker.ask("EVAL", HASH_RELEASE, "2", "hash", "latch", "me"))
