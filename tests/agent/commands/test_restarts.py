@@ -49,7 +49,7 @@ class Restarts(support.OwnNodesTest, AgentTest):
         self.assert_no_quorum(worker.ask("DEL", "while-down"))
         for node in restarting:
             node.start()
-        is_released = poll(lambda: not self.cluster.holder("while-down"), limit=20)  # before the nodes have settled
+        is_released = poll(lambda: not any(self.cluster.owners("while-down")), limit=20)  # before the nodes have settled
         self.assertTrue(is_released, self.cluster.owners("while-down"))
         self.assert_no_quorum(worker.ask("DEL", "deleted"))
         self.assert_no_quorum(worker.ask("EVAL", RELEASE, "1", "script", "me"))
