@@ -39,8 +39,8 @@ class Reconnect {
   }
 
   // Returns the shorter wait that applies if a call needs the node: half a second at most. So after a network
-  // failure, clients with waiting calls reconnect first. If the last attempt had succeeded, the next one
-  // probably will, and calls wait for it.
+  // failure, clients with waiting calls reconnect first. After a connection that had succeeded, the wait is
+  // shorter still, because the next attempt will probably succeed too.
   static core::Millis hurried(core::Millis wait, bool had_succeeded) {
     if (had_succeeded) return std::min(wait, kFirstWait / 2);
     return wait > kMaxWait / 4 ? wait / 4 : wait;
