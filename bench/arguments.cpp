@@ -14,7 +14,7 @@ namespace {
 
 constexpr const char* kUsage =
     "usage: bench_redlock [--mode batch|times|lat|fault|serve|tput|contend|share|hold|wait|idle]\n"
-    "       [--peer redlock-async|redlock-coroutine|redlock-blocking|floor|floor-threads|\n"
+    "       [--peer redlock-async|redlock-coroutine|redlock-blocking|floor|floor-checked|floor-threads|\n"
     "               bare-table|bare-session|bare-row|bare-condition] [--ports P,P,...|--node URL]\n"
     "       [--n N] [--workers N] [--timeout MS] [--warm N] [--ttl MS] [--prefix P] [--guard 0|1] [--line "
     "0|1] [--fencing "
@@ -45,8 +45,8 @@ void check(const Arguments& a) {
   one_of("--mode", a.mode,
          {"batch", "times", "lat", "fault", "serve", "tput", "contend", "share", "hold", "wait", "idle"});
   one_of("--peer", a.peer,
-         {"redlock-async", "redlock-coroutine", "redlock-blocking", "floor", "floor-threads", "bare-table",
-          "bare-session", "bare-row", "bare-condition"});
+         {"redlock-async", "redlock-coroutine", "redlock-blocking", "floor", "floor-checked", "floor-threads",
+          "bare-table", "bare-session", "bare-row", "bare-condition"});
   const bool bare = a.peer.starts_with("bare-");
   if (bare && (a.mode != "times" || a.workers != 1 || a.node.empty()))
     usage("--peer " + a.peer + ": needs --node, --mode times and --workers 1");

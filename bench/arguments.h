@@ -19,8 +19,9 @@ struct Arguments {
   std::string mode = "lat";
   // The client to measure. `redlock-async`: AsyncClient with callbacks. `redlock-coroutine`: AsyncClient with
   // co_await. `redlock-blocking`: LockManager, with one thread per worker. `floor`: the minimal client.
-  // `floor-threads`: the same with a thread per worker, in the mode `times`. `bare-table`, `bare-session`,
-  // `bare-row`, `bare-condition`: statements without this library (bare/database.h).
+  // `floor-checked`: the same with the guard's commands. `floor-threads`: `floor` with a thread per worker,
+  // in the mode `times`. `bare-table`, `bare-session`, `bare-row`, `bare-condition`: statements without this
+  // library (bare/database.h).
   std::string peer = "redlock-async";
   std::string prefix = "k";
   std::string tls;  // file with the certificate authority; empty: connect without TLS

@@ -18,6 +18,7 @@ namespace redlock::bench {
 namespace {
 
 constexpr std::uint64_t kPauseMs = 1;
+constexpr int kCheckCommands = 3;
 constexpr const char* kDelete =
     "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end";
 
@@ -25,6 +26,12 @@ std::string resp(const std::vector<std::string>& arguments) {
   std::string out = "*" + std::to_string(arguments.size()) + "\r\n";
   for (const auto& word : arguments) out += "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
   return out;
+}
+
+// Not taken from the library, so that a more expensive check shows in the comparison.
+std::string check_commands() {
+  return resp({"MGET", "redlock:guard", "redlock:settling"}) + resp({"TIME"}) +
+         resp({"INFO", "replication", "stats"});
 }
 
 [[noreturn]] void fail(const char* what) {
@@ -108,8 +115,9 @@ FloorSide::~FloorSide() {
   while (open > 0) uv_run(loop(), UV_RUN_ONCE);
 }
 
-void FloorSide::send(const std::string& bytes, std::function<void(bool)> done) {
+void FloorSide::send(const std::string& bytes, std::function<void(bool)> done, int commands) {
   auto operation = std::make_shared<Operation>();
+  operation->commands = commands;
   operation->done = std::move(done);
   for (const auto& connection : connections_) {
     connection->out += bytes;
@@ -140,12 +148,15 @@ void FloorSide::on_bytes(Connection& connection, ssize_t count_of_bytes, const c
   void* raw = nullptr;
   while (redisReaderGetReply(connection.reader, &raw) == REDIS_OK && raw != nullptr) {
     auto* reply = static_cast<redisReply*>(raw);
-    const bool yes =
-        reply->type == REDIS_REPLY_STATUS || (reply->type == REDIS_REPLY_INTEGER && reply->integer == 1);
+    if (++connection.replies == 1)
+      connection.yes =
+          reply->type == REDIS_REPLY_STATUS || (reply->type == REDIS_REPLY_INTEGER && reply->integer == 1);
     freeReplyObject(reply);
+    if (connection.replies < connection.waiting.front()->commands) continue;
+    connection.replies = 0;
     const auto operation = std::move(connection.waiting.front());
     connection.waiting.pop_front();
-    count(*operation, yes);
+    count(*operation, connection.yes);
   }
 }
 
@@ -162,6 +173,7 @@ FloorWorker::FloorWorker(Side& side, const Arguments& a, std::optional<std::chro
     : side_(side),
       ttl_(std::to_string(a.ttl_ms)),
       once_(wait == std::chrono::milliseconds{0}),
+      check_(a.peer == "floor-checked" ? check_commands() : ""),
       pause_(new uv_timer_t) {
   uv_timer_init(loop(), pause_);
 }
@@ -176,7 +188,7 @@ void FloorWorker::attempt() {
   static unsigned long attempts = 0;
   // Several processes share the nodes, so the process id makes the token unique.
   token_ = "floor-" + std::to_string(getpid()) + "-" + std::to_string(++attempts);
-  side_.send(resp({"SET", name_, token_, "NX", "PX", ttl_}), [this](bool won) {
+  const auto voted = [this](bool won) {
     if (won || once_) {
       const auto told = std::move(done_);  // told() may begin the next acquire, which sets done_
       return told(won ? "" : "not acquired");
@@ -185,7 +197,9 @@ void FloorWorker::attempt() {
     pause_->data = this;
     uv_timer_start(
         pause_, [](uv_timer_t* timer) { static_cast<FloorWorker*>(timer->data)->attempt(); }, kPauseMs, 0);
-  });
+  };
+  side_.send(resp({"SET", name_, token_, "NX", "PX", ttl_}) + check_, voted,
+             check_.empty() ? 1 : 1 + kCheckCommands);
 }
 
 void FloorWorker::release(std::function<void(bool)> done) const {

@@ -6,6 +6,9 @@
 // The floor checks no validity and has no timeouts or reconnects, so it is not a usable lock. The library
 // does all that, so it takes longer. The difference is the cost of these features.
 //
+// As `floor-checked`, it also sends the commands of the guard's check after each SET. It waits for their
+// replies but ignores them, which shows how much of the guard's cost is the servers' work.
+//
 // If a worker gets no majority and may wait, it removes its keys. After a millisecond it tries again with a
 // new token. So the floor shows how fast a lock changes hands if clients only poll.
 #pragma once
@@ -32,15 +35,17 @@ class FloorSide {
   FloorSide& operator=(const FloorSide&) = delete;
   ~FloorSide();
 
-  // Sends one command, `bytes`, to every node. Calls done(true) when a majority has agreed, and done(false)
-  // as soon as so many nodes have refused that no majority is possible.
-  void send(const std::string& bytes, std::function<void(bool)> done);
+  // Sends `bytes` to every node. Calls done(true) when a majority has agreed, and done(false) as soon as so
+  // many nodes have refused that no majority is possible. Of several commands, the first is the vote, which
+  // counts when the last is answered.
+  void send(const std::string& bytes, std::function<void(bool)> done, int commands = 1);
   [[nodiscard]] const std::string& script_hash() const { return script_hash_; }
 
  private:
   struct Operation {
     int yes = 0;
     int no = 0;
+    int commands = 1;
     std::function<void(bool)> done;
   };
   struct Connection {
@@ -52,6 +57,8 @@ class FloorSide {
     redisReader* reader = nullptr;
     std::string out;
     std::deque<std::shared_ptr<Operation>> waiting;
+    int replies = 0;   // to the oldest operation, so far
+    bool yes = false;  // the first of them
     FloorSide* side = nullptr;
     char in[16384]{};
     uv_stream_t* stream() { return reinterpret_cast<uv_stream_t*>(&tcp); }
@@ -85,6 +92,7 @@ class FloorWorker {
   FloorSide& side_;
   std::string ttl_;
   bool once_;
+  std::string check_;  // the commands of the guard's check, or empty
   std::string name_;
   std::string token_;
   std::function<void(const std::string&)> done_;

@@ -133,7 +133,7 @@ int run_loop_peer(const Arguments& a) {
   if (a.mode == "hold") return run_hold(a);
   if (a.mode == "idle") return run_idle(a);
   if (a.mode == "wait") return run_waiters(a);
-  if (a.peer == "floor") return run<FloorWorker>(a);
+  if (a.peer == "floor" || a.peer == "floor-checked") return run<FloorWorker>(a);
   return a.peer == "redlock-coroutine" ? run<CoroutineWorker>(a) : run<AsyncWorker>(a);
 }
 

@@ -18,6 +18,7 @@ def loop_peers(driver, timeout_ms=0):
         peer("floor", "baseline", "floor", bound=True),
         peer("again", "baseline again (noise)", "floor", bound=True),
         peer("single", "baseline, one node", "floor", bound=True),
+        peer("floor-checked", "baseline with the guard's commands", "floor-checked", bound=True),
         peer("floor-threads", "baseline with threads", "floor-threads", bound=True),
         peer("callbacks", "callbacks"),
         peer("trying", "callbacks, no queue", line=0),
