@@ -49,7 +49,8 @@ class Restarts(support.OwnNodesTest, AgentTest):
         self.assert_no_quorum(worker.ask("DEL", "while-down"))
         for node in restarting:
             node.start()
-        is_released = poll(lambda: not any(self.cluster.owners("while-down")), limit=20)  # before the nodes have settled
+        # Before the nodes have settled, a release deletes the key only on the majority that answers first.
+        is_released = poll(lambda: not self.cluster.holder("while-down"), limit=20)
         self.assertTrue(is_released, self.cluster.owners("while-down"))
         self.assert_no_quorum(worker.ask("DEL", "deleted"))
         self.assert_no_quorum(worker.ask("EVAL", RELEASE, "1", "script", "me"))
@@ -75,6 +76,7 @@ class Restarts(support.OwnNodesTest, AgentTest):
         for name in ("extended", "or-taken", "transaction", "for-an-hour"):
             self.assertIsNone(take(rival, name, "rival"), name)
         self.assertAlmostEqual(rival.ask("TTL", "for-an-hour"), 3570, delta=15)
+        support.eventually(lambda: not any(self.cluster.owners("while-down")), "no node keeps the released key")
         for name in ("while-down", "deleted", "script", "hash", "watched", "lease"):
             support.eventually(lambda: take(rival, name, "rival") == "OK", f"'{name}' is free")
 
