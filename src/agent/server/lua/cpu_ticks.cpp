@@ -61,7 +61,11 @@ class TickTimer {
     sigevent event{};
     event.sigev_notify = SIGEV_THREAD_ID;
     event.sigev_signo = SIGVTALRM;
-    event._sigev_un._tid = gettid();  // glibc 2.36 lacks the name sigev_notify_thread_id
+#ifdef sigev_notify_thread_id
+    event.sigev_notify_thread_id = gettid();
+#else
+    event._sigev_un._tid = gettid();  // glibc 2.36 lacks that name
+#endif
     if (timer_create(CLOCK_THREAD_CPUTIME_ID, &event, &id_) != 0) return false;
     unblock_ticks();
     const timespec period{0, std::chrono::nanoseconds(kTick).count()};
