@@ -49,7 +49,8 @@ void Guard::identify(Node node, ServerId server, Instant now) {
 }
 
 // An alias inherits the vote only when the first address has been gone for max_ttl. So a short interruption
-// does not move the vote, which would suspend it for that long.
+// does not move the vote, which would suspend it for that long. And it inherits only in a verification of its
+// own, because the client must not ask a node for votes before it has compared its mark (I1).
 void Guard::find_duplicates(Instant now) {
   duplicates_ = {};
   all().each([&](Node node) {
@@ -58,7 +59,8 @@ void Guard::find_duplicates(Instant now) {
     if (server.known() && same.count() > 1) duplicates_.add(node);
     // Either address may be the wrong one, so the next server at it must not renew its votes.
     if (duplicates_.has(node)) at(node).succession = {};
-    if ((same - aliases_).empty() && (!setup_.on || moved(node, now) == nullptr)) aliases_.remove(node);
+    const bool may_inherit = !setup_.on || (at(node).verified && moved(node, now) == nullptr);
+    if ((same - aliases_).empty() && may_inherit) aliases_.remove(node);
   });
 }
 
@@ -102,7 +104,8 @@ void Guard::verified(Node node, const Verification& found, Instant now, GuardCom
   state.verified_at = found.reading.sent;
   if (state.server != found.server) identify(node, found.server, now);
   if (aliases_.has(node)) find_duplicates(now);
-  if (aliases_.has(node)) return;
+  state.verified = !aliases_.has(node);
+  if (!state.verified) return;
   state.evicts = found.evicts;
   state.lacks_receipt = found.lacks_receipt();
   if (found.evicts) require_settling(state);

@@ -49,6 +49,16 @@ TEST_F(GuardAlias, AnAliasNeedsAVerificationToInheritTheVote) {
   EXPECT_EQ(check(1), kCounts);
 }
 
+TEST_F(GuardAlias, AnotherNodesConnectionDoesNotLetItInherit) {  // I1
+  add_alias();
+  guard.disconnected(kA, now);
+  now = now + 1min;
+  guard.connected(kA, kServer, now);
+  EXPECT_EQ(guard.aliases(), NodeSet::of(kB));
+  verify(1);
+  EXPECT_TRUE(guard.aliases().empty());
+}
+
 TEST_F(GuardAlias, TheFirstAddressKeepsTheVoteUntilTheAliasHasInheritedIt) {
   for (const auto& [first, alias] : {std::pair(kA, kB), std::pair(kB, kA)}) {
     guard = Guard(guard.setup());
