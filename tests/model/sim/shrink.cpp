@@ -142,11 +142,13 @@ class Shrinker {
     for (const auto& count : kCounts) {
       if (count.value == &Swarm::nodes && swarm_.only_a_minority)
         continue;  // of fewer, it would be a majority
+      // The troublemakers need a majority without the bad node.
+      const int least = count.value == &Swarm::nodes && swarm_.trouble != Swarm::Trouble::none ? 3 : 1;
       for (int step = swarm_of(best_).*count.value / 2 + 1; step > 0; step /= 2) {
         for (;;) {
           Smaller next = best_;
           next.*count.wanted = swarm_of(best_).*count.value - step;
-          if (*(next.*count.wanted) < 1 || !still(next)) break;
+          if (*(next.*count.wanted) < least || !still(next)) break;
         }
       }
     }
