@@ -5,6 +5,7 @@ usage: test_portable.py SOURCE-DIRECTORY
 Debian has no C++ library for musl. So with musl's headers the sources are compiled, but not linked."""
 
 import concurrent.futures
+import functools
 import json
 import os
 import shlex
@@ -29,7 +30,9 @@ int main(int, char** argv) {
 
 class Portable(unittest.TestCase):
     def setUp(self) -> None:
-        self.directory = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="redlock-portable-")))
+        # Within the source tree, ccache uses relative paths, so a later run finds the results.
+        (SOURCE / "build").mkdir(exist_ok=True)
+        self.directory = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="portable-", dir=SOURCE / "build")))
 
     def call(self, *argv: str | Path) -> None:
         done = subprocess.run(argv, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
@@ -59,9 +62,11 @@ class Portable(unittest.TestCase):
         musl += ["-idirafter", "/usr/include", "-idirafter", f"/usr/include/{machine}"]
         units = json.loads((self.directory / "build/compile_commands.json").read_text())
         self.assertTrue(any("redlock_cli" in unit["command"] for unit in units))
-        commands = [[*shlex.split(unit["command"]), *musl, "-fsyntax-only"] for unit in units]
+        cache = os.environ.get("CMAKE_CXX_COMPILER_LAUNCHER", "env")
+        commands = [[cache, *shlex.split(unit["command"]), *musl, "-fsyntax-only"] for unit in units]
+        compile_unit = functools.partial(subprocess.run, cwd=self.directory / "build", capture_output=True, text=True)
         with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-            results = pool.map(lambda argv: subprocess.run(argv, capture_output=True, text=True, check=False), commands)
+            results = pool.map(compile_unit, commands)
         errors = [result.stderr[-3000:] for result in results if result.returncode != 0]
         self.assertFalse(errors, "\n".join(errors))
 
