@@ -34,7 +34,6 @@ class Library:
     renews: bool = False  # whether it extends a lock with the default ttl by itself
     listen: str = ""  # an option that it needs behind the agent's address
     instead: str = ""  # if the agent refuses it: what to use
-    refusal: str = ""  # what the error says, if it does not name that
 
 
 def npm(name: str) -> list[str]:
@@ -55,7 +54,6 @@ FENCE = "REDLOCK.FENCE"
 PHPREDIS = "errors=unavailable"
 DOTNET3 = "dotnet/bin/clients3/release/clients3.dll"
 FUSION_CACHE = "ZiggyCreatures.FusionCache.Locking.Distributed.Redis"
-MEDUSA = "`@medusajs/locking-redis` 2.21.2"
 CLIENTS = {
     "npm-ioredis": Library(NPM, "`ioredis` 5.11.1", npm("ioredis"), NO_END),
     "npm-redis": Library(NPM, "`redis` 5.12.5", npm("redis"), NO_END),
@@ -66,11 +64,11 @@ CLIENTS = {
     "npm-kit": Library(NPM, "`@redis-kit/lock` 0.1.0-3", npm("kit")),
     "npm-redisson": Library(NPM, "`node-redisson` 1.0.4", npm("redisson"), 30, renews=True),
     "npm-simple": Library(NPM, "`simple-redis-mutex` 3.0.0", npm("simple"), 30),
-    "npm-medusa": Library(NPM, MEDUSA, npm("medusa"), NO_END),
+    "npm-medusa": Library(NPM, "`@medusajs/locking-redis` 2.21.2", npm("medusa"), NO_END),
     "npm-mutex": Library(NPM, "`redis-semaphore` 5.8.0 (`Mutex`)", npm("mutex"), 10, renews=True),
     "npm-semaphore": Library(NPM, "`redis-semaphore` 5.8.0 (`Semaphore`)", npm("semaphore"), instead=ACQUIRE),
     "npm-multi": Library(NPM, "`redis-semaphore` 5.8.0 (`MultiSemaphore`)", npm("multi"), instead=ACQUIRE),
-    "npm-medusa-all": Library(NPM, f"{MEDUSA} (`releaseAll`)", npm("medusaAll"), instead="release", refusal="'scan'"),
+    "npm-medusa-all": Library(NPM, "", npm("medusaAll"), NO_END),
     "dotnet-stackexchange": Library(NUGET, "`StackExchange.Redis` 2.8.41 (`LockTake`)", dotnet("stackexchange")),
     "dotnet-stackexchange3": Library(NUGET, "`StackExchange.Redis` 3.4.35 (`LockTake`)", ["dotnet", str(PACKAGES / DOTNET3)]),
     "dotnet-redlocknet": Library(NUGET, "`RedLock.net` 2.3.2", dotnet("redlocknet"), renews=True),

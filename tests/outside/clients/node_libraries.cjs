@@ -90,6 +90,21 @@ function medusaProvider() {
   return require('@medusajs/locking-redis/dist/services/redis-lock').RedisLockingProvider;
 }
 
+function likeMedusa(provider) {
+  const key = (name) => provider.getKeyName(name);
+  return {
+    key,
+    // With a ttl this locks as execute() does. By default all holders have the same value, and the lock has no end.
+    lock: async (name, ttl, wait) => {
+      const options = { awaitQueue: wait > 0, ...(ttl ? { ownerId: crypto.randomUUID(), expire: ttl / 1000 } : {}) };
+      return (await succeeds('MedusaError', provider.acquire(name, options))) ? { name, ownerId: options.ownerId } : null;
+    },
+    extend: async ({ name, ownerId }, ttl) => (await provider.redisClient.extendLock(key(name), ownerId, ttl / 1000)) === 1,
+    release: ({ name, ownerId }) => provider.release(name, { ownerId }),
+    releaseOther: (name) => provider.release(name, { ownerId: OTHER }),
+  };
+}
+
 module.exports = {
   ioredis(port) {
     const client = ioredis(port);
@@ -191,24 +206,18 @@ module.exports = {
     };
   },
   medusa(port) {
-    const redisClient = ioredis(port);
-    const provider = new (medusaProvider())({ redisClient });
-    const key = (name) => provider.getKeyName(name);
-    return {
-      key,
-      // With a ttl this locks as execute() does. By default all holders have the same value, and the lock has no end.
-      lock: async (name, ttl, wait) => {
-        const options = { awaitQueue: wait > 0, ...(ttl ? { ownerId: crypto.randomUUID(), expire: ttl / 1000 } : {}) };
-        return (await succeeds('MedusaError', provider.acquire(name, options))) ? { name, ownerId: options.ownerId } : null;
-      },
-      extend: async ({ name, ownerId }, ttl) => (await redisClient.extendLock(key(name), ownerId, ttl / 1000)) === 1,
-      release: ({ name, ownerId }) => provider.release(name, { ownerId }),
-      releaseOther: (name) => provider.release(name, { ownerId: OTHER }),
-    };
+    return likeMedusa(new (medusaProvider())({ redisClient: ioredis(port) }));
   },
+  // releaseAll() scans for the owner's locks, and has no result.
   medusaAll(port) {
-    const provider = new (medusaProvider())({ redisClient: ioredis(port) });
-    return { lock: () => provider.releaseAll().then(() => true) };
+    const provider = new (medusaProvider())({ redisClient: ioredis(port), prefix: 'medusa_all:' });
+    const client = likeMedusa(provider);
+    const isFree = async (name) => (await provider.redisClient.exists(client.key(name))) === 0;
+    return {
+      ...client,
+      release: ({ ownerId }) => provider.releaseAll({ ownerId }).then(() => true),
+      releaseOther: (name) => provider.releaseAll({ ownerId: OTHER }).then(() => isFree(name)),
+    };
   },
   mutex(port) {
     const { Mutex } = require('redis-semaphore');

@@ -253,7 +253,7 @@ class ClientsTimed(support.TimedProgramTest):
 
         def scenario(stage: Stage) -> None:
             clients = [stage.client(), stage.client()]
-            with self.assertRaisesRegex(Failure, re.escape(stage.entry.refusal or stage.entry.instead)):
+            with self.assertRaisesRegex(Failure, re.escape(stage.entry.instead)):
                 for client in clients:
                     self.assertTrue(client.lock(stage.name))
 
