@@ -71,6 +71,8 @@ class Run(NewNodesTest):
         self.init()
         leader, address = self.leader()
         self.assertEqual(sockets_of(leader.stdout.readline().strip()) & sockets_of(leader.pid), set())
+        find_warden = ["pgrep", "--parent", str(leader.pid), "lease-warden"]
+        eventually(lambda: subprocess.run(find_warden, capture_output=True, check=False).stdout, "the warden has started")
         leader.kill()
         leader.wait()
         self.assertRaises(ConnectionRefusedError, connect, address)

@@ -344,13 +344,13 @@ class Signals(ProgramTest):
         is left."""
         chance = random.Random(1)
         for _ in range(60):
-            process = self.start("run", self.name, "--", "sh", "-c", "echo on; sleep 100; echo survived")
+            # Without `exec`, dash blocks signals while it forks, and its child would miss one that arrives just then.
+            process = self.start("run", self.name, "--", "sh", "-c", "echo on; exec sleep 100")
             self.wait_until_it_listens(process)
             time.sleep(chance.uniform(0, 0.02))
             process.terminate()
             out, err = process.communicate(timeout=LIMIT)
             self.assertEqual(process.returncode, 143, (out, err))
-            self.assertNotIn("survived", out)
             if "no locks" in err:
                 self.assertEqual(out, "")
         self.assert_free(self.name)

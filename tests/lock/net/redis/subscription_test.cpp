@@ -4,7 +4,9 @@
 #include "lock/net/redis/subscription.h"
 
 #include <algorithm>
+#include <chrono>
 #include <string>
+#include <thread>
 
 #include "tests/support/certificates.h"
 #include "tests/support/fake_server.h"
@@ -141,7 +143,10 @@ TEST(Subscriptions, AMissingPermissionIsLoggedOnceAndTriedAgain) {
     return any_mentions(subscriber.transport.log, {"hand-overs", "SUBSCRIBE", "NOPERM"});
   }));
   const auto lines = subscriber.transport.log.size();
+  // The next try has no timer. In a client, the requests of the waiting calls wake the loop.
   ASSERT_TRUE(subscriber.run_until([&] {
+    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    subscriber.transport.raw({"PING"});
     return has_substr(server.command({"INFO", "commandstats"}), "rejected_calls=2");
   }));
   EXPECT_EQ(subscriber.transport.log.size(), lines);
