@@ -103,7 +103,7 @@ void Guard::verified(Node node, const Verification& found, Instant now, GuardCom
   if (!state.verified) return follow_migration(node, found, now, out);
   state.verified_at = found.reading.sent;
   if (state.server != found.server) identify(node, found.server, now);
-  if (aliases_.has(node)) find_duplicates(now);
+  find_duplicates(now);
   state.verified = !aliases_.has(node);
   if (!state.verified) return;
   state.evicts = found.evicts;
@@ -364,9 +364,10 @@ void Guard::read_clocks(Instant now, GuardCommands& out) {
 }
 
 // This client may be the only one that knows that a node must settle, or that a clock jumped. So the guard
-// rests only when every connected node is verified, and none may need an order to settle.
+// rests only when every connected node is verified, which an alias never is, and none may need an order to
+// settle.
 bool Guard::may_rest() const {
-  return !clocks_.has_doubts() && aliases_.empty() &&
+  return !clocks_.has_doubts() &&
          where([](const NodeState& p) {
            return p.up && (!p.verified || p.repairing || p.evicts || p.must_settle || p.mismatched);
          }).empty();

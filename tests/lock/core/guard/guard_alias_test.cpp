@@ -54,7 +54,7 @@ TEST_F(GuardAlias, AnotherNodesConnectionDoesNotLetItInherit) {  // I1
   guard.disconnected(kA, now);
   now = now + 1min;
   guard.connected(kA, kServer, now);
-  EXPECT_EQ(guard.aliases(), NodeSet::of(kB));
+  EXPECT_EQ(guard.reject_duplicate_vote(kB, now), kUnverified);
   verify(1);
   EXPECT_TRUE(guard.aliases().empty());
 }
