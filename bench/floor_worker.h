@@ -7,7 +7,7 @@
 // does all that, so it takes longer. The difference is the cost of these features.
 //
 // As `floor-checked`, it also sends the commands of the guard's check after each SET. It waits for their
-// replies but ignores them, which shows how much of the guard's cost is the servers' work.
+// replies but ignores them, so it is the lower bound for a client with the guard.
 //
 // If a worker gets no majority and may wait, it removes its keys. After a millisecond it tries again with a
 // new token. So the floor shows how fast a lock changes hands if clients only poll.
