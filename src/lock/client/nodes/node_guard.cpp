@@ -15,6 +15,7 @@ using Decision = core::Marks::Decision;
 namespace {
 
 constexpr core::NodeVerdict kCounts{Cause::none, core::kNoTimeLeft};
+constexpr core::NodeVerdict kMismatch{Cause::mismatch, core::kNoTimeLeft};
 constexpr core::NodeVerdict kNotListed{Cause::not_listed, core::kNoTimeLeft};
 constexpr core::NodeVerdict kUnverified{Cause::unverified, core::kNoTimeLeft};
 
@@ -45,6 +46,7 @@ void NodeGuard::on_verified(core::Node node, const core::Verification* found) {
   const core::Instant now = scheduler_.now();
   rereads_.remove(node);
   if (found == nullptr) return guard_.not_verified(node, now);
+  answered_at_[static_cast<std::size_t>(core::index(node))] = now;
   const core::Reading& reading = found->reading;
   const bool readable = config_.guard.on && reading.failed == Cause::none;
   if (readable) {
@@ -129,6 +131,7 @@ void NodeGuard::on_repaired(core::Node node, core::RepairResult result) {
 
 void NodeGuard::on_check(core::Node node, const core::Reading& reading) {
   const core::Instant now = scheduler_.now();
+  answered_at_[static_cast<std::size_t>(core::index(node))] = now;
   age_lists(reading.sent);
   const core::NodeVerdict verdict = guard_.checked(node, reading, now, commands_);
   verdicts_[static_cast<std::size_t>(core::index(node))] = verdict;
@@ -181,9 +184,19 @@ core::NodeVerdict NodeGuard::verdict(core::Node node, const core::Reading& readi
 // Combines the guard's verdict on one node with what the marks of all nodes say. Only a refusal is reported
 // as `mismatch`, since that cause ends a call at once.
 core::NodeVerdict NodeGuard::with_marks(core::Node node, core::NodeVerdict own, bool is_extension) const {
-  if (marks_.decide(voters_, is_extension) == Decision::refuse) return {Cause::mismatch, core::kNoTimeLeft};
+  if (marks_.decide(voters_, is_extension) == Decision::refuse) return refusal();
   if (own.cause != Cause::mismatch && !marks_.conflicts().has(node)) return own;
   return {Cause::settling, core::max_key_lifetime(config_.max_ttl)};
+}
+
+// If the nodes with other marks have fallen silent, they may have been healed since. Then no vote counts
+// either, but a call keeps trying until it can read their marks again.
+core::NodeVerdict NodeGuard::refusal() const {
+  const core::NodeSet answering = (marks_.conflicts() | marks_.corrupt()).where([&](core::Node node) {
+    const core::Instant answered_at = answered_at_[static_cast<std::size_t>(core::index(node))];
+    return core::elapsed(answered_at, scheduler_.now()) <= core::Guard::kVerifiedFor;
+  });
+  return answering.empty() ? kUnverified : kMismatch;
 }
 
 std::optional<core::Reply> NodeGuard::withheld(core::Node node) const {

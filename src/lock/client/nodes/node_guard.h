@@ -131,6 +131,7 @@ class NodeGuard {
   void drop_order(core::Node node);
   void act_on_marks(core::Instant now);
   [[nodiscard]] core::NodeVerdict with_marks(core::Node node, core::NodeVerdict own, bool is_extension) const;
+  [[nodiscard]] core::NodeVerdict refusal() const;
   [[nodiscard]] bool renews(core::Node node) const;
   [[nodiscard]] std::optional<core::NodeVerdict> reject_duplicate_vote(core::Node node) const;
   void set_timer();
@@ -152,6 +153,8 @@ class NodeGuard {
   // For each node, the list that was sent to it and is not confirmed yet.
   std::array<std::optional<std::string>, core::kMaxNodes> writing_;
   std::array<core::Instant, core::kMaxNodes> read_at_{};  // when each node's list was asked for
+  // When each node last answered a check or a verification.
+  std::array<core::Instant, core::kMaxNodes> answered_at_{};
   core::Instant lists_as_of_;
   core::NodeSet emptied_;   // settling nodes without a list; another client may still restore it
   core::NodeSet rereads_;   // those of them whose settling is over, and whose list is being read again

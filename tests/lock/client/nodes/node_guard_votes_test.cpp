@@ -158,6 +158,33 @@ TEST_F(NodeGuardVotes, AForeignMarkRefusesNewLocksButNotExtensions) {  // I3
   EXPECT_EQ(vote(kA), counts);
 }
 
+TEST_F(NodeGuardVotes, AForeignMarkEndsCallsOnlyWhileItsNodeAnswers) {  // I3
+  mark_foreign(kC);
+  connect();
+  pass(core::Guard::kVerifiedFor);
+  connect({kA, kB});
+  EXPECT_EQ(vote(kA), uncounted(Cause::mismatch));
+  pass(1ms);
+  EXPECT_EQ(vote(kA), uncounted(Cause::unverified)) << "the node may have been healed";
+  EXPECT_EQ(guard->withheld(kC).value().cause, Cause::unverified);
+  verify(kC);
+  EXPECT_EQ(vote(kA), uncounted(Cause::mismatch));
+}
+
+TEST_F(NodeGuardVotes, AnIdleClientReportsBadMarksWithItsFirstCheck) {  // I3
+  connect();
+  pass(1h, false);
+  mark_foreign(kC);
+  EXPECT_EQ(vote(kC), uncounted(Cause::mismatch));
+
+  reset();
+  connect();
+  pass(1h, false);
+  for (const Node node : {kB, kC}) report(node).reading.mark_state = core::MarkState::garbled;
+  vote(kB);
+  EXPECT_EQ(vote(kC), uncounted(Cause::mismatch));
+}
+
 TEST_F(NodeGuardVotes, ANodeWithAForeignMarkNeverVotesWhileOthersDo) {  // I3
   connect();
   vote(kC);

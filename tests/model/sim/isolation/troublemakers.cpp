@@ -4,8 +4,6 @@
 #include <chrono>
 #include <numeric>
 
-#include "lock/client/nodes/silence.h"
-
 namespace redlock::sim {
 
 using namespace std::chrono_literals;
@@ -205,9 +203,8 @@ bool Troublemakers::finish() {
   while (swarm_.replace_every == 0us && operator_.restore(nodes_, settings_))
     world_.queue.run_until(world_.queue.now() + 100ms);
   // Clients refuse until they have read the new marks, for which they may have to replace a silent
-  // connection. If that was a replacement itself, they wait up to four times kSlowReply.
-  const Micros replacement = 4 * client::Silence::kSlowReply + 5s;
-  world_.queue.run_until(world_.queue.now() + (swarm_.background == Background::none ? 2s : replacement));
+  // connection.
+  world_.queue.run_until(world_.queue.now() + (swarm_.background == Background::none ? 2s : 15s));
   return true;
 }
 
