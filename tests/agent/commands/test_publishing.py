@@ -31,6 +31,9 @@ class Notices(AgentTest):
 
     def test_messages_wait_for_a_publishing_connection_that_was_closed(self) -> None:
         near, far = self.linked_agents()
+        channel = "redlock:line:agents:" + b"lock:".hex()
+        for node in self.cluster.nodes:  # until then, CLIENT KILL would close the agents' other connections, too
+            support.eventually(lambda: node.command("PUBSUB", "NUMSUB", channel)[1] == 2, "both agents have subscribed")
         listener, sender = self.listener(near, "news"), self.connect(far)
         for _ in range(3):  # from the second time on, the agent pauses before it connects again
             for node in self.cluster.nodes:
