@@ -39,7 +39,8 @@ async def wait_successor(c: Any, f: Any, old_id: str, began_us: int) -> None:
 
 
 async def set_down_after(node: ReplicatedNode, seconds: int) -> None:
-    for sentinel in node.sentinels:
+    """Leaves out one Sentinel, which then only votes. Three candidates can tie, and the next election is 10 s later."""
+    for sentinel in node.sentinels[1:]:
         await sentinel.redis.call("SENTINEL", "SET", MASTER_NAME, "down-after-milliseconds", seconds * 1000)
 
 
