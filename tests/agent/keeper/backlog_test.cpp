@@ -80,6 +80,22 @@ TEST_F(FailedCommand, ALongTtlIsStoredAfterTheSettlingAndCountsFromItsCommand) {
   EXPECT_NEAR(static_cast<double>(seconds_left()), 64, 1);
 }
 
+TEST_F(FailedCommand, ALongTtlDelaysNoCommandWhileItsMajorityIncludesASettlingNode) {
+  const auto empty = nodes[2];
+  ASSERT_EQ(ask(first, {"SET", "n", "me", "NX", "PX", "2000"}), Reply::ok());
+  nodes[2] = empty;
+  settling = NodeSet::first(1);
+  for (int i = 0; i < 5; ++i) {
+    const Micros began = now();
+    expect_no_quorum(second, Arguments{"EXPIRE", "n", "100"});
+    EXPECT_LT(now() - began, 1100ms) << "its own read retries for a second";
+    pass(300ms);
+  }
+  settling = {};
+  pass(1s);
+  EXPECT_GT(seconds_left(), 90);
+}
+
 TEST_F(FailedCommand, AShorterTtlStartsAfterTheSettling) {
   ASSERT_EQ(ask(first, {"SET", "n", "me", "NX", "EX", "600"}), Reply::ok());
   settling = kAll;

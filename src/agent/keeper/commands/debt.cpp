@@ -77,7 +77,8 @@ void Debt::record(Nodes& nodes, Store& store, const Peek& peek, const Done& done
     // An earlier, longer extension may still take effect when the nodes vote again.
     return done(is_over && (peek.votes || !may_shorten) ? Result::closed : Result::open);
   }
-  if (!peek.votes || !peek.is_decided) return done(Result::open);
+  // An extension that cannot succeed would retry for a second, and later ones would wait behind it.
+  if (!peek.is_on_voters) return done(Result::open);
   if (!bases.contains(peek.state.change)) return done(Result::closed);
   store.make(update, [done](const expected<Outcome, std::string>& outcome) {
     // The peek may have shown a write that only a minority has. The next one shows what has replaced it.

@@ -46,6 +46,7 @@ Peek peek_in(const Round& round, Token expected) {
   const NodeSet holders = round.owned_by(token);
   peek.state = {KeyState::Kind::held, token};
   peek.is_decided = round.is_quorum(holders);
+  peek.is_on_voters = round.is_quorum(holders - round.settling);
   const Node source = round.newest(holders);
   const auto value = round.value_at(source);
   if (!value || value->kind != Value::Kind::stored) return peek;

@@ -96,10 +96,11 @@ struct Sighting {
 
 // What the nodes that answer have stored for a lock, including those that settle. It proves nothing.
 struct Peek {
-  KeyState state{};          // the newest one; `assumed` if too few nodes have answered to show any
-  bool is_decided = false;   // a majority has the key, or no token can have a majority
-  bool votes = false;        // a majority has answered and does not settle
-  bool is_complete = false;  // all nodes have answered
+  KeyState state{};           // the newest one; `assumed` if too few nodes have answered to show any
+  bool is_decided = false;    // a majority has the key, or no token can have a majority
+  bool votes = false;         // a majority has answered and does not settle
+  bool is_on_voters = false;  // a majority has the key and does not settle
+  bool is_complete = false;   // all nodes have answered
   // ---- if `state` has a value
   bool is_on_majority = false;        // a majority has this very change
   bool is_likely = false;             // a majority, of which some nodes settle, has this value
