@@ -3,6 +3,7 @@
 import re
 import subprocess
 import time
+from collections.abc import Callable
 
 import support
 from agent_client import AgentTest, command
@@ -33,14 +34,18 @@ class ManyLocks(support.OwnNodesTest, AgentTest):
             answers |= {client.read() for _ in range(BATCH)}
         return answers
 
+    def cpu_seconds_for(self, work: Callable[[], None]) -> float:
+        """Returns the CPU time of the busiest node."""
+        before = [cpu_seconds(node) for node in self.cluster.nodes]
+        work()
+        return max(cpu_seconds(node) - used for node, used in zip(self.cluster.nodes, before))
+
     def test_they_survive_restarts_of_agents_and_nodes(self) -> None:
         self.start_agents()
-        self.assertEqual(self.answers_for_all("SET", "me", "NX", "EX", "3600"), {"OK"})
-        before = [cpu_seconds(node) for node in self.cluster.nodes]
-        time.sleep(60)
-        share = max(cpu_seconds(node) - used for node, used in zip(self.cluster.nodes, before)) / 60
-        print(f"the busiest node used {share:.1%} of a core", flush=True)
-        self.assertLess(share, 0.05)
+        acquiring = self.cpu_seconds_for(lambda: self.assertEqual(self.answers_for_all("SET", "me", "NX", "EX", "3600"), {"OK"}))
+        keeping = self.cpu_seconds_for(lambda: time.sleep(60))
+        print(f"the busiest node used {keeping / 60:.1%} of a core, and {acquiring:.1f} s for the acquisitions", flush=True)
+        self.assertLess(keeping, acquiring / 3)
         self.stop_agents()
         time.sleep(120)
         for node in self.cluster.nodes:
