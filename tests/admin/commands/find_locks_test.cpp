@@ -150,8 +150,9 @@ TEST_F(FindLocksTest, ARequestToStopEndsTheWaitForSilentNodes) {
 TEST(FindLocks, ANodeWithManyKeysServesOthersDuringTheSearch) {
   constexpr int kKeys = 200000;
   const RedisServer server({.durable = false, .password = {}, .settings = {}});
-  server.command({"EVAL", "for i = 1, ARGV[1] do redis.call('SET', 'other:' .. i, 'x') end", "0",
-                  std::to_string(kKeys)});
+  for (int done = 0; done < kKeys; done += 5000)  // in one script, this could outlast the fixture's timeout
+    server.command({"EVAL", "for i = 1, 5000 do redis.call('SET', 'other:' .. ARGV[1] + i, 'x') end", "0",
+                    std::to_string(done)});
   server.command({"SET", "lock:a", "x", "PX", "600000"});
   ASSERT_EQ(server.key_count(), kKeys + 1);
   ClientOptions options;
