@@ -8,6 +8,7 @@ from pathlib import Path
 
 import support
 from client_process import DEBIAN_PYTHON, LONG, Client
+from shared.timed import TimedTest
 
 HERE = Path(__file__).resolve().parent
 WATCHED = 0  # as a ttl: no lease time, so the watchdog renews the lock
@@ -153,7 +154,7 @@ class LockTest(TwoAgents):
         self.assertFalse(holder.ask("release", self.name))
 
 
-class WakeUpTimed(TwoAgents):
+class WakeUpTimed(TimedTest, TwoAgents):
     def test_waiter_wakes_within_50_ms(self) -> None:
         """The lock goes back and forth between the agents. A stall of the machine delays some hand-overs, but not the median."""
         holder, waiter = self.client(0), self.client(1)
