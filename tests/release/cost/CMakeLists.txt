@@ -18,10 +18,11 @@ if(build STREQUAL "GNU 12 RelWithDebInfo x86_64")
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/compare.py" $<TARGET_FILE:hot_path> record "${build}")
 endif()
 
-# What an observer costs, with real servers. It is a ratio of two runs, so it needs no recorded figures.
+# What an observer costs, with real servers. It is a ratio of two runs, so it needs no recorded figures. On a busy
+# machine, every lock would take so long that its count includes a periodic check of the nodes.
 if(TARGET redlock_program)
   add_executable(async_pairs async_pairs.cpp)
   target_link_libraries(async_pairs PRIVATE redlock::async redlock_flags)
-  redlock_python_test(cost_observer GROUP tools FILE compare_observer.py NEEDS async_pairs redlock_program
+  redlock_python_test(cost_observer.Timed GROUP tools FILE compare_observer.py NEEDS async_pairs redlock_program
     ARGUMENTS $<TARGET_FILE:async_pairs> $<TARGET_FILE:redlock_program> ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
 endif()
