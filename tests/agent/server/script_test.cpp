@@ -93,6 +93,8 @@ TEST(AgentScript, JsonStaysWithinTheLimits) {
     EXPECT_TRUE(mentions(reply.text, {"ERR", "too large", "cjson"})) << script;
   }
   EXPECT_EQ(run("return #cjson.decode(cjson.encode(('x'):rep(65536)))"), Reply::integer(65536));
+  EXPECT_EQ(run("return ('ab'):rep(5) .. ('c'):rep(0) .. (''):rep(3) .. ('de'):rep(1)"),
+            Reply::bulk("abababababde"));
   EXPECT_EQ(run("return cjson.new or cjson.encode_sparse_array"), Reply::nil());
 }
 

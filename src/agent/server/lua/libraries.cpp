@@ -159,8 +159,9 @@ int repeat(lua_State* state) {
     luaL_error(state, "ERR the string is too long");
   std::string& repeated = Input::of(state).answer.text;
   uninterrupted([&] {
-    repeated.clear();
-    for (std::size_t i = 0; !text.empty() && i < times; ++i) repeated.append(text);
+    const std::size_t size = text.size() * times;
+    repeated = text.substr(0, size);
+    while (repeated.size() < size) repeated.append(repeated, 0, size - repeated.size());  // at most doubles
   });
   lua_pushlstring(state, repeated.data(), repeated.size());
   return 1;
