@@ -45,7 +45,7 @@ class ManyLocks(support.OwnNodesTest, AgentTest):
         acquiring = self.cpu_seconds_for(lambda: self.assertEqual(self.answers_for_all("SET", "me", "NX", "EX", "3600"), {"OK"}))
         keeping = self.cpu_seconds_for(lambda: time.sleep(60))
         print(f"the busiest node used {keeping / 60:.1%} of a core, and {acquiring:.1f} s for the acquisitions", flush=True)
-        self.assertLess(keeping, acquiring / 3)
+        self.assertLess(keeping, acquiring / 4)
         self.stop_agents()
         time.sleep(120)
         for node in self.cluster.nodes:
