@@ -24,7 +24,7 @@ class WithServer(ServerFixture):
     def setUp(self) -> None:
         self.url = self.server.url() + "?connect_timeout=5"
         self.drop_tables()
-        self.expect(0, "", self.url, "init")
+        self.expect(0, "", self.server.url(), "init")
 
     def drop_tables(self) -> None:
         self.server.query("DROP TABLE IF EXISTS redlock_locks, redlock_guard, redlock_notes")
@@ -106,6 +106,15 @@ class InPostgreSQL(WithServer):
         self.expect(0, "", slow)  # a lock call waits for a later attempt, which may take longer
         for kind in ("table", "session"):
             self.expect(0, "", f"{slow}&connect_timeout=15&lock={kind}")
+
+    def test_creating_the_tables_may_take_longer_than_connecting(self) -> None:
+        self.drop_tables()
+        self.server.query(
+            "CREATE FUNCTION slow_disk() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.5); END';"
+            "CREATE EVENT TRIGGER slow_disk ON ddl_command_end WHEN TAG IN ('CREATE TABLE') EXECUTE FUNCTION slow_disk()"
+        )
+        self.addCleanup(self.server.query, "DROP FUNCTION slow_disk CASCADE")
+        self.expect(0, "", self.server.url(), "init")
 
     def test_doctor_prints_the_missing_grants(self) -> None:
         self.server.query(f"CREATE USER clerk PASSWORD '{PASSWORD}'")

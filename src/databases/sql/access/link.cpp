@@ -28,6 +28,8 @@ constexpr std::chrono::minutes kRestoreTime{10};
 constexpr const char* kDropped =
     "the lock tables were dropped; waiting up to 10 minutes before recreating them, in case a restore is in "
     "progress";
+// Creating the tables may take this many connect timeouts, because each table and index waits for the disk.
+constexpr int kCreationTimeouts = 8;
 
 // Makes a server's message safe for a log: printable, and in one line.
 std::string one_line(std::string text) {
@@ -52,7 +54,7 @@ void Link::attempt() {
   auto opened = connections_.open(std::move(events), [this](bool waits) { time_attempt(waits); });
   if (!opened) return go_down(Cause::not_connected, opened.error());
   connection_ = std::move(*opened);
-  lacks_tables_ = false;
+  lacks_tables_ = creates_tables_ = false;
   time_attempt(connections_.has_provider());
 }
 
@@ -109,6 +111,10 @@ void Link::on_missing_tables() {
   const core::Micros now = os::transport_clock();
   if (!tables_missing_since_) tables_missing_since_ = now;
   if (had_tables_ && now - *tables_missing_since_ < kRestoreTime) return fail(Cause::not_connected, kDropped);
+  if (!std::exchange(creates_tables_, true)) {
+    deadline_ = now + kCreationTimeouts * connections_.timeout();
+    events_.moved();
+  }
   create_tables(*connection_, driver_, [this](const Outcome& created) {
     created.end == End::done ? read_facts() : refuse(created);
   });
@@ -140,7 +146,8 @@ void Link::expire(core::Micros now) {
   deadline_.reset();
   if (!connection_) return attempt();
   reconnect_.timed_out();
-  fail(Cause::connecting, "no response within the connect timeout");
+  fail(Cause::connecting,
+       creates_tables_ ? "timed out creating the lock tables" : "no response within the connect timeout");
 }
 
 void Link::cut(const std::string& why) {

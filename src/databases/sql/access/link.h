@@ -84,6 +84,7 @@ class Link {
   std::string failures_;          // the errors of these hosts
   bool lacks_tables_ = false;
   bool had_tables_ = false;
+  bool creates_tables_ = false;  // in this attempt
   bool awaits_credentials_ = false;
   bool up_ = false;
   bool tried_ = false;
