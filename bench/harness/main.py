@@ -1,6 +1,7 @@
 """bench/run: measures, and writes results.json and report.html. Exit codes: 0 measured, 1 a figure that
 docs/reference/performance.md promises was missed, 64 usage, 69 something is missing or broke, 130 interrupted."""
 import argparse
+import atexit
 import datetime
 import json
 import shlex
@@ -145,6 +146,12 @@ def not_now(*_):
     error for a signal that has just arrived."""
 
 
+def keep_exit_code() -> None:
+    """Python restores the default handlers while it exits, so a late signal would replace the exit code."""
+    signal.pthread_sigmask(signal.SIG_BLOCK, STOPS)
+    on_stop(signal.SIG_IGN)  # for the other threads
+
+
 def interrupted(*_):
     on_stop(not_now)
     raise KeyboardInterrupt
@@ -160,6 +167,7 @@ def main(argv):
 
 def supervised(command: str, work: Callable[[], int]) -> int:
     """Runs `work`, ends all processes that it started, and returns the exit code."""
+    atexit.register(keep_exit_code)
     on_stop(interrupted)
     try:
         try:

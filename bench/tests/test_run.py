@@ -119,7 +119,9 @@ class Run(unittest.TestCase):
         while len(running(self.mark, self.tmp)) < 7 and time.monotonic() < until:
             time.sleep(0.05)
         run.send_signal(signal.SIGINT)
-        run.send_signal(signal.SIGTERM)  # the second signal arrives while the runner cleans up
+        while run.poll() is None and time.monotonic() < until + 60:
+            run.send_signal(signal.SIGTERM)  # more signals arrive while the runner cleans up and exits
+            time.sleep(0.001)
         _, err = run.communicate(timeout=60)
         self.assertEqual(run.returncode, 130, err)
         self.assertEqual(err.splitlines()[-1], "bench/run: stopped")
