@@ -184,7 +184,7 @@ TEST_F(BreakTest, WithoutAMajorityNothingIsBroken) {
 
 // The holder has nodes 0 to 2. Only nodes 2 and 3 accept the takeover.
 TEST_F(BreakTest, AFailedBreakDoesNotFreeTheHoldersNodes) {  // S1
-  if (server_is_before(7, 0)) GTEST_SKIP() << "before Redis 6.2.7, scripts ignore min-replicas-to-write";
+  if (server_is_before(7, 0)) GTEST_SKIP() << "scripts ignore min-replicas-to-write in most of Redis 6";
   leaves_keys();
   for (int i = 0; i < 3; ++i) servers()[i].command({"SET", "lock:a", "holder", "PX", "600000"});
   for (const int i : {0, 1, 4}) servers()[i].command({"CONFIG", "SET", "min-replicas-to-write", "1"});
