@@ -27,7 +27,9 @@ std::vector<NodeReport> Reports::list() const {
     report.vote = votes_.vote(node);
     report.cause = answer.cause;
     report.elapsed = answer.elapsed;
-    if (answer.time_left >= core::Millis{0}) report.time_left = answer.time_left;
+    // An unverified node may have reported a key's TTL, which would read as the time until the node votes.
+    if (answer.time_left >= core::Millis{0} && answer.cause != Cause::unverified)
+      report.time_left = answer.time_left;
     for (const auto& [sender, text] : messages_)
       if (sender == node) report.text = text;
   }
