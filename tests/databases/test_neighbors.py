@@ -106,6 +106,8 @@ class InPostgreSQL(WithServer):
         self.expect(0, "", slow)  # a lock call waits for a later attempt, which may take longer
         for kind in ("table", "session"):
             self.expect(0, "", f"{slow}&connect_timeout=15&lock={kind}")
+        token = self.expect_exit(0, self.url, "acquire", "--ttl", "30s", "released").strip()
+        self.expect(0, "", f"{slow}&connect_timeout=15", "release", "released", token)
 
     def test_creating_the_tables_may_take_longer_than_connecting(self) -> None:
         self.drop_tables()

@@ -16,10 +16,10 @@
 namespace redlock::admin {
 namespace {
 
-// A credentials provider may take longer than an extension or a release waits. So first wait until a majority
-// of the nodes has answered some other request, or all have failed.
-void await_logins(OneShot& shot, const ClientOptions& options) {
-  if (!options.credentials) return;
+// Waits until a majority of the nodes has answered some other request, or all have failed. A credentials
+// provider may take longer than an extension waits. A release waits only a second, which even connecting may
+// take.
+void await_logins(OneShot& shot) {
   struct Count {
     int answered = 0;
     int ended = 0;
@@ -44,7 +44,7 @@ expected<Extension, Error> extend(const ClientOptions& given, const LockName& na
   if (auto error = validate(call, options)) return unexpected<Error>(std::move(*error));
   auto shot = OneShot::open(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
-  await_logins(*shot, options);
+  if (options.credentials) await_logins(*shot);
   std::optional<expected<Extension, Error>> result;
   shot->engine().host().client().extend_by_token(
       name, token, ttl, [&](const expected<core::Instant, Error>& until, std::vector<NodeReport> nodes) {
@@ -67,7 +67,7 @@ expected<Release, Error> release(const ClientOptions& given, const LockName& nam
   const ClientOptions options = options::with_split_nodes(given);
   auto shot = OneShot::open(without_guard(options));
   if (!shot) return unexpected<Error>(std::move(shot.error()));
-  await_logins(*shot, options);
+  await_logins(*shot);
   std::optional<Release> result;
   shot->engine().host().client().release_by_token(name, token,
                                                   [&](Released what, std::vector<NodeReport> nodes) {
