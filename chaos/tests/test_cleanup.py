@@ -31,6 +31,11 @@ def processes(marker):
     return found
 
 
+def cgroups_of(pid: int) -> list[str]:
+    """Unlike Path.glob(), os.walk() tolerates that other runs remove their groups meanwhile."""
+    return [parent for parent, groups, _ in os.walk("/sys/fs/cgroup") if f"redlock-chaos-{pid}" in groups]
+
+
 def in_network(name):
     found = []
     for entry in Path("/proc").iterdir():
@@ -154,11 +159,11 @@ class CleanupTest(unittest.TestCase):
         self.assertTrue(poll(lambda: grants.exists() and '"grant"' in grants.read_text(), 120))
         network = os.readlink(f"/proc/{run.pid}/ns/net")
         self.assertNotEqual(network, os.readlink("/proc/self/ns/net"))
-        self.assertTrue(list(Path("/sys/fs/cgroup").glob(f"**/redlock-chaos-{run.pid}")))
+        self.assertTrue(cgroups_of(run.pid))
         run.kill()
         run.communicate()
         self.assert_nothing_left()
-        self.assertEqual(list(Path("/sys/fs/cgroup").glob(f"**/redlock-chaos-{run.pid}")), [])
+        self.assertEqual(cgroups_of(run.pid), [])
         self.assertTrue(poll(lambda: not in_network(network)), in_network(network))
 
 
