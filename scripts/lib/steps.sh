@@ -4,6 +4,7 @@
 # Each step belongs to a queue. A queue runs one step at a time, and different queues run in parallel. Two are special:
 #   cpu     runs at the lowest priority, so that it does not delay the steps that mostly wait
 #   alone   runs only while no other step does, for tests with real deadlines
+# Of the other queues, only one per processor runs at a time, but at least two. More would only make tests miss their timeouts.
 #
 # Lines of a log that begin with one of these words are shown, whatever the step's result:
 #   REPEATED:     a test missed a deadline while the machine stalled, and ran again
@@ -103,12 +104,18 @@ finish_step() { # NAME
 
 is_ready() { [[ ${state_of[$1]} == pending && (-z ${prerequisite_of[$1]} || ${state_of[${prerequisite_of[$1]}]} == ok) ]]; }
 
+has_room() { # QUEUE
+  local name running=0
+  for name in "${!pid_of[@]}"; do [[ ${queue_of[$name]} == cpu ]] || ((++running)); done
+  [[ $1 == cpu ]] || ((running < 2 || running < $(cores)))
+}
+
 start_ready_steps() {
   local name busy=' '
   for name in "${!pid_of[@]}"; do busy+="${queue_of[$name]} "; done
   [[ $busy != *' alone '* ]] || return 0
   for name in "${steps[@]}"; do
-    if is_ready "$name" && [[ "$busy alone " != *" ${queue_of[$name]} "* ]]; then
+    if is_ready "$name" && [[ "$busy alone " != *" ${queue_of[$name]} "* ]] && has_room "${queue_of[$name]}"; then
       start_step "$name"
       busy+="${queue_of[$name]} "
     fi

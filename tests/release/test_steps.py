@@ -86,6 +86,12 @@ class Schedule(InAClone):
         meet = 'meet() { touch "build/$1" && wait_for 30 test -e "build/$2"; }\n'
         self.assertEqual(self.finish(meet + "step cpu one meet a b; step tests two meet b a")[0], 0)
 
+    def test_waiting_steps_are_limited_to_one_per_processor(self) -> None:
+        steps = """cores() { echo 2; }; slow() { note +; sleep 0.5; note -; }
+for queue in a b c; do step $queue $queue slow; done"""
+        self.assertEqual(self.finish(steps)[0], 0)
+        self.assertEqual(self.ran()[:3], ["+", "+", "-"])
+
     def test_a_queue_runs_in_order_and_timed_steps_alone_at_the_end(self) -> None:
         steps = """slow() { note "$1+"; sleep 0.5; note "$1-"; }
             step alone timed slow timed; step tests one slow one; step tests two slow two; step alone last slow last"""
