@@ -193,6 +193,16 @@ TEST_F(ClientWaitTest, TheDeadlineEndsTheWait) {  // L2
   EXPECT_EQ(a.answers + b.answers, 2);
 }
 
+TEST_F(ClientWaitTest, ALoneCallThatStartsAfterItsDeadlineReportsNoHolder) {  // L2
+  Caller a(*nodes);
+  a.acquire("x", {.wait = 1ms});
+  nodes->stop(5ms, 5ms);
+  nodes->finish_iteration();
+  nodes->advance(1ms);
+  ASSERT_TRUE(a.error);
+  EXPECT_NE(a.error->code, ErrorCode::contended);
+}
+
 TEST_F(ClientWaitTest, AnOutageIsLoggedWhileCallsWaitOnTheNodes) {
   Caller a(*nodes), b(*nodes);
   wait(a);

@@ -1,5 +1,6 @@
 #include "lock/client/calls/admission.h"
 
+#include <chrono>
 #include <limits>
 #include <utility>
 
@@ -9,8 +10,13 @@ using core::EventKind;
 using Phase = core::Session::Phase;
 
 bool Admission::enter(Entry& entry) {
-  return enqueue(entry, context_.config.max_waiters_per_name) != LocalQueue::Admission::full ||
-         entry.value.session.setup().once;
+  constexpr core::Micros kNever = std::chrono::years{1};
+  const auto result = enqueue(entry, context_.config.max_waiters_per_name);
+  // With no caller ahead of it, a call must not expire in the local queue, even if the thread stalls before
+  // begin(). That would report a free lock as held. The session keeps the call's real deadline.
+  if (result == LocalQueue::Admission::head && entry.value.give_up_at)
+    entry.value.give_up_at = *entry.value.give_up_at + kNever;
+  return result != LocalQueue::Admission::full || entry.value.session.setup().once;
 }
 
 void Admission::enter_in_order(Entry& entry) {
