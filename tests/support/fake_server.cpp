@@ -153,7 +153,9 @@ void FakeServer::run() {
     const bool hang_up = hang_up_.exchange(false);
     for (std::size_t i = peers.size(); i-- > 0;) {
       const bool ready = polled[i + 2].revents != 0;
-      const bool stays = send_all(peers[i].fd, unasked) && !hang_up && (!ready || serve(peers[i]));
+      // A server that does not read is only told of resets. What the client sent before may not be RESP.
+      const bool stays =
+          send_all(peers[i].fd, unasked) && !hang_up && (!ready || (options_.reads && serve(peers[i])));
       if (stays) continue;
       close(peers[i].fd);
       peers.erase(peers.begin() + static_cast<std::ptrdiff_t>(i));
