@@ -31,6 +31,8 @@ class SilenceTest : public FiveMasters {
   ClientOptions through() {
     ClientOptions options = FiveMasters::options();
     options.min_node_timeout = 50ms;
+    // A connection may fall silent during its handshake, and then only the connect timeout ends it.
+    options.connect_timeout = ClientOptions{}.connect_timeout;
     options.nodes.clear();
     for (const auto& relay : relays_)
       options.nodes.push_back("redis://127.0.0.1:" + std::to_string(relay->port()));
