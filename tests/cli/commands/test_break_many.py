@@ -63,8 +63,9 @@ class BreakMany(OwnNodesTest):
         )
 
     def test_each_lock_stays_blocked_for_its_own_lease_and_the_waits_overlap(self) -> None:
-        self.store(2000, 12_000)
-        self.take("short", "5s")
+        self.start("run", "--ttl", "5s", "short", "--", "sleep", "600")  # extends it, however long the search takes
+        self.cluster.held_everywhere("short")
+        self.store(2000)
         breaker = self.start("--json", "break", "--yes", "short", "--match", "many:*")
         eventually(lambda: OLD not in self.cluster.owners("many:999"), "the last lock is revoked")
         self.assertIsNotNone(self.cluster.holder("many:1"))
