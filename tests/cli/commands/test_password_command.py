@@ -36,7 +36,7 @@ class Commands(WithCommand):
         for arguments in (["inspect", self.name], ["list"], ["status"], ["init"], ["extend", self.name, token],
                       ["release", self.name, token], ["run", self.name, "--", "true"], ["doctor"]):
             with self.subTest(arguments[0]):
-                # A command may end as soon as a majority has answered, so no node gets its password before all have asked.
+                # redlock may exit as soon as a majority has answered, so no node gets its password before all have asked.
                 calls = self.path(arguments[0])
                 all_asked = f'until [ "$(wc -l <{calls})" -ge {self.count} ]; do sleep 0.02; done'
                 result = self.given(f"echo $REDLOCK_LOGIN_NODE >>{calls}; {all_asked}; {PRINT}", "-v", *arguments)

@@ -18,6 +18,7 @@ namespace {
 
 constexpr int kManagers = 50;
 constexpr int kCyclesOfEach = 200;
+constexpr int kCycleNames = 16;
 constexpr auto kTtl = 2000ms;
 
 struct Count {
@@ -34,11 +35,15 @@ ClientOptions through(const Relay& relay, const char* scheme) {
   return options;
 }
 
+std::string cycle_name(int cycle) {
+  return "a" + std::to_string(cycle % kCycleNames);
+}
+
 void run_cycles(const ClientOptions& options, Count& count) {
   auto locks = LockManager::create(options);
   ASSERT_TRUE(locks) << locks.error().message();
   for (int i = 0; i < kCyclesOfEach; ++i) {
-    auto lease = locks->try_acquire("a" + std::to_string(i % 16), {.ttl = kTtl});
+    auto lease = locks->try_acquire(cycle_name(i), {.ttl = kTtl});
     if (lease) {
       ++count.granted;
       count.released += lease->release() == Released::released ? 1 : 0;
@@ -51,6 +56,16 @@ void run_cycles(const ClientOptions& options, Count& count) {
     // A cut during the handshake makes the node count as down for a moment, and calls then fail at once.
     std::this_thread::sleep_for(2ms);
   }
+}
+
+// A lock expires one TTL after the last request, even if no release reached the server. A wait queue may last
+// longer, and the server counts expired keys until it gets around to deleting them.
+void expect_keys_to_expire(const RedisServer& server) {
+  for (int i = 0; i < kCycleNames; ++i) {
+    const auto ttl = std::stoll(server.command({"PTTL", ClientOptions().prefix + cycle_name(i)}));
+    EXPECT_LE(ttl, kTtl.count()) << cycle_name(i);
+  }
+  EXPECT_TRUE(eventually([&] { return server.key_count() == 0; })) << server.command({"KEYS", "*"});
 }
 
 TEST(CutConnection, TenThousandCyclesLeaveNoKeys) {
@@ -73,9 +88,7 @@ TEST(CutConnection, TenThousandCyclesLeaveNoKeys) {
   EXPECT_GT(count.released, 0);
   EXPECT_LT(count.released, count.granted) << "no cut ever came in time to be noticed";
   EXPECT_LT(after.uordblks, before.uordblks + (2U << 20)) << "something grows";
-  // All keys expire one ttl after the last request, even if no release reached the server.
-  std::this_thread::sleep_for(kTtl + 500ms);
-  EXPECT_EQ(server.key_count(), 0);
+  expect_keys_to_expire(server);
 }
 
 // Runs fewer cycles than without TLS, since each cut costs a handshake.
@@ -106,8 +119,7 @@ TEST(CutConnection, AThousandCyclesOverTlsLeaveNoKeys) {
   EXPECT_GT(count.released, 0);
   EXPECT_LT(count.released, count.granted) << "no cut ever came in time to be noticed";
   EXPECT_LT(after.uordblks, before.uordblks + (2U << 20)) << "something grows";
-  std::this_thread::sleep_for(kTtl + 500ms);
-  EXPECT_EQ(server.key_count(), 0);
+  expect_keys_to_expire(server);
 }
 
 }  // namespace
