@@ -11,8 +11,9 @@ async def failover_stale(c, f):
     await link.start()
     try:
         await node.attach(by=(link.host, link.ports[0]))
-        await node.put_probe("old")
-        await node.wait_replicated("old")
+        before = f"before {f.id}"  # a new value, which cannot have arrived with the first copy of the data
+        await node.put_probe(before)
+        await node.wait_replicated(before)
         await link.tell("hold both")
         await node.put_probe("new")
         old = await node.master.run_id()
@@ -24,7 +25,7 @@ async def failover_stale(c, f):
     finally:
         await link.end()
     new, probe = await node.master.run_id(), await node.probe()
-    f.prove(old != new and probe == "old" and sum(counters["held"]) > 0,
+    f.prove(old != new and probe == before and sum(counters["held"]) > 0,
             f"{node.label}: run_id {old[:6]} -> {new[:6]}, {sum(counters['held'])} bytes of replication held back, "
             f"the probe reads {probe!r}")
 
