@@ -85,10 +85,19 @@ void Mariadb::start() {
                                      "--skip-name-resolve",
                                      "--innodb-flush-log-at-trx-commit=0",
                                      "--innodb-buffer-pool-size=8M"};
-  if (is_mysql()) arguments.insert(arguments.end(), kSmallMysql.begin(), kSmallMysql.end());
+  if (is_mysql()) {
+    arguments.insert(arguments.end(), kSmallMysql.begin(), kSmallMysql.end());
+  } else {
+    // Since 11.4, each start would spend seconds generating an RSA key. `--ssl-cert` enables TLS again.
+    arguments.emplace_back("--skip-ssl");
+  }
   arguments.insert(arguments.end(), settings_.begin(), settings_.end());
+  std::filesystem::remove(directory_ + "/socket");
   server_ = std::make_unique<Program>(arguments);
-  const auto answers = [&] { return run_client(directory_, "mysql", "SELECT 'yes'") == "yes\n"; };
+  const auto answers = [&] {
+    return std::filesystem::exists(directory_ + "/socket") &&  // polling with the client would take a core
+           run_client(directory_, "mysql", "SELECT 'yes'") == "yes\n";
+  };
   if (!eventually(answers)) throw std::runtime_error("MariaDB does not answer: " + server_->output());
 }
 
