@@ -5,6 +5,7 @@
 #   cpu     runs at the lowest priority, so that it does not delay the steps that mostly wait
 #   alone   runs only while no other step does, for tests with real deadlines
 # Of the other queues, only one per processor runs at a time, but at least two. More would only make tests miss their timeouts.
+# That limit is halved while `cpu` has a backlog, since its steps use any idle time.
 #
 # Lines of a log that begin with one of these words are shown, whatever the step's result:
 #   REPEATED:     a test missed a deadline while the machine stalled, and ran again
@@ -104,10 +105,21 @@ finish_step() { # NAME
 
 is_ready() { [[ ${state_of[$1]} == pending && (-z ${prerequisite_of[$1]} || ${state_of[${prerequisite_of[$1]}]} == ok) ]]; }
 
+cpu_has_backlog() {
+  local name
+  for name in "${steps[@]}"; do
+    if [[ ${queue_of[$name]} == cpu ]] && is_ready "$name"; then return 0; fi
+  done
+  return 1
+}
+
 has_room() { # QUEUE
-  local name running=0
+  local name running=0 limit
+  [[ $1 != cpu ]] || return 0
+  limit=$(($(cores) < 2 ? 2 : $(cores)))
   for name in "${!pid_of[@]}"; do [[ ${queue_of[$name]} == cpu ]] || ((++running)); done
-  [[ $1 == cpu ]] || ((running < 2 || running < $(cores)))
+  ! cpu_has_backlog || limit=$((limit / 2))
+  ((running < limit))
 }
 
 start_ready_steps() {

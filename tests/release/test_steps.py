@@ -92,6 +92,13 @@ for queue in a b c; do step $queue $queue slow; done"""
         self.assertEqual(self.finish(steps)[0], 0)
         self.assertEqual(self.ran()[:3], ["+", "+", "-"])
 
+    def test_a_backlog_of_computing_steps_leaves_room_for_fewer_waiting_steps(self) -> None:
+        steps = """cores() { echo 2; }; slow() { note +; sleep 0.5; note -; touch "build/$1"; }
+step cpu first wait_for 30 test -e build/a -a -e build/b; step cpu second true
+for queue in a b; do step $queue $queue slow $queue; done"""
+        self.assertEqual(self.finish(steps)[0], 0)
+        self.assertEqual(self.ran(), ["+", "-", "+", "-"])
+
     def test_a_queue_runs_in_order_and_timed_steps_alone_at_the_end(self) -> None:
         steps = """slow() { note "$1+"; sleep 0.5; note "$1-"; }
             step alone timed slow timed; step tests one slow one; step tests two slow two; step alone last slow last"""
