@@ -1,9 +1,12 @@
 // `redlock config`: shows the settings in effect, and where each comes from. It shows unset ones too: a user
 // may be looking for one that they forgot.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
 
 #include <algorithm>
 
+#include "cli/display/table.h"
 #include "cli/output/json.h"
 #include "cli/parse/command.h"
 #include "cli/password/password_command.h"
@@ -60,16 +63,41 @@ std::string shown_value(const std::optional<std::string>& value) {
   return bare ? visible(*value) : fmt::format("\"{}\"", visible(*value));
 }
 
-std::string config_table(const EffectiveConfig& config) {
+// On a terminal, each node gets a line of its own.
+std::vector<std::string> value_lines(const EffectiveConfig::Setting& setting, std::size_t width) {
+  const bool splits = width > 0 && setting.name == "nodes";
+  std::vector<std::string> lines(1);
+  bool after_separator = false;
+  for (const char c : shown_value(setting.value)) {
+    const bool is_separator = c == ',' || c == ' ';
+    if (splits && after_separator && !is_separator) lines.emplace_back();
+    lines.back() += c;
+    after_separator = is_separator;
+  }
+  return lines;
+}
+
+// `width` is that of the terminal; 0 means no limit.
+std::string config_table(const EffectiveConfig& config, std::size_t width) {
   std::string text = config.file.empty() ? std::string("configuration file: none found\n")
                                          : fmt::format("configuration file: {}\n", printable(config.file));
   std::size_t widest = 0;
   for (const auto& setting : config.settings)
-    widest = std::max(widest, std::min<std::size_t>(shown_value(setting.value).size(), 40));
+    widest = std::max(widest, std::min<std::size_t>(value_lines(setting, width).back().size(), 40));
   for (const auto& setting : config.settings) {
+    std::vector<std::string> rows;
+    const auto add_row = [&](std::string_view value, std::size_t padding) {
+      rows.push_back(fmt::format("  {:<16} {:<{}}", rows.empty() ? setting.name : "", value, padding));
+    };
+    for (const auto& value : value_lines(setting, width)) add_row(value, widest);
     const std::string_view where = setting.where.empty() ? std::string_view(setting.source) : setting.where;
-    text += fmt::format("  {:<16} {:<{}}  ({})\n", setting.name, shown_value(setting.value), widest,
-                        setting.value ? where : "not set");
+    const std::string source = fmt::format("({})", setting.value ? where : "not set");
+    if (width == 0 || columns_of(rows.back()) + 2 + columns_of(source) <= width) {
+      rows.back() += "  " + source;
+    } else {
+      add_row(source, 0);
+    }
+    text += fmt::format("{}\n", fmt::join(rows, "\n"));
   }
   return text;
 }
@@ -114,7 +142,8 @@ EffectiveConfig effective(const Settings& settings, std::chrono::milliseconds tt
 Action prepare_config(const Input& input) {
   return [config = effective(input.settings, input.ttl(options::ttl_for_nodes(input.client)))](
              const ClientOptions&, Output& output) {
-    return output.finish(output.json ? config_json(config) : config_table(config));
+    return output.finish(output.json ? config_json(config)
+                                     : config_table(config, terminal_width(STDOUT_FILENO)));
   };
 }
 

@@ -42,6 +42,14 @@ class NarrowTerminal(OwnNodesTest):
         self.cluster.nodes[1].kill()
         self.assert_mentions(self.shown(69, "acquire", "--try", "job"), f"127.0.0.1:{self.cluster.nodes[1].port}", "--nodes")
 
+    def test_the_configuration_fits_and_keeps_each_value_whole(self) -> None:
+        nodes = [f"redis://redis-{number}.locks.example:6379" for number in range(5)]
+        prefix = "p" * 55
+        for separator in (",", ", "):
+            shown = self.shown(0, "--nodes", separator.join(nodes), "--prefix", prefix, "config")
+            self.assert_mentions(shown, *nodes, "--nodes", prefix, "--prefix")
+        self.assertIn(",".join(nodes), self.redlock("--nodes", ",".join(nodes), "config").stdout)
+
     def test_progress_keeps_the_holder_and_the_time(self) -> None:
         name = "invoices:" + "x" * 70
         holder = self.start("run", name, "--", "sleep", "600")
