@@ -77,14 +77,32 @@ struct Loss {
   std::string remedy;
 };
 
+auto query_nodes(ClientOptions client) {
+  client.log = nullptr;
+  client.observer = nullptr;
+  return admin::status_with_masters(client, {.count_locks = false});
+}
+
+// Whether every majority includes a node that the guard keeps from voting. A valid lease then stays exclusive
+// without its keys, which its next extension would restore.
+bool is_quarantined(const ClientOptions& client) {
+  const auto found = query_nodes(client);
+  if (!found) return false;
+  const auto may_vote = [](admin::GuardState state) {
+    using enum admin::GuardState;
+    return state != settling && state != unmarked && state != changed;
+  };
+  return std::ranges::count_if(found->status.nodes, may_vote, &admin::NodeStatus::state) <
+         found->status.quorum;
+}
+
 // A node does not record why it is settling, but its uptime tells a restart from the other causes.
-std::string why_settling(const std::vector<NodeReport>& nodes, ClientOptions client, milliseconds held) {
+std::string why_settling(const std::vector<NodeReport>& nodes, const ClientOptions& client,
+                         milliseconds held) {
   constexpr std::chrono::seconds kUptimeResolution{1};
   // After an earlier restart, the node would have finished settling before the lease's last extension.
   const auto recent = std::min(held, 2 * client.max_ttl + client.guard.grace) + kUptimeResolution;
-  client.log = nullptr;
-  client.observer = nullptr;
-  const auto found = admin::status_with_masters(client, {.count_locks = false});
+  const auto found = query_nodes(client);
   bool restarted = false, stayed_up = false, is_cluster = false;
   for (std::size_t i = 0; found && i < nodes.size(); ++i) {
     const auto uptime = found->status.nodes.at(i).uptime;
@@ -252,7 +270,7 @@ int finish_run(const ClientOptions& client, const RunArguments& arguments, const
   output.leave_stdout();
   if (outcome.lost) return output.fail(lost_while_running(arguments, outcome, loss, held));
   const std::string name = arguments.lock.title();
-  if (released == Released::already_gone) return output.fail(gone(name));
+  if (released == Released::already_gone && !is_quarantined(client)) return output.fail(gone(name));
   if (released == Released::unknown)
     output.note(
         fmt::format("'{}' may not have been released, because no majority of the nodes confirmed it in time; "
