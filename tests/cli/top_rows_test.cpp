@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/list/list_text.h"
 #include "tests/support/substrings.h"
 
 namespace redlock::cli {
@@ -94,6 +95,17 @@ TEST_F(TopRowsTest, APageMayCrossTheEndOfABlock) {
   EXPECT_EQ(count_lines(paint()), 5U);
   for (std::size_t i = kFewLocks - 1; i < kFewLocks + 2; ++i)
     EXPECT_TRUE(says("  " + all.locks[i].name + " ")) << paint();
+}
+
+TEST(TopSummary, DoesNotCallLocksFreeWhoseHoldersAreUnknown) {
+  const std::string none_held = locks_summary({}, 0, {});
+  LockRows rows{ListArguments{}};
+  EXPECT_THAT(rows.text("", 80, 24, false), HasSubstr(none_held));
+  HeldLocks seen;
+  seen.unclear = {"report"};
+  rows.replace(seen);
+  EXPECT_THAT(rows.text("", 80, 24, false), HasSubstr("report"));
+  EXPECT_THAT(rows.text("", 80, 24, false), Not(HasSubstr(none_held)));
 }
 
 }  // namespace

@@ -133,7 +133,7 @@ std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
       return foreign
                  ? "use the same --nodes, --max-ttl and --deployment as the other clients, or run 'redlock "
                    "status' for a suggested fix. To change these settings for the whole deployment, run "
-                   "'redlock init --reconfigure', which revokes all locks"
+                   "'redlock init --reconfigure', which revokes all locks except an agent's long locks"
                  : "";
     case ErrorCode::cancelled:
     case ErrorCode::closed:

@@ -88,7 +88,8 @@ std::string LockRows::table(std::size_t width, bool colored) const {
 std::string LockRows::text(const std::string& remarks, std::size_t width, std::size_t height, bool colored) {
   std::string summary = "  " + locks_summary(seen_.locks, held_, wanted_);
   const std::string later = doubts_text(latest_, width);
-  const std::string doubts = (later.empty() ? doubts_text(seen_, width) : later) + remarks;
+  std::string doubts = (later.empty() ? doubts_text(seen_, width) : later) + remarks;
+  if (held_ == 0 && !seen_.unclear.empty()) return doubts;  // those locks may be held
   if (seen_.locks.empty()) return summary + "\n" + doubts;
   const std::size_t others = count_lines(doubts) + 2;  // with the summary and the heading of the table
   page_ = height > others ? height - others : 1;
