@@ -177,12 +177,25 @@ def no_vote_to_spare(history: History, quorum: int = 3) -> list[tuple[int, int]]
     return spans
 
 
+def contested(history: History) -> list[Section]:
+    """Returns the sections that got their lock while the other version was waiting for it. Other grants say nothing about
+    that version, since all its threads may be queued behind a long holder of another lock."""
+    found: set[int] = set()
+    for sections in by_name(history):
+        holders = sorted((s for s in sections if s.granted is not None), key=lambda s: s.granted or 0)
+        times = [s.granted or 0 for s in holders]
+        for waiter in sections:
+            meanwhile = holders[bisect_left(times, waiter.asked):bisect_left(times, waiter.granted or waiter.failed or 0)]
+            found.update(id(s) for s in meanwhile if s.version != waiter.version)
+    return [s for s in history.sections if id(s) in found]
+
+
 def shares(history: History) -> list[dict[str, int]]:
-    """Returns the number of locks that each version got, for each time in which only a quorum could vote. If all these
-    numbers are too small to compare, returns their sums."""
-    found = []
+    """Returns the number of contested locks that each version got, for each time in which only a quorum could vote. If
+    all these numbers are too small to compare, returns their sums."""
+    found, sections = [], contested(history)
     for begin, end in no_vote_to_spare(history):
-        grants = [s.version for s in history.sections if s.granted is not None and begin <= s.granted < end]
+        grants = [s.version for s in sections if s.granted is not None and begin <= s.granted < end]
         found.append({version: grants.count(version) for version in VERSIONS})
     return [share for share in found if sum(share.values()) >= ENOUGH] or [
         {version: sum(share[version] for share in found) for version in VERSIONS}]

@@ -122,6 +122,13 @@ class ChecksTest(unittest.TestCase):
         self.assertEqual((side.check_shares(alone).holds, side.check_shares(alone).seen), (False, "0 % at least"))
         self.assertFalse(side.check_shares(History(in_turn(FAIR))).holds, "nobody knows of such a time")
 
+    def test_only_locks_that_both_versions_want_count_toward_the_shares(self) -> None:
+        quorum = [{"t": t, "e": "quorum", "ready": ready} for t, ready in ((0, 3), (10**8, 3), (10**9, 5))]
+        busy = [Section("w1", "new", "busy", t, t + 1) for t in range(10**8, 10**8 + 200, 2)]
+        for wanted, holds in (("another", True), ("busy", False)):
+            waiter = Section("w2", "old", wanted, 10**8, 10**9)
+            self.assertEqual(side.check_shares(History([*in_turn(FAIR), *busy, waiter], quorum)).holds, holds, wanted)
+
     def test_times_with_few_grants_are_added_up(self) -> None:
         quorum = [{"t": 200 * MS * turn, "e": "quorum", "ready": 5 - 2 * (turn % 2)} for turn in range(8)]
         self.assertEqual([sum(share.values()) for share in side.shares(History(in_turn(FAIR), quorum))], [40])
