@@ -1,11 +1,13 @@
 # shellcheck shell=bash
 # Schedules the steps of scripts/test, each with a log of its own, and summarizes them. To be sourced after common.sh.
 #
-# Each step belongs to a queue. A queue runs one step at a time, and different queues run in parallel. Two are special:
+# Each step belongs to a queue. A queue runs one step at a time, and different queues run in parallel. Three are special:
 #   cpu     runs at the lowest priority, so that it does not delay the steps that mostly wait
+#   quiet   runs only alongside `cpu`, for servers that miss their timeouts under load
 #   alone   runs only while no other step does, for tests with real deadlines
 # Of the other queues, only one per processor runs at a time, but at least two. More would only make tests miss their timeouts.
-# That limit is halved while `cpu` has a backlog, since its steps use any idle time.
+# That limit is halved while `cpu` has a backlog, since its steps use any idle time. One more step may start whenever
+# the running ones have left most of the CPU time unused for a while.
 #
 # Lines of a log that begin with one of these words are shown, whatever the step's result:
 #   REPEATED:     a test missed a deadline while the machine stalled, and ran again
@@ -15,6 +17,9 @@
 
 logs=build/logs
 steps=()
+load_interval=20 # seconds
+low_load=45      # percent of all processors, without low-priority work
+load_is_low=
 declare -A queue_of=() prerequisite_of=() command_of=() state_of=() pid_of=() start_of=()
 
 # Adds a step, unless one of that name exists. It runs only if the step NEEDED has passed.
@@ -65,7 +70,22 @@ resume_steps() {
   for name in "${steps[@]}"; do [[ ${state_of[$name]} != ok ]] || report_step "$name" '(recorded)'; done
 }
 
+# Prints the machine's CPU time at normal priority, and its total time.
+cpu_ticks() { awk '{ busy = $2 + $4 + $7 + $8 + $9; printf "%.0f %.0f\n", busy, busy + $3 + $5 + $6; exit }' /proc/stat; }
+
+begin_load_interval() {
+  read -r busy_ticks total_ticks <<<"$(cpu_ticks)"
+  load_is_low='' load_interval_end=$((SECONDS + load_interval))
+}
+
+measure_load() {
+  local busy=$busy_ticks total=$total_ticks
+  begin_load_interval
+  ((100 * (busy_ticks - busy) >= low_load * (total_ticks - total))) || load_is_low=yes
+}
+
 start_step() { # NAME
+  [[ ${queue_of[$1]} == cpu ]] || begin_load_interval
   rm -f "$records/$1"
   set -m # a process group of its own, in which SIGINT is not ignored
   (
@@ -117,9 +137,13 @@ has_room() { # QUEUE
   local name running=0 limit
   [[ $1 != cpu ]] || return 0
   limit=$(($(cores) < 2 ? 2 : $(cores)))
-  for name in "${!pid_of[@]}"; do [[ ${queue_of[$name]} == cpu ]] || ((++running)); done
+  for name in "${!pid_of[@]}"; do
+    [[ ${queue_of[$name]} != cpu ]] || continue
+    [[ ${queue_of[$name]} != quiet && $1 != quiet ]] || return 1
+    ((++running))
+  done
   ! cpu_has_backlog || limit=$((limit / 2))
-  ((running < limit))
+  ((running < limit)) || [[ -n $load_is_low ]]
 }
 
 start_ready_steps() {
@@ -161,10 +185,12 @@ run_steps() { # [--resume]
   [[ ${1:-} != --resume ]] || resume_steps
   trap 'stop_steps INT 130' INT
   trap 'stop_steps TERM 143' TERM HUP
+  begin_load_interval
   start_ready_steps
   while ((${#pid_of[@]} > 0)); do
     [[ ! -t 1 ]] || show_running_steps
     sleep 0.25
+    ((SECONDS < load_interval_end)) || { measure_load && start_ready_steps; }
     for name in "${!pid_of[@]}"; do
       kill -0 "${pid_of[$name]}" 2>/dev/null || { finish_step "$name" && start_ready_steps; }
     done

@@ -99,6 +99,24 @@ for queue in a b; do step $queue $queue slow $queue; done"""
         self.assertEqual(self.finish(steps)[0], 0)
         self.assertEqual(self.ran(), ["+", "-", "+", "-"])
 
+    def test_another_waiting_step_starts_only_while_the_load_is_low(self) -> None:
+        steps = """cores() { echo 2; }; load_interval=1; percent=$1; seconds=$2
+cpu_ticks() { echo $((SECONDS * percent)) $((SECONDS * 100)); }
+slow() { wait_for "$seconds" test -e build/ran; note slow; }
+step a a slow; step b b slow; step c c note third"""
+        for percent, seconds, first in (("10", "30", "third"), ("90", "3", "slow")):
+            self.assertEqual(self.finish(steps, percent, seconds)[0], 0)
+            self.assertEqual(self.ran()[0], first)
+
+    def test_a_quiet_step_runs_only_alongside_computing_steps(self) -> None:
+        steps = """slow() { note +; sleep 0.5; note -; touch "build/$1"; }
+step cpu computing wait_for 30 test -e build/quiet
+for queue in "$@"; do step $queue $queue slow $queue; done"""
+        for queues in (("quiet", "tests"), ("tests", "quiet")):
+            self.assertEqual(self.finish(steps, *queues)[0], 0)
+            self.assertEqual(self.ran(), ["+", "-", "+", "-"])
+            (self.clone / "build/quiet").unlink()
+
     def test_a_queue_runs_in_order_and_timed_steps_alone_at_the_end(self) -> None:
         steps = """slow() { note "$1+"; sleep 0.5; note "$1-"; }
             step alone timed slow timed; step tests one slow one; step tests two slow two; step alone last slow last"""
