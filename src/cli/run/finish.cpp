@@ -45,7 +45,8 @@ Released release_with_retry(const ClientOptions& client, MultiLease& lease, cons
     // adopt() reports `lost` if a majority of the nodes no longer has the key. So the first release has
     // worked, although too few nodes confirmed it.
     if (!again && again.error().code == ErrorCode::lost) continue;
-    worst = std::max(worst, again ? again->release() : released);
+    // Once adopted, the keys can still be already_gone: the first release continues in the background.
+    if (!again || again->release() == Released::unknown) worst = Released::unknown;
   }
   return worst;
 }
