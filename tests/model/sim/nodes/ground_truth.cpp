@@ -54,6 +54,8 @@ void GroundTruth::on_request(std::size_t node, int process, const std::string& k
   const bool is_unchanged =
       copy.token == before.token && (copy.version == before.version || copy.version == core::Version{});
   copy.writer = is_unchanged ? before.writer : process;
+  if (copy.token != before.token && before.end > world_.queue.now() + core::Millis{20})
+    lock.released_by[before.token] = process;
   copy.is_damaged = is_unchanged && before.is_damaged;
   copy.is_stale = copy.token == before.token && before.is_stale;
   if (copy.is_stale && copy.end > before.end + core::Millis{20} &&
@@ -79,7 +81,8 @@ void GroundTruth::check_majority(LockFacts& lock) {
       ++failed;
     } else if (copy.end >= now) {
       most = std::max(most, ++keys[copy.token]);
-      is_unattended = is_unattended || copy.version == core::Version{} || dead_.contains(copy.writer);
+      is_unattended = is_unattended || copy.version == core::Version{} || dead_.contains(copy.writer) ||
+                      (lock.released_by.contains(copy.token) && dead_.contains(lock.released_by[copy.token]));
     }
   }
   if (world_.swarm.nodes - failed < quorum) lock.few_voters = now;

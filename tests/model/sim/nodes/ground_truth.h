@@ -73,6 +73,7 @@ class GroundTruth {
     std::vector<Copy> copies;
     std::map<int, core::Micros> met_keys;  // by process
     std::map<int, core::Micros> met_settling;
+    std::map<Token, int> released_by;  // the process that last deleted a key of the token
     core::Micros undecided = core::Micros::min();
     core::Micros unattended = core::Micros::min();
     core::Micros few_voters = core::Micros::min();
