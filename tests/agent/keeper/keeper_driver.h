@@ -29,8 +29,11 @@ class KeeperDriver : public testing::Test {
   static constexpr int kNodes = 3;
   static constexpr const char* kKey = "lock:n";
 
+  using Configure = std::function<void(client::ClientConfig&)>;
+  explicit KeeperDriver(const Configure& configure = {}) : first(1, configure), second(2, configure) {}
+
   struct Agent {
-    explicit Agent(std::uint64_t id) : host(kNodes, 10, {}, core::Waiter{id}) {
+    Agent(std::uint64_t id, const Configure& configure) : host(kNodes, 10, {}, core::Waiter{id}, configure) {
       host.tokens = id << 16U;
       keeper.emplace(
           *host.client, [](const std::string& value) { return value; }, nullptr);
@@ -101,8 +104,8 @@ class KeeperDriver : public testing::Test {
   std::vector<sim::RedisModel> nodes{kNodes, sim::RedisModel({})};
   NodeSet hung;      // these execute their requests only once they are removed from this set
   NodeSet settling;  // these reply as the guard would report a settling node
-  Agent first{1};
-  Agent second{2};
+  Agent first;
+  Agent second;
 
  private:
   template <class Result, class Start>

@@ -13,6 +13,8 @@ namespace redlock::keeper {
 
 class ProgramDriver : public KeeperDriver {
  protected:
+  using KeeperDriver::KeeperDriver;
+
   // These let time pass until the reply is there.
   Reply ask(Agent& agent, Program program) {
     const auto reply = std::make_shared<std::optional<Reply>>();

@@ -378,13 +378,15 @@ void Operations::fail(const Shared& one, const Reply& reply) {
 // A signal is stored like a lock, so that exactly one client of any agent can take it away.
 void Operations::signal(const Shared& one, const Change& change) {
   const LockPlace place = LockPlace::of(change.name);
-  const auto set = [change, name = place.key](Transaction& keys) {
+  // As a long lock, it would outlive a node's quarantine, and stale data could deliver it a second time.
+  const Millis longest = std::max((nodes_.config().max_ttl - nodes_.margin()) / 2, Millis{1});
+  const auto set = [change, longest, name = place.key](Transaction& keys) {
     Key& key = keys.at(name);
     if (auto refusal = keys.refusal(name, Contents::Type::signal)) return std::move(*refusal);
     if (key.is_foreign()) return Reply::nil();
     key.exists = key.changed = key.sets_ttl = true;
     key.contents = {Contents::Type::signal, change.value};
-    key.ttl = change.ttl;
+    key.ttl = std::min(change.ttl, longest);
     return Reply::ok();
   };
   start({{place.key}, place.database, set},

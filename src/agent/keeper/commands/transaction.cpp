@@ -17,7 +17,7 @@ namespace {
 
 // The longest TTL that a command may give a key, in ms. Redis refuses huge values, too.
 constexpr std::int64_t kMaxTtlMillis = std::int64_t{1} << 52;
-// The longest TTL of a signal. So one that nobody takes does not become a long lock.
+// The longest TTL of a signal.
 constexpr Millis kSignalTtl{5000};
 // The most signals and messages of one program.
 constexpr std::size_t kMaxSignals = 16;
