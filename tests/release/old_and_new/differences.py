@@ -60,16 +60,21 @@ def unintended(part: str, differences: list[Difference], path: Path) -> list[Dif
     return [each for each in differences if not any(entry.matches(each.what) for entry in entries)]
 
 
-def report(part: str, differences: list[Difference], path: Path, whole: bool = True) -> int:
+def is_selected(test: str, selection: str) -> bool:
+    """Returns whether a test belongs to "all", "timed" or "untimed". The names of suites with real deadlines end in Timed."""
+    return selection in ("all", "timed" if "Timed." in test else "untimed")
+
+
+def report(part: str, differences: list[Difference], path: Path, whole: bool = True, selection: str = "all") -> int:
     """Prints one line for each error and returns the exit code. `whole`: the run covered everything that the list may
-    name."""
+    name within `selection`."""
     faults = 0
     for each in unintended(part, differences, path):
         print(f"{part}: {each.what}")
         if each.detail:
             print("    " + each.detail.replace("\n", "\n    "))
         faults += 1
-    entries = intended(part, path)
+    entries = [entry for entry in intended(part, path) if is_selected(entry.pattern, selection)]
     for entry in entries if whole else []:
         if not any(entry.matches(each.what) for each in differences):
             print(f"{path.name}:{entry.line}: no longer differs; remove the entry: {part}: {entry.pattern}")

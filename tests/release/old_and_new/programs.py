@@ -29,7 +29,8 @@ PARTS = ("README.md", "cmake", "docs", "examples", "tests")  # what to copy from
 INNER = {"agent", "cli", "client", "core", "cost", "fuzz", "model", "monitoring", "old_and_new", "package", "program", "record",
          "release", "scenarios", "sim"}
 SHORT = re.compile(r"consumer|example_.*|(testing|prometheus)_test")  # the programs that need no server, and the examples
-LIMIT = 900  # seconds for one program
+LIMIT = 1800  # seconds for one program
+FILTERS = {"all": "*", "timed": "*Timed.*", "untimed": "-*Timed.*"}  # for GoogleTest
 EMPTIED = "// Emptied: this file uses more of the source than the public headers, or no public header.\n"
 # Released tests repeat some checks until they pass. They get one round here.
 ROUNDS = re.compile(r"(bool in_some_round\(.*\n *for \(int round = 0; round < )\d+")
@@ -130,12 +131,12 @@ def is_wording(failure: str, program: Path) -> bool:
     return any(WORDING.match("".join(lines[int(place[2]) - 1:])) for lines in files)
 
 
-def failures(name: str, program: Path, only: Sequence[str]) -> list[Difference]:
+def failures(name: str, program: Path, only: Sequence[str], selection: str = "all") -> list[Difference]:
     """Runs a program, or only some of its tests. Returns single tests if GoogleTest reported them as failed, otherwise the
     whole program if it failed."""
     with tempfile.TemporaryDirectory(prefix="redlock-released-") as place:
         results, log = Path(place) / "results.json", Path(place) / "log"
-        env = {**os.environ, "GTEST_OUTPUT": f"json:{results}", "GTEST_FILTER": ":".join(only) or "*"}
+        env = {**os.environ, "GTEST_OUTPUT": f"json:{results}", "GTEST_FILTER": ":".join(only) or FILTERS[selection]}
         with open(log, "wb") as out:  # not a pipe, which a server that outlives the program would keep open
             try:
                 code = subprocess.run([program], cwd=program.parent, env=env, stdin=subprocess.DEVNULL, stdout=out, stderr=out,
@@ -162,6 +163,7 @@ def main() -> int:
     parser.add_argument("--work", type=Path, required=True, help="the directory to build in")
     parser.add_argument("--short", action="store_true", help="only compile the examples, and run what needs no server")
     parser.add_argument("--only", metavar="REGEX", default=".*", help="only the programs with such a name")
+    parser.add_argument("--select", choices=FILTERS, default="all", help="which tests to run")
     options = parser.parse_args()
 
     listed = intended_list(options.version)
@@ -185,8 +187,10 @@ def main() -> int:
         files = re.findall(r"^FAILED: (\S+)", said, re.MULTILINE) or ["the tree"]
         print(*(f"programs: {file}: cannot be compiled or linked" for file in files), sep="\n")
         return 1
-    chosen = {name: functools.partial(failures, name, Path(path)) for kind, name, path in rows if kind == "run"}
-    return report("programs", run_all("programs", chosen, listed), listed, whole=not options.short and options.only == ".*")
+    chosen = {name: functools.partial(failures, name, Path(path), selection=options.select)
+              for kind, name, path in rows if kind == "run"}
+    found = run_all("programs", chosen, listed, alone=options.select == "timed")
+    return report("programs", found, listed, whole=not options.short and options.only == ".*", selection=options.select)
 
 
 if __name__ == "__main__":

@@ -20,7 +20,7 @@ from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-from differences import Difference, report
+from differences import Difference, is_selected, report
 from mistakes import released_module
 from prose import only_wording_differs, wording_of
 from versions import among_tests, existing, intended_list, parser_for
@@ -75,6 +75,14 @@ def in_some_round(body: Callable[[], Any]) -> Any:
     return body()
 
 
+def selected_tests(suite: unittest.TestSuite, selection: str) -> Iterator[unittest.TestCase]:
+    for test in suite:
+        if isinstance(test, unittest.TestSuite):
+            yield from selected_tests(test, selection)
+        elif is_selected(test.id(), selection):
+            yield test
+
+
 def run_module(file: Path, options: argparse.Namespace) -> int:
     """Runs one file of tests in this process. Its last line of output names the failed tests."""
     sys.path[:0] = [str(file.parent), str(among_tests(options.released, "test_usage.py").parent), str(options.released / "scripts")]
@@ -94,7 +102,7 @@ def run_module(file: Path, options: argparse.Namespace) -> int:
     module = released_module(file, options.version)
     loader = unittest.defaultTestLoader
     suite = loader.loadTestsFromNames(options.names) if options.names else loader.loadTestsFromModule(module)
-    result = unittest.TextTestRunner(verbosity=2).run(suite)
+    result = unittest.TextTestRunner(verbosity=2).run(unittest.TestSuite(selected_tests(suite, options.select)))
     # A subtest counts as the test that contains it.
     failed = {getattr(test, "test_case", test).id(): trace for test, trace in [*result.failures, *result.errors]}
     print(json.dumps({"count": result.testsRun, "failed": failed}))
@@ -104,7 +112,7 @@ def run_module(file: Path, options: argparse.Namespace) -> int:
 def failures(file: Path, options: argparse.Namespace, only: Sequence[str]) -> list[Difference]:
     """Runs one file of tests, or only some of its tests, in another process."""
     arguments = [sys.executable, "-B", __file__, "--version", options.version, "--released", options.released,
-             "--new", options.new, "--module", file, *only]
+             "--new", options.new, "--select", options.select, "--module", file, *only]
     if file.stem == "test_names":
         if subprocess.run([*OWN_NETWORK, "true"], check=False).returncode != 0:
             print(f"SKIPPED: {file.stem}, which needs a network namespace", flush=True)
@@ -135,6 +143,7 @@ def main() -> int:
     parser = parser_for(__doc__)
     parser.add_argument("--new", type=existing, required=True, help="today's build directory")
     parser.add_argument("--module", type=existing, help="run this file in this process; names are then those of its tests")
+    parser.add_argument("--select", choices=("all", "timed", "untimed"), default="all", help="which tests to run")
     parser.add_argument("names", nargs="*", help="names of files, such as run/test_run (default: all)")
     options = parser.parse_args()
     if options.module:
@@ -143,13 +152,15 @@ def main() -> int:
     # Imported late: the released tests must find their own package `shared`, not today's.
     from stalls import run_all  # pylint: disable=import-outside-toplevel
     files = [file for directory in ("cli", "run", "agent", "commands") for file in sorted((options.released / "tests").rglob(f"{directory}/test_*.py"))]
+    if options.select == "timed":
+        files = [file for file in files if "Timed(" in file.read_text(encoding="utf-8")]
     jobs = {f"{file.parent.name}/{file.stem}": functools.partial(failures, file, options)
             for file in files if file.stem not in LEFT_OUT}
     if unknown := set(options.names) - set(jobs):
         parser.error(f"no such file of tests: {', '.join(sorted(unknown))}")
     listed = intended_list(options.version)
-    found = run_all("tests", {name: jobs[name] for name in options.names or jobs}, listed)
-    return report("tests", found, listed, whole=not options.names)
+    found = run_all("tests", {name: jobs[name] for name in options.names or jobs}, listed, alone=options.select == "timed")
+    return report("tests", found, listed, whole=not options.names, selection=options.select)
 
 
 if __name__ == "__main__":

@@ -28,9 +28,9 @@ def measured(job: Job) -> tuple[list[Difference], float]:
         return job(()), meter.longest_stall()
 
 
-def run_all(part: str, jobs: Mapping[str, Job], listed: Path) -> list[Difference]:
+def run_all(part: str, jobs: Mapping[str, Job], listed: Path, alone: bool = False) -> list[Difference]:
     """Returns the differences of all jobs. A repetition runs alone, at the end, and its result is final."""
-    with ThreadPoolExecutor(AT_A_TIME) as several:
+    with ThreadPoolExecutor(1 if alone else AT_A_TIME) as several:
         results = dict(zip(jobs, several.map(measured, jobs.values())))
     found = []
     for name, (differences, stall) in results.items():

@@ -23,10 +23,10 @@ import stalls
 from commands import SHARED, Scene, compared, written_scenes
 from compare import Call, Comparison, neutral_reply
 from crowd import history_of
-from differences import BadList, Difference, intended, unintended
+from differences import BadList, Difference, intended, report, unintended
 from programs import EMPTIED, failures, is_wording, make_tree
 from prose import wording_of
-from released_tests import known_objects, lenient, without_new_keys
+from released_tests import known_objects, lenient, selected_tests, without_new_keys
 from versions import ROOT, released_versions
 
 PROGRAM = Path(os.environ["REDLOCK_PROGRAM"])
@@ -198,6 +198,22 @@ class Listed(Place):
         for text in ("commands: a: b\n", "    a reason\n", "nothing\n    a reason\n"):
             with self.subTest(text=text), self.assertRaises(BadList):
                 intended("commands", self.listed(text))
+
+
+class Selection(Place):
+    def test_each_test_is_either_timed_or_untimed(self) -> None:
+        timed, plain = (type(name, (unittest.TestCase,), {})() for name in ("LostTimed", "TimedOut"))
+        suite = unittest.TestSuite([unittest.TestSuite([timed]), plain])
+        for selection, expected in (("all", [timed, plain]), ("timed", [timed]), ("untimed", [plain])):
+            self.assertEqual(list(selected_tests(suite, selection)), expected)
+
+    def test_a_stale_entry_fails_only_the_run_that_has_its_test(self) -> None:
+        listed = self.place / "listed.txt"
+        for suite, expected in (("LostTimed", [1, 1, 0]), ("Lost", [1, 0, 1])):
+            listed.write_text(f"tests: {suite}.test_x fails\n  A reason.\n", encoding="utf-8")
+            with contextlib.redirect_stdout(io.StringIO()):
+                codes = [report("tests", [], listed, selection=each) for each in ("all", "timed", "untimed")]
+            self.assertEqual(codes, expected)
 
 
 class Programs(Place):
