@@ -1,13 +1,16 @@
 // Takes ten thousand locks over connections that are cut at random bytes, in either direction. Each call must
-// return once, and say truly whether it got the lock. In the end, no key may be left on the server, and the
-// client's memory must not have grown.
+// return once, and say truly whether it got the lock. In the end, every key on the server must expire, and
+// the client's memory must not have grown.
 #include <gtest/gtest.h>
 #include <malloc.h>
 
 #include <random>
+#include <sstream>
 #include <string>
 #include <thread>
+#include <tuple>
 
+#include "lock/core/messages/holder_note.h"
 #include "tests/support/certificates.h"
 #include "tests/support/five_masters.h"
 #include "tests/support/redis_server.h"
@@ -19,6 +22,7 @@ namespace {
 constexpr int kManagers = 50;
 constexpr int kCyclesOfEach = 200;
 constexpr int kCycleNames = 16;
+constexpr int kExtendEvery = 20;
 constexpr auto kTtl = 2000ms;
 
 struct Count {
@@ -46,6 +50,7 @@ void run_cycles(const ClientOptions& options, Count& count) {
     auto lease = locks->try_acquire(cycle_name(i), {.ttl = kTtl});
     if (lease) {
       ++count.granted;
+      if (i % kExtendEvery == 0) std::ignore = lease->extend(kTtl);  // stores a holder note
       count.released += lease->release() == Released::released ? 1 : 0;
       continue;
     }
@@ -58,17 +63,28 @@ void run_cycles(const ClientOptions& options, Count& count) {
   }
 }
 
+// A holder note outlasts the test if its deletion was cut off, so check its TTL instead of waiting.
+bool only_expiring_notes_remain(const RedisServer& server) {
+  std::istringstream keys(server.command({"KEYS", "*"}));
+  for (std::string key; keys >> key;) {
+    const core::Millis ttl{std::stoll(server.command({"PTTL", key}))};
+    if (!key.starts_with("redlock:holder:") || ttl < 0ms || ttl > core::kHolderNoteTtl) return false;
+  }
+  return true;
+}
+
 // A lock expires one TTL after the last request, even if no release reached the server. A wait queue may last
-// longer, and the server counts expired keys until it gets around to deleting them.
+// longer.
 void expect_keys_to_expire(const RedisServer& server) {
   for (int i = 0; i < kCycleNames; ++i) {
     const auto ttl = std::stoll(server.command({"PTTL", ClientOptions().prefix + cycle_name(i)}));
     EXPECT_LE(ttl, kTtl.count()) << cycle_name(i);
   }
-  EXPECT_TRUE(eventually([&] { return server.key_count() == 0; })) << server.command({"KEYS", "*"});
+  EXPECT_TRUE(eventually([&] { return only_expiring_notes_remain(server); }))
+      << server.command({"KEYS", "*"});
 }
 
-TEST(CutConnection, TenThousandCyclesLeaveNoKeys) {
+TEST(CutConnection, TenThousandCyclesLeaveOnlyExpiringKeys) {
   RedisServer server({.durable = false, .password = {}, .settings = {}});
   std::minstd_rand random(7);
   Relay relay(server.port(), {.byte_by_byte = false, .cut_after = [&](int) {
@@ -92,7 +108,7 @@ TEST(CutConnection, TenThousandCyclesLeaveNoKeys) {
 }
 
 // Runs fewer cycles than without TLS, since each cut costs a handshake.
-TEST(CutConnection, AThousandCyclesOverTlsLeaveNoKeys) {
+TEST(CutConnection, AThousandCyclesOverTlsLeaveOnlyExpiringKeys) {
   const TempDirectory files;
   const CertificateAuthority ca("the authority", files / "ca.crt");
   const auto pair = ca.issue(files / "server", "IP:127.0.0.1");
