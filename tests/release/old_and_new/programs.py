@@ -29,7 +29,7 @@ PARTS = ("README.md", "cmake", "docs", "examples", "tests")  # what to copy from
 INNER = {"agent", "cli", "client", "core", "cost", "fuzz", "model", "monitoring", "old_and_new", "package", "program", "record",
          "release", "scenarios", "sim"}
 SHORT = re.compile(r"consumer|example_.*|(testing|prometheus)_test")  # the programs that need no server, and the examples
-LIMIT = 1800  # seconds for one program
+LIMIT = 900  # seconds for one program
 FILTERS = {"all": "*", "timed": "*Timed.*", "untimed": "-*Timed.*"}  # for GoogleTest
 EMPTIED = "// Emptied: this file uses more of the source than the public headers, or no public header.\n"
 # Released tests repeat some checks until they pass. They get one round here.
