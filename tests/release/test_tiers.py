@@ -104,7 +104,7 @@ class Tiers(unittest.TestCase):
         units = [Path(unit["file"]) for unit in json.loads((BUILD / "compile_commands.json").read_text(encoding="utf-8"))]
         merged = "".join(unit.read_text(encoding="utf-8") for unit in units if unit.parent.name == "Unity")
         compiled = {*units, *map(Path, re.findall(r'#include "(.*)"', merged))}
-        self.assertEqual(set(tracked("*_test.cpp")) - compiled, set())
+        self.assertEqual(set(tracked("*_test.cpp")) - {path.resolve() for path in compiled}, set())
 
 
 if __name__ == "__main__":
