@@ -30,8 +30,7 @@ void QueueView::record(Node node, Round heartbeat, const Reply& reply, Instant n
 }
 
 NodeSet QueueView::answered_since(NodeSet others, Round since) const {
-  return others.where(
-      [&](Node node) { return at(node).heartbeat != Round{} && at(node).heartbeat >= since; });
+  return others.where([&](Node node) { return at(node).heartbeat >= since; });
 }
 
 std::uint64_t QueueView::majority_owner(int quorum, NodeSet nodes, NodeSet assumed, Instant now) const {
