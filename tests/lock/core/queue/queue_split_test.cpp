@@ -210,5 +210,122 @@ TEST(QueueSplit, TheEarliestGivesUpAfterTwoSeconds) {  // L5
   EXPECT_EQ(behind.wait.outcome(), Outcome::withdraw) << "our key may be one that the holder lost";
 }
 
+TEST(QueueSplit, ANodeIsOutOfReachWhileItHasNoConnection) {  // L5
+  for (const Cause cause : {Cause::not_connected, Cause::disconnected, Cause::connecting}) {
+    WaitDriver driver(3);
+    driver.answer({test::granted(), test::unknown(cause)}, 1ms);
+    EXPECT_EQ(driver.wait.outcome(), Outcome::waiting);
+    driver.reply(2, Round{3}, test::unknown(cause), 1ms);
+    EXPECT_EQ(driver.wait.outcome(), Outcome::back_off);
+    driver.hand_over(1, Round{3}, 2ms);
+    EXPECT_EQ(driver.wait.outcome(), Outcome::back_off) << "an outcome is final";
+  }
+}
+
+TEST(QueueSplit, GivesNothingBackBeforeASecondHeartbeat) {
+  const std::vector replies{test::granted(), queued(4s, 5, 0, true, 8), queued(4s, 5, 0, false, 9)};
+  WaitDriver driver(3);
+  driver.answer(replies, 0us);
+  EXPECT_EQ(driver.answer_until_outcome(replies, 0us), 20ms);
+  EXPECT_EQ(driver.wait.outcome(), Outcome::give_back);
+}
+
+TEST(QueueSplit, WakesUpExactlyWhenItHasKeptItsKeysForTooLong) {  // L5
+  const auto time_of_outcome = [](const std::vector<Reply>& replies) {
+    WaitDriver driver(3);
+    driver.answer(replies, 10ms);
+    return driver.answer_until_outcome(replies, 10ms);
+  };
+  EXPECT_EQ(time_of_outcome({test::granted(), queued(4s, 5, 0, false, 8), queued(4s, 5, 0, false, 9)}),
+            2010ms);
+  EXPECT_EQ(time_of_outcome({test::granted(), test::timed_out(), test::timed_out()}), 4010ms)
+      << "a late majority gets half of the keys' TTL in addition";
+}
+
+TEST(QueueSplit, KeepsItsKeysForFourRoundTripsOnASlowNetwork) {  // L10
+  const std::vector replies{test::granted(), queued(4s, 5, 0, false, 8), queued(4s, 5, 0, false, 9)};
+  WaitDriver driver(3);
+  driver.answer(replies, 600ms);
+  ASSERT_TRUE(driver.wake(850ms));
+  driver.answer(replies, 1450ms);
+  EXPECT_EQ(driver.outcome_at(2999ms), Outcome::waiting);
+  EXPECT_EQ(driver.outcome_at(3000ms), Outcome::back_off);
+}
+
+// A deadline in the past would make the event loop spin.
+TEST(QueueSplit, AVoteAtTheLastMomentPostponesTheDeadlineToTheNextHeartbeat) {
+  WaitDriver driver(5);
+  driver.all(Round{3}, queued(30s, 5), 1ms, 5);
+  driver.hand_over(0, Round{3}, 10ms);
+  ASSERT_TRUE(driver.wake(2008ms));
+  driver.answer({test::granted(), test::granted(), queued(30s, 5)}, 2011ms);
+  ASSERT_EQ(driver.wait.outcome(), Outcome::waiting);
+  EXPECT_EQ(driver.due(2011ms), 2013ms);
+}
+
+TEST(QueueSplit, WithdrawsAfterFourHeartbeatsIfAHolderMayNeedItsNodes) {  // L5
+  const std::vector replies{test::granted(), queued(4s, 5), test::not_connected()};
+  WaitDriver driver(3);
+  driver.answer(replies, 0us);
+  EXPECT_EQ(driver.answer_until_outcome(replies, 0us), 20ms + 40ms + 80ms + 160ms);
+  EXPECT_EQ(driver.wait.outcome(), Outcome::withdraw);
+}
+
+TEST(QueueSplit, GivesKeysBackToAPossibleHolderOnlyOnce) {  // L5
+  const std::vector replies{test::granted(), queued(4s, 5, 0, true, 8), test::not_connected()};
+  for (const std::uint64_t yielded_to : {8U, 9U}) {
+    WaitDriver driver({.nodes = 3, .key_ttl = 4s, .yielded_to = yielded_to});
+    driver.answer(replies, 0us);
+    EXPECT_EQ(driver.answer_until_outcome(replies, 0us), 20ms);
+    EXPECT_EQ(driver.wait.outcome(), yielded_to == 8 ? Outcome::withdraw : Outcome::give_back);
+  }
+}
+
+TEST(QueueSplit, ForgetsAHolderThatTheLastTwoHeartbeatsDidNotShow) {
+  WaitDriver driver(3);
+  driver.answer({test::granted(), queued(30s, 5), queued(30s, 5)}, 1ms);
+  for (const Micros now : {1s, 2s}) {
+    const bool is_known = now == 1s;
+    ASSERT_TRUE(driver.wake(now));
+    driver.answer({test::granted()}, now);
+    EXPECT_EQ(driver.wait.somebody_has_it(test::at(now)), is_known);
+    EXPECT_EQ(driver.wait.possible_holder(test::at(now)) != 0, is_known);
+    EXPECT_EQ(driver.outcome_at(4001ms), is_known ? Outcome::withdraw : Outcome::back_off);
+  }
+}
+
+TEST(QueueSplit, AKeyMayBeTheHoldersIfALaterHeartbeatStillShowsAHolder) {  // L5
+  const auto after_probe = [](const std::vector<Reply>& replies) {
+    WaitDriver driver(3);
+    driver.answer({test::granted(), queued(30s, 5), queued(30s, 5)}, 1ms);
+    EXPECT_FALSE(driver.wait.keys_may_be_the_holders(test::at(1ms))) << "a release may be on its way";
+    EXPECT_TRUE(driver.wake(21ms));
+    driver.answer(replies, 22ms);
+    return driver.wait.keys_may_be_the_holders(test::at(22ms));
+  };
+  EXPECT_TRUE(after_probe({test::granted(), queued(30s, 5), queued(30s, 5)}));
+  EXPECT_FALSE(after_probe({test::granted(), queued(30s, 5), queued(30s, 5, 0, false, 9)}));
+  EXPECT_FALSE(after_probe({queued(30s, 5), queued(30s, 5), queued(30s, 5)})) << "it has no key";
+}
+
+TEST(QueueSplit, OnlyTheLatestHeartbeatShowsThatTooManyKeysDoNotCount) {
+  for (const Round named : {Round{3}, Round{4}}) {
+    WaitDriver driver(3);
+    ASSERT_TRUE(driver.wake(1s));
+    for (int node = 0; node < 2; ++node) driver.hand_over(node, named, 1001ms, test::uncounted());
+    driver.reply(2, Round{3}, queued(30s, 5), 1002ms);
+    EXPECT_EQ(driver.wait.outcome(), Outcome::waiting);
+    driver.reply(2, Round{4}, queued(30s, 5), 1002ms);
+    EXPECT_EQ(driver.wait.outcome(), named == Round{4} ? Outcome::back_off : Outcome::waiting);
+  }
+}
+
+TEST(QueueSplit, AKeyThatCountsAfterAllIsNoReasonToGiveUp) {
+  WaitDriver driver(3);
+  driver.hand_over(0, Round{3}, 1ms, test::uncounted());
+  driver.answer({test::granted(), test::uncounted(), queued(30s, 5)}, 2ms);
+  EXPECT_EQ(driver.wait.outcome(), Outcome::waiting);
+}
+
 }  // namespace
 }  // namespace redlock::core

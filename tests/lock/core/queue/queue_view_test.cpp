@@ -86,5 +86,35 @@ TEST(QueueView, TheArrivalIsTheMedianOfAMajority) {
   EXPECT_EQ(view_of({queued(1s, 900), queued(1s, 50), queued(1s, 60)}).arrival(2), 60);
 }
 
+TEST(QueueView, ASecondAnswerToAHeartbeatReplacesTheFirst) {
+  QueueView view = view_of({queued(1s, 5)});
+  view.record(node_at(0), kFirst, free_key(5), at(1ms));
+  EXPECT_TRUE(view.has_free_key(kAll, kFirst));
+}
+
+TEST(QueueView, AnAnswerWithoutAnArrivalKeepsTheKnownOne) {
+  QueueView view = view_of({queued(1s, 5)});
+  view.record(node_at(0), kSecond, queued(1s, kNoArrival), at(1ms));
+  EXPECT_EQ(view.arrival(1), 5);
+}
+
+TEST(QueueView, AFreeKeyHasNoOwner) {
+  Reply reply = free_key(5);
+  reply.holder = 8;
+  EXPECT_FALSE(view_of({reply, reply}).somebody_has(2, kAll, kFirst, at(0us)));
+}
+
+TEST(QueueView, OneFreeKeyIsFoundAmongHeldOnes) {
+  EXPECT_TRUE(view_of({queued(1s, 5), free_key(5), queued(1s, 5)}).has_free_key(kAll, kFirst));
+}
+
+TEST(QueueView, AKeyWithoutExpiryStaysHeld) {
+  EXPECT_TRUE(view_of({queued(kNoTimeLeft, 5)}).somebody_has(1, kAll, kFirst, at(1h)));
+}
+
+TEST(QueueView, AKeyInItsLastMillisecondIsFreeAfterIt) {
+  EXPECT_EQ(view_of({queued(0ms, 5), queued(1s, 5)}).free_at(1, kAll, kFirst, at(0us)), at(1ms));
+}
+
 }  // namespace
 }  // namespace redlock::core
