@@ -1,7 +1,7 @@
 // One wait in the queue of a lock, under one token. The client stores a queue entry on every node, and
-// renews it with a *heartbeat*: every second, or less often if many clients wait before it. A node that
-// gives its key to the client votes for it. check_grant() (grant.h) decides when the votes are enough to
-// win the lock. queue_view.h stores what the nodes report about other clients.
+// renews it with *heartbeats*, which heartbeats.h times. A node that gives its key to the client votes for
+// it. check_grant() (grant.h) decides when the votes are enough to win the lock, and split_votes.h what to do
+// if they are not. queue_view.h stores what the nodes report about other clients.
 //
 // A node votes for this client in one of two ways:
 //   - It answers a heartbeat: its key was free, or is ours already.
@@ -10,24 +10,9 @@
 // that heartbeat, the time just before the heartbeat was sent. Votes for different heartbeats count together,
 // each with its own end (rule S2 in docs/internals/protocol.md).
 //
-// Nodes may give their keys to different clients, so that no client has a majority. A client with too few
-// votes therefore asks who has the other keys, and acts on the answer. `Outcome` below explains the actions:
-//   who has the other keys                | outcome
-//   one client has a majority             | waiting, since we are probably next; after 2 s withdraw
-//   split, a client before us has some    | give_back
-//   split, we are first in the queue      | waiting, since the others give back; after 2 s back_off
-//   one client may have a majority, with  | as if split, but withdraw instead of back_off, and instead of a
-//   nodes that do not answer or vote      | second give_back: a holder needs these nodes for its extension
-//   we have different permits             | waiting, while the nodes exchange them; then pause
-//   too few nodes answer us               | back_off: other clients may reach more nodes
-//
 // Nodes that execute two releases in opposite order give two clients opposite permits. Giving these back
 // would only pass the mismatch on. So each client chooses one of its permits, and its heartbeats ask for that
 // one instead of the others. A node may then give the others away, so votes for them never count again.
-//
-// On a slow network, the heartbeats follow the replies: none is sent early while a majority has yet to answer
-// the last one. If that takes a second, they also ask for entries and keys that last for the lease's whole
-// TTL.
 //
 // A key can be free although another client holds the lock. The node may have lost the key in a restart, and
 // the holder will set it again. So the client takes no free key while another client may hold the lock.
@@ -41,7 +26,9 @@
 #include <optional>
 
 #include "lock/core/messages/action.h"
+#include "lock/core/queue/heartbeats.h"
 #include "lock/core/queue/queue_view.h"
+#include "lock/core/queue/split_votes.h"
 #include "lock/core/vote/fencing.h"
 #include "lock/core/vote/grant.h"
 #include "lock/core/vote/live_votes.h"
@@ -52,14 +39,7 @@ namespace redlock::core {
 
 class QueueWait {
  public:
-  enum class Outcome : std::uint8_t {
-    waiting,
-    won,
-    give_back,  // hand our keys to the clients before us, and wait on at our position
-    withdraw,   // delete our keys without handing them over, since they may be the holder's; wait on
-    pause,      // hand our keys over, pause, and wait on at our position
-    back_off    // hand our keys over, pause, and join the end of the queue
-  };
+  using Outcome = WaitOutcome;
 
   struct Setup {
     int nodes = 0;
@@ -77,16 +57,10 @@ class QueueWait {
     friend constexpr bool operator==(const Setup&, const Setup&) = default;
   };
 
-  // The TTL of a queue entry, and of a key that is handed over to it. Both count from the client's last
-  // heartbeat. So however many waiting clients hang at once, they delay the others by at most this time.
-  static constexpr Millis kEntryTtl{4000};
-  static constexpr Micros kHeartbeatEvery{1000000};
-  // The longest time between heartbeats, for a client far back in the queue. If all clients before it hang,
-  // only its own heartbeat can make the nodes skip them. So longer entries would mean longer stalls.
-  static constexpr Micros kHeartbeatSeldom{3000000};
-  // The time between heartbeats while fewer than a majority of the nodes can send us hand-over messages. We
-  // then find most keys that were handed to us only by asking.
-  static constexpr Micros kHeartbeatUnsubscribed{250000};
+  static constexpr Millis kEntryTtl = Heartbeats::kEntryTtl;
+  static constexpr Micros kHeartbeatEvery = Heartbeats::kEvery;
+  static constexpr Micros kHeartbeatSeldom = Heartbeats::kSeldom;
+  static constexpr Micros kHeartbeatUnsubscribed = Heartbeats::kUnsubscribed;
 
   QueueWait() = default;
   // `t0` was read before anything is sent (S2). `proposal` is the client's proposed fencing token at t0. Only
@@ -125,21 +99,21 @@ class QueueWait {
   }
   // How long the latest heartbeat's entry lasts, and any key that comes of it.
   [[nodiscard]] Millis entry_ttl() const { return request_.stay; }
-  [[nodiscard]] Micros round_trip() const { return setup_.round_trip; }
+  [[nodiscard]] Micros round_trip() const { return heartbeats_.round_trip(); }
 
   // True if another client has a majority, according to the replies to the last two heartbeats.
   [[nodiscard]] bool somebody_has_it(Instant now) const {
-    return view_.somebody_has(quorum(), others(), heartbeats_[1].round, now);
+    return view_.somebody_has(quorum(), others(), heartbeats_.previous(), now);
   }
   // Identifies a client that may have a majority, or is 0. See QueueView::possible_holder().
   [[nodiscard]] std::uint64_t possible_holder(Instant now) const {
-    return view_.possible_holder(quorum(), others(), heartbeats_[1].round, now);
+    return view_.possible_holder(quorum(), others(), heartbeats_.previous(), now);
   }
   // True if some nodes gave us their keys although another client may have a majority. These nodes may have
   // lost the holder's key in a restart, and the holder will set it again.
   [[nodiscard]] bool keys_may_be_the_holders(Instant now) const {
-    return too_few_ && probes_ > 0 &&
-           view_.possible_holder(quorum(), others(), heartbeats_.front().round, now) != 0;
+    return split_since_ && probes_ > 0 &&
+           view_.possible_holder(quorum(), others(), heartbeats_.latest(), now) != 0;
   }
   [[nodiscard]] bool mostly_unsubscribed() const { return subscribed_.count() < quorum(); }
   // When we joined the queue. None if fewer than a majority of the nodes have reported it.
@@ -162,32 +136,17 @@ class QueueWait {
     return raises_.front() != Round{} ? std::optional(raises_.front()) : std::nullopt;
   }
   // T0 of a heartbeat. None if the heartbeat is so old that its T0 is no longer stored.
-  [[nodiscard]] std::optional<Instant> t0_of(Round heartbeat) const;
-  [[nodiscard]] std::optional<Instant> end_of_votes(Round heartbeat) const;
+  [[nodiscard]] std::optional<Instant> t0_of(Round heartbeat) const { return heartbeats_.t0_of(heartbeat); }
+  [[nodiscard]] std::optional<Instant> end_of_votes(Round heartbeat) const {
+    return heartbeats_.end_of_votes(heartbeat);
+  }
 
   template <class V>
   void visit(V&& v);
   friend bool operator==(const QueueWait&, const QueueWait&) = default;
 
  private:
-  static constexpr std::size_t kHeartbeatsKnown = 6;
-  struct Heartbeat {
-    Round round{};
-    bool is_slow = false;  // it asked for `slow_key_ttl`
-    Instant t0;
-    friend bool operator==(const Heartbeat&, const Heartbeat&) = default;
-  };
-
   void send_heartbeat(Instant now, Actions& out);
-  [[nodiscard]] const Heartbeat* find(Round heartbeat) const;
-  [[nodiscard]] Millis key_ttl(const Heartbeat& heartbeat) const {
-    return heartbeat.is_slow ? std::max(setup_.key_ttl, setup_.slow_key_ttl) : setup_.key_ttl;
-  }
-  // Whether a majority has voted on the latest heartbeat, or can no longer do so.
-  [[nodiscard]] bool is_answered() const {
-    return answered_.count() >= quorum() || failed_.count() > setup_.nodes - quorum();
-  }
-  [[nodiscard]] Micros pace() const;
   [[nodiscard]] Micros too_long() const;
   [[nodiscard]] Micros least_validity() const;
   void plan(Instant now);
@@ -197,7 +156,7 @@ class QueueWait {
   void decide(Instant now, Actions& out);
   void on_majority(const Grant& grant, Instant now, Actions& out);
   void raise_counters(const Grant& grant, Actions& out);
-  void on_split_votes(Instant now);
+  [[nodiscard]] SplitVotes split_votes(Instant now) const;
   [[nodiscard]] bool is_free(Instant now) const;
   // The largest group of nodes whose votes count together. Votes for different permits do not.
   [[nodiscard]] Shares::Group counted() const {
@@ -224,8 +183,6 @@ class QueueWait {
   Outcome outcome_ = Outcome::waiting;
   Votes votes_;         // for the latest heartbeat
   Votes votes_before_;  // for an earlier heartbeat; used while the latest has too few replies
-  NodeSet answered_;    // nodes that have granted or refused the latest heartbeat
-  NodeSet failed_;      // nodes that will do neither, or whose vote does not count
   NodeSet voted_;       // nodes whose key is ours and whose vote counts
   NodeSet uncounted_;   // nodes whose key is ours but whose vote does not count
   Shares shares_;       // the share of the lock that each node in voted_ has given us
@@ -236,15 +193,12 @@ class QueueWait {
   Fencing fencing_ = kNoFencing;  // the value to which the counters were last raised
   NodeSet subscribed_;
   QueueView view_;
-  std::array<Heartbeat, kHeartbeatsKnown> heartbeats_{};  // newest first
+  Heartbeats heartbeats_;
   Instant began_;
-  Instant next_heartbeat_;
-  Micros slowest_{0};  // the slowest recent reply of any node
-  bool hurried_ = false;
-  bool handed_over_ = false;          // at least one hand-over message has arrived
-  std::uint8_t probes_ = 0;           // heartbeats sent since the last new vote, while the votes are split
-  std::optional<Instant> too_few_;    // since when we have some votes but no majority
-  std::optional<Instant> unsettled_;  // since when we have a majority that has not stored the fencing token
+  bool handed_over_ = false;            // at least one hand-over message has arrived
+  std::uint8_t probes_ = 0;             // heartbeats sent since the last new vote, while the votes are split
+  std::optional<Instant> split_since_;  // we have some keys, but no majority of votes
+  std::optional<Instant> unstored_since_;  // we have a majority, but it has not stored the fencing token
   Instant valid_until_;
 };
 
@@ -258,14 +212,9 @@ void QueueWait::visit(V&& v) {
   v(request_.take_free);
   if (has_chosen_permit()) v(request_.permit);
   v(outcome_);
-  v(hurried_);
   v(handed_over_);
   v(probes_);
   v(subscribed_);
-  v(is_answered());
-  if (!is_answered()) v(answered_);
-  if (!is_answered()) v(failed_);
-  v(setup_.round_trip);
   v(voted_);
   v(uncounted_);
   shares_.visit(voted_, v);
@@ -276,16 +225,10 @@ void QueueWait::visit(V&& v) {
     v(proposal_);
     v(began_);
   }
-  v(next_heartbeat_);
-  v(slowest_);
-  if (too_few_) v(*too_few_);
-  if (unsettled_) v(*unsettled_);
+  if (split_since_) v(*split_since_);
+  if (unstored_since_) v(*unstored_since_);
   if (outcome_ == Outcome::won) v(valid_until_);
-  for (Heartbeat& heartbeat : heartbeats_) {
-    v(heartbeat.round);
-    if (heartbeat.round != Round{}) v(heartbeat.t0);
-    if (heartbeat.is_slow) v(heartbeat.is_slow);
-  }
+  heartbeats_.visit(v);
   NodeSet::first(setup_.nodes).each([&](Node node) { visit_node(v, node, [&] { v(vote_answers(node)); }); });
   view_.visit(setup_.nodes, v);
 }
