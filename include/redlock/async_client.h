@@ -93,7 +93,7 @@ class REDLOCK_API AsyncLease {
       std::optional<std::chrono::milliseconds> ttl = std::nullopt);
 
   // Releases the lock. This object is an empty lease at once. `done` is called when a majority of the nodes
-  // has answered, or after ttl/4. If you do not need the result, pass an empty function.
+  // has answered, or after ttl/4 (at most 7.5 s). If you do not need the result, pass an empty function.
   //
   // Errors returned at once, without a callback: closed, lost (the lease is empty).
   expected<void, Error> release(ReleaseCallback done);

@@ -39,7 +39,8 @@ enum class Released : std::uint8_t {
 
 namespace detail {
 struct LeaseState;
-}
+class ThreadLeases;
+}  // namespace detail
 
 class REDLOCK_API Lease {
  public:
@@ -85,7 +86,7 @@ class REDLOCK_API Lease {
 
   // Extends the lease to `ttl` from now, and never shortens it. If `ttl` is empty, the ttl with which the
   // lease was acquired is used. Blocks until enough nodes have answered, for at most half of the longer of
-  // the two. Replies that come later still extend the lease. Value: the remaining validity.
+  // the two, or 15 s. Replies that come later still extend the lease. Value: the remaining validity.
   //
   // Errors:
   // - lost: the lease is over; the error has what the nodes answered to its last extension
@@ -94,7 +95,7 @@ class REDLOCK_API Lease {
   expected<std::chrono::milliseconds, Error> extend(
       std::optional<std::chrono::milliseconds> ttl = std::nullopt);
 
-  // Releases the lock on every node and waits until a majority has answered, at most for ttl/4.
+  // Releases the lock on every node and waits until a majority has answered, at most for ttl/4 or 7.5 s.
   // The lease is empty afterwards. On the manager's loop thread, the call does not wait and returns
   // `unknown`.
   Released release();
@@ -121,6 +122,7 @@ class REDLOCK_API Lease {
 
  private:
   friend class LockManager;
+  friend class detail::ThreadLeases;
   explicit Lease(std::shared_ptr<detail::LeaseState> state) : state_(std::move(state)) {}
   std::shared_ptr<detail::LeaseState> state_;
 };

@@ -78,7 +78,7 @@ class REDLOCK_API Mutex {
   // std::errc::resource_deadlock_would_occur.
   void lock();
   // Returns false if another client, another thread or the calling thread holds the lock. Throws the errors
-  // of lock(). If too few nodes answer, it throws without another attempt.
+  // of lock(). If too few nodes answer, it throws, at the latest after options.acquire.try_timeout.
   bool try_lock();
   // These work like try_lock(), but wait for the lock until the time limit.
   template <class Rep, class Period>
@@ -89,8 +89,9 @@ class REDLOCK_API Mutex {
   bool try_lock_until(const std::chrono::time_point<Clock, Duration>& limit) {
     return try_lock_within(detail::in_millis(limit - Clock::now()));
   }
-  // Releases the lock and waits until a majority has confirmed it, at most for ttl/4. Does nothing
-  // if the lease was already lost, or if the calling thread does not hold the lock.
+  // Releases the lock. Waits for a majority only until the node timeout (ClientOptions::min_node_timeout);
+  // after that, the release goes on in the background. Does nothing if the lease was already lost, or if the
+  // calling thread does not hold the lock.
   void unlock() noexcept;
 
   // Fires when the calling thread's lease is lost. A thread that holds none, such as a worker of the holder,

@@ -147,7 +147,7 @@ struct AcquireOptions {
   // How long to wait if another client holds the lock, or if too few nodes vote. Without a value (the
   // default), or with milliseconds::max(), the call waits until it is cancelled. With 0 it does not wait for
   // another holder, nor for nodes that are down. It waits for slow nodes for up to three quarters of the ttl,
-  // and only while more than min_validity is left.
+  // at most 22.5 s, and only while more than min_validity is left; see also try_timeout.
   //
   // If several clients try to get a free lock at the same moment, one of them gets it. With waiting_line
   // off, it can happen that none of them gets it.
@@ -184,6 +184,11 @@ struct AcquireOptions {
   // a W3C traceparent. At most 200 bytes. It is not stored on the nodes.
   ShortText request_id{};
 
+  // Limits the whole duration of a try, which is a call whose `wait` is 0. Set it if you would rather fail
+  // than ride out a stall of the nodes. Once a majority has been silent for as long as a try would wait, with
+  // or without this option, further tries fail at once until the nodes answer again.
+  std::optional<std::chrono::milliseconds> try_timeout{};
+
   operator AcquireOptionsView() const;  // NOLINT(google-explicit-constructor)
 };
 
@@ -216,16 +221,17 @@ struct AcquireOptionsView {
   ShortText note{};
   ShortText value{};
   ShortText request_id{};
+  std::optional<std::chrono::milliseconds> try_timeout{};
 
   [[nodiscard]] AcquireOptions copy() const {
-    return {ttl,     wait,       min_validity, max_hold, watchdog, want_time_left,
-            fencing, stop.get(), min_hold,     note,     value,    request_id};
+    return {ttl,        wait,     min_validity, max_hold, watchdog,   want_time_left, fencing,
+            stop.get(), min_hold, note,         value,    request_id, try_timeout};
   }
 };
 
 inline AcquireOptions::operator AcquireOptionsView() const {
-  return {ttl,     wait, min_validity, max_hold, watchdog, want_time_left,
-          fencing, stop, min_hold,     note,     value,    request_id};
+  return {ttl,  wait,     min_validity, max_hold, watchdog,   want_time_left, fencing,
+          stop, min_hold, note,         value,    request_id, try_timeout};
 }
 
 // Returns one `invalid` error that lists all mistakes, or nothing if the options are valid.

@@ -55,9 +55,9 @@ class REDLOCK_API World {
  public:
   World();
 
-  // Creates a manager that uses the simulated nodes and clock. Only max_ttl, default_ttl and
-  // max_waiters_per_name of the options have an effect; `log` and `observer` are never called. The list
-  // `nodes` may be empty, and is used only for the result of nodes().
+  // Creates a manager that uses the simulated nodes and clock. Only max_ttl, default_ttl,
+  // min_node_timeout and max_waiters_per_name of the options have an effect; `log` and `observer` are never
+  // called. The list `nodes` may be empty, and is used only for the result of nodes().
   [[nodiscard]] redlock::LockManager manager(ClientOptions options = {}) const;
 
   // Moves the clock forward. Everything that is due in this time happens in the right order: watchdogs extend
@@ -74,6 +74,14 @@ class REDLOCK_API World {
   // validity ends, and their keys stay until they expire. Calls wait for restore(), as long as options.wait
   // or MutexOptions::patience allows. With `denied`, new calls fail at once.
   void cut_off(ErrorCode why = ErrorCode::no_quorum);
+  // Like cut_off(), but the nodes hang instead of refusing, so that you can test your timeouts. Calls take as
+  // long as with real nodes, and then fail with `too_slow`:
+  // - A try waits for options.try_timeout, or three quarters of its ttl. Once the nodes have been silent for
+  //   that long, the manager's later tries fail at once.
+  // - extend() and adopt() wait for half of the ttl, release() for a quarter, and unlock() for
+  //   min_node_timeout. Only release_async() answers at once.
+  // Calls that still wait at restore() succeed, and all releases take effect then.
+  void hang();
   void restore();
   // Deletes the keys of a lock, as FLUSHALL does. If a call waits for the lock, it gets the lock at once,
   // although the former holder still relies on it. The former holder's next extension then reports the loss.

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "testing/testing.h"
 
@@ -17,16 +18,17 @@ std::size_t Model::waiting(const std::string& name) const {
 }
 
 std::size_t Model::count_waiters(const std::string& name) const {
-  return static_cast<std::size_t>(
-      std::ranges::count_if(waiters_, [&](const HeldPtr& waiter) { return waiter->wants(name); }));
+  return static_cast<std::size_t>(std::ranges::count_if(
+      waiters_, [&](const HeldPtr& waiter) { return !waiter->is_stall && waiter->wants(name); }));
 }
 
-void Model::cut_off(std::optional<ErrorCode> why) {
+void Model::cut_off(std::optional<ErrorCode> why, bool hangs) {
   Lock lock = enter();
   const bool changes = cut_off_.has_value() != why.has_value();
   cut_off_ = why;
   for (const HeldPtr& call : waiters_)
     if (changes && call->request.patient) set_deadline(*call);
+  if (std::exchange(hangs_, hangs) && !hangs) resume();
   serve();
   await_callbacks(lock);
 }
@@ -71,8 +73,11 @@ void Model::cancel(SimulatedLease& prepared) {
 // Answers the call, or makes it wait.
 void Model::start(Held& call) {
   const AcquireOptions& options = call.request.options;
-  const bool once = options.wait == Millis{0} || call.request.adopted;
+  const bool once = !call.waits_for_holders();
   if (call.cancelled) return answer(call, error_of(ErrorCode::cancelled));
+  auto& silent_since = managers_[call.manager].silent_since;
+  if (hangs_ && !silent_since && !call.request.adopted && !is_held_locally(call)) silent_since = now_;
+  if (hangs_ && once) return start_on_hung_nodes(call);
   if (cut_off_ && (once || *cut_off_ == ErrorCode::denied)) return answer(call, error_of(*cut_off_));
   if (call.request.adopted) return answer(call, adopt(call));
   if (!cut_off_ && is_free(call) && !must_wait(call)) return answer(call, grant(call));
@@ -84,12 +89,64 @@ void Model::start(Held& call) {
   changed_.notify_all();
 }
 
-// A patient call has a deadline only during an outage. As with real nodes, it uses its `wait` twice.
+// For a try or an adoption.
+void Model::start_on_hung_nodes(Held& call) {
+  const AcquireOptions& options = call.request.options;
+  const Micros timeout =
+      call.request.adopted ? core::wait_basis(options.ttl) / 2 : core::try_timeout(options);
+  if (is_held_locally(call)) return answer(call, refusal(call, false));
+  if (!call.request.adopted && now_ - *managers_[call.manager].silent_since >= timeout)
+    return answer(call, error_of(*cut_off_));
+  call.deadline = {instant(), timeout};
+  waiters_.push_back(call.shared_from_this());
+  changed_.notify_all();
+}
+
+// Blocks the holder of `lease` until the nodes stop hanging, but at most for `timeout`.
+void Model::stall(const Held& lease, Micros timeout, Lock& lock) {
+  if (!hangs_ || timeout <= Micros{0}) return;
+  const auto call = std::make_shared<Held>(lease.manager, core::LockRequest{lease.request.name}, nullptr);
+  call->is_stall = true;
+  call->deadline = {instant(), timeout};
+  waiters_.push_back(call);
+  changed_.notify_all();
+  wait(
+      lock, [&] { return call->answered; }, call.get());
+}
+
+// The nodes no longer hang, and execute what they have received.
+void Model::resume() {
+  for (Manager& manager : managers_) manager.silent_since.reset();
+  for (const HeldPtr& lease : std::exchange(late_releases_, {})) remove_keys(*lease);
+  std::vector<HeldPtr> stalled;
+  std::erase_if(waiters_, [&](const HeldPtr& call) {
+    if (call->is_stall || !call->waits_for_holders()) stalled.push_back(call);
+    return !stalled.empty() && stalled.back() == call;
+  });
+  serve();
+  for (const HeldPtr& call : stalled) call->is_stall ? answer(*call, std::nullopt) : start(*call);
+}
+
+// A patient call has a deadline only during an outage. Otherwise its wait would be an endless series of
+// events.
 void Model::set_deadline(Held& call) const {
   const auto wait = call.request.options.wait;
-  call.give_up_at.reset();
-  if (wait && !call.request.patient) call.give_up_at = now_ + *wait;
-  if (wait && call.request.patient && cut_off_) call.give_up_at = now_ + 2 * *wait;
+  call.deadline = {};
+  if (wait && (cut_off_ || !call.request.patient)) call.deadline = {instant(), *wait, call.request.patient};
+}
+
+void Model::expire(Held& call) {
+  const bool nodes_fail = cut_off_ && !(hangs_ && is_held_locally(call));
+  if (!call.deadline.ends_call(nodes_fail, instant())) return;
+  answer(call, nodes_fail ? error_of(*cut_off_) : refusal(call, true));
+}
+
+// A client knows without the nodes that one of its own callers has the lock.
+bool Model::is_held_locally(const Held& call) const {
+  const auto blocks = [&](const HeldPtr& lease) {
+    return lease->manager == call.manager && lease->share == core::Share::whole && lease->wants(call.name());
+  };
+  return !call.is_stall && !call.request.adopted && std::ranges::any_of(held_, blocks);
 }
 
 // The locks must be free. They stay free if the lease would have less validity than the caller asked for.

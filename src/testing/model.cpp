@@ -51,7 +51,7 @@ std::optional<Micros> Model::next_event() const {
   }
   for (const auto& [name, keys] : keys_)
     for (const Key& key : keys) keep_earliest(first, key.expires);
-  for (const HeldPtr& waiter : waiters_) keep_earliest(first, waiter->give_up_at);
+  for (const HeldPtr& waiter : waiters_) keep_earliest(first, waiter->give_up_at());
   return first;
 }
 
@@ -71,7 +71,7 @@ std::optional<Micros> Model::next_change() const {
   for (const auto& [name, keys] : keys_)
     for (const Key& key : keys)
       if (!extended.contains({key.owner.high, key.owner.low})) keep_earliest(first, key.expires);
-  for (const HeldPtr& waiter : waiters_) keep_earliest(first, waiter->give_up_at);
+  for (const HeldPtr& waiter : waiters_) keep_earliest(first, waiter->give_up_at());
   return first;
 }
 
@@ -101,8 +101,7 @@ void Model::due(Lock& lock) {
   serve();
   const auto waiters = waiters_;
   for (const HeldPtr& call : waiters)
-    if (call->give_up_at && *call->give_up_at <= now_)
-      answer(*call, cut_off_ ? error_of(*cut_off_) : refusal(*call, true));
+    if (call->deadline.has_passed(instant())) expire(*call);
   if (waiters_.size() != waiters.size()) serve();  // readers may have waited behind a writer that gave up
 }
 
@@ -160,6 +159,9 @@ std::optional<Error> Model::extend(SimulatedLease& granted, std::optional<Millis
   Lock lock = enter();
   auto& lease = static_cast<Held&>(granted);
   if (managers_[lease.manager].closed) return error_of(ErrorCode::closed);
+  const Millis own = lease.request.options.ttl;
+  const Micros timeout = core::wait_basis(std::max(ttl.value_or(own), own)) / 2;
+  if (lease.live) stall(lease, std::min(timeout, lease.valid_until - now_), lock);
   if (!lease.live) return error_of(ErrorCode::lost);
   if (cut_off_) return error_of(*cut_off_);
   if (is_taken(lease)) {
@@ -171,14 +173,16 @@ std::optional<Error> Model::extend(SimulatedLease& granted, std::optional<Millis
   return std::nullopt;
 }
 
-Released Model::release(SimulatedLease& granted, bool at_once) {
+Released Model::release(SimulatedLease& granted, bool at_once, Micros timeout) {
   Lock lock = enter();
   auto& lease = static_cast<Held&>(granted);
   if (at_once) lease.keep_until = now_;
   if (!lease.live) return Released::already_gone;
   end_lease(lease);
-  if (cut_off_) return Released::unknown;
   const bool had_keys = has_all_keys(lease);
+  if (hangs_) late_releases_.push_back(lease.shared_from_this());
+  stall(lease, std::min(timeout, core::wait_basis(lease.request.options.ttl) / 4), lock);
+  if (cut_off_) return Released::unknown;
   remove_keys(lease);
   serve();
   await_callbacks(lock);

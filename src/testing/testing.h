@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "lock/api/blocking/simulation.h"
+#include "lock/core/acquire/deadline.h"
 #include "lock/core/api/lock_request.h"
 #include "lock/core/base/share.h"
 #include "lock/core/base/time.h"
@@ -46,6 +47,12 @@ struct Held : SimulatedLease, std::enable_shared_from_this<Held> {
 
   [[nodiscard]] const std::string& name(std::size_t index = 0) const { return request.names()[index].str(); }
   [[nodiscard]] bool wants(const std::string& lock) const;
+  [[nodiscard]] bool waits_for_holders() const {
+    return request.options.wait != Millis{0} && !request.adopted;
+  }
+  [[nodiscard]] std::optional<Micros> give_up_at() const {
+    return deadline.at() ? std::optional(deadline.at()->boot) : std::nullopt;
+  }
 
   const Simulation::ManagerId manager;
   const core::LockRequest request;
@@ -53,7 +60,8 @@ struct Held : SimulatedLease, std::enable_shared_from_this<Held> {
 
   // ---- the call
   Simulation::AcquireCallback done;  // empty if a thread blocks instead
-  std::optional<Micros> give_up_at;
+  core::Deadline deadline;
+  bool is_stall = false;  // it wants no lock, but only waits for nodes that hang
   bool cancelled = false;
   bool reported = false;  // stderr has a line about its long wait
   bool answered = false;
@@ -75,7 +83,7 @@ class Model final : public Simulation, public std::enable_shared_from_this<Model
   void advance(Millis by);
   [[nodiscard]] Millis now() const;
   void ignore_other_threads();
-  void cut_off(std::optional<ErrorCode> why);
+  void cut_off(std::optional<ErrorCode> why, bool hangs = false);
   void forget(const std::string& name);
   [[nodiscard]] std::optional<Token> owner(const std::string& name) const;
   [[nodiscard]] std::size_t waiting(const std::string& name) const;
@@ -92,7 +100,7 @@ class Model final : public Simulation, public std::enable_shared_from_this<Model
   void cancel(SimulatedLease& prepared) override;
   [[nodiscard]] Millis valid_for(const SimulatedLease& granted) const override;
   std::optional<Error> extend(SimulatedLease& granted, std::optional<Millis> ttl) override;
-  Released release(SimulatedLease& granted, bool at_once) override;
+  Released release(SimulatedLease& granted, bool at_once, Micros timeout) override;
   void detach(SimulatedLease& granted) override;
 
  private:
@@ -105,11 +113,13 @@ class Model final : public Simulation, public std::enable_shared_from_this<Model
   struct Manager {
     std::size_t max_waiters = 0;
     bool closed = false;
+    std::optional<Micros> silent_since{};  // when the first call asked nodes that hang
     std::list<std::function<void()>> callbacks{};
     std::thread thread{};  // runs the callbacks
   };
   using Lock = std::unique_lock<std::mutex>;
 
+  [[nodiscard]] core::Instant instant() const { return {now_, now_}; }
   // Locks the mutex, and notes that the test is active.
   [[nodiscard]] Lock enter() const;
 
@@ -127,7 +137,12 @@ class Model final : public Simulation, public std::enable_shared_from_this<Model
   void start(Held& call);
   std::optional<Error> grant(Held& call);
   std::optional<Error> adopt(Held& call);
+  void start_on_hung_nodes(Held& call);
+  void stall(const Held& lease, Micros timeout, Lock& lock);
+  void resume();
   void set_deadline(Held& call) const;
+  void expire(Held& call);
+  [[nodiscard]] bool is_held_locally(const Held& call) const;
   void answer(Held& call, std::optional<Error> error);
   void serve();
   [[nodiscard]] std::size_t count_waiters(const std::string& name) const;
@@ -160,6 +175,8 @@ class Model final : public Simulation, public std::enable_shared_from_this<Model
   std::condition_variable changed_;
   Micros now_{0};
   std::optional<ErrorCode> cut_off_;
+  bool hangs_ = false;                  // only with `cut_off_`
+  std::vector<HeldPtr> late_releases_;  // which the nodes execute when they stop hanging
   std::uint64_t tokens_ = 0;
   std::deque<Manager> managers_;                  // by ManagerId
   std::map<std::string, std::vector<Key>> keys_;  // for each lock that is held, who holds it

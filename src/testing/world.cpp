@@ -29,6 +29,10 @@ void World::cut_off(ErrorCode why) {
   model_->cut_off(why);
 }
 
+void World::hang() {
+  model_->cut_off(ErrorCode::too_slow, true);
+}
+
 void World::restore() {
   model_->cut_off(std::nullopt);
 }

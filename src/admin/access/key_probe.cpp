@@ -1,6 +1,9 @@
 // All nodes are asked at the same time, so that the timeouts of silent nodes do not add up.
 #include "admin/access/key_probe.h"
 
+#include <algorithm>
+#include <chrono>
+#include <memory>
 #include <utility>
 
 #include "admin/access/node_admin.h"
@@ -32,10 +35,13 @@ NodeKey failed_key(Cause cause, std::string text) {
 }
 
 std::vector<Inspection> probe_keys(OneShot& shot, const ClientOptions& options,
-                                   std::span<const LockName> names, const LeftOut& left_out) {
+                                   std::span<const LockName> names, const LeftOut& left_out, Await await) {
   const auto& labels = shot.engine().labels();
   std::vector<Inspection> inspections(names.size());
   std::size_t missing = 0;
+  std::vector<std::size_t> answers(labels.size());     // by node, without those that say it is unreachable
+  const auto is_over = std::make_shared<bool>(false);  // replies may arrive after this function has returned
+  const auto began = std::chrono::steady_clock::now();
   for (std::size_t i = 0; i < names.size(); ++i) {
     Inspection& inspection = inspections[i];
     inspection.name = names[i].str();
@@ -48,13 +54,23 @@ std::vector<Inspection> probe_keys(OneShot& shot, const ClientOptions& options,
         continue;
       }
       ++missing;
-      shot.node(n).read_key(key, [&answer, &missing](NodeKey found) {
+      answer = failed_key(Cause::timed_out, {});
+      shot.node(n).read_key(key, [&answer, &missing, &count = answers[n], is_over](NodeKey found) {
+        if (*is_over) return;
         --missing;
+        if (found.state != KeyState::unreachable) ++count;
         answer = std::move(found);
       });
     }
   }
-  shot.run_until([&missing] { return missing == 0; });
+  const auto has_majority = [&] {
+    return std::ranges::count(answers, names.size()) > std::ssize(answers) / 2;
+  };
+  shot.run_until([&] { return missing == 0 || (await == Await::majority && has_majority()); });
+  const auto took = std::chrono::ceil<core::Millis>(std::chrono::steady_clock::now() - began);
+  if (missing > 0)
+    shot.engine().run_until([&] { return missing == 0; }, std::max(took, options.min_node_timeout));
+  *is_over = true;
   for (auto& inspection : inspections) {
     for (std::size_t n = 0; n < labels.size(); ++n) inspection.nodes[n].node = labels[n];
     set_verdict(inspection);

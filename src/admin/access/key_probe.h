@@ -1,6 +1,7 @@
 // Reads the keys of locks on every node. `redlock inspect` and `redlock break` begin with this.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
@@ -15,8 +16,12 @@ namespace redlock::admin {
 // an entry is asked.
 using LeftOut = std::vector<std::optional<NodeKey>>;
 
+// With `majority`, the other nodes get as long again as a majority took, and at least the node timeout.
+enum class Await : std::uint8_t { all, majority };
+
 std::vector<Inspection> probe_keys(OneShot& shot, const ClientOptions& options,
-                                   std::span<const LockName> names, const LeftOut& left_out = {});
+                                   std::span<const LockName> names, const LeftOut& left_out = {},
+                                   Await await = Await::all);
 
 // Returns the state to show for a key if the node did not answer. `cause` is the reason why it did not.
 KeyState state_without_answer(Cause cause);

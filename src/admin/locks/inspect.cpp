@@ -12,6 +12,7 @@
 #include "admin/access/key_probe.h"
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
+#include "admin/locks/inspect_promptly.h"
 #include "lock/config/node_url_list.h"
 #include "lock/core/vote/quorum.h"
 #include "redlock/admin.h"
@@ -86,7 +87,7 @@ void describe_holders(OneShot& shot, const std::string& prefix, std::vector<Insp
 
 class Inspector {
  public:
-  explicit Inspector(const ClientOptions& options) : options_(options) {}
+  Inspector(const ClientOptions& options, Await await) : options_(options), await_(await) {}
 
   expected<void, Error> connect() {
     shot_.reset();
@@ -103,7 +104,7 @@ class Inspector {
       if (auto connected = connect(); !connected) return unexpected<Error>(std::move(connected.error()));
     ask_silent_nodes(options_.prefix + names.front().str());
     const LeftOut before = left_out_;  // a node may come back during the step
-    auto inspections = probe_keys(*shot_, options_, names, before);
+    auto inspections = probe_keys(*shot_, options_, names, before, await_);
     note_silent_nodes(inspections.back(), before);
     describe_holders(*shot_, options_.prefix, inspections);
     return inspections;
@@ -137,18 +138,17 @@ class Inspector {
   }
 
   const ClientOptions options_;
+  const Await await_;
   LeftOut left_out_;
   std::vector<bool> asked_;  // for each node: a request of ask_silent_nodes() has no answer yet
   int steps_without_quorum_ = 0;
   std::optional<OneShot> shot_;
 };
 
-}  // namespace
-
-expected<void, Error> inspect_in_steps(const ClientOptions& given, std::span<const LockName> names,
-                                       const std::function<bool(std::vector<Inspection>)>& take) {
+expected<void, Error> run_steps(const ClientOptions& given, std::span<const LockName> names, Await await,
+                                const std::function<bool(std::vector<Inspection>)>& take) {
   const ClientOptions options = options::with_split_nodes(given);
-  Inspector inspector(options);
+  Inspector inspector(options, await);
   if (auto connected = inspector.connect(); !connected) return connected;
   for (std::size_t at = 0; at < names.size(); at += kLocksPerStep) {
     auto some = inspector.step(names.subspan(at, std::min(kLocksPerStep, names.size() - at)));
@@ -158,15 +158,32 @@ expected<void, Error> inspect_in_steps(const ClientOptions& given, std::span<con
   return {};
 }
 
-expected<std::vector<Inspection>, Error> inspect(const ClientOptions& options,
-                                                 const std::vector<LockName>& names) {
+expected<std::vector<Inspection>, Error> inspect_all(const ClientOptions& options,
+                                                     std::span<const LockName> names, Await await) {
   std::vector<Inspection> all;
-  auto done = inspect_in_steps(options, names, [&all](std::vector<Inspection> some) {
+  auto done = run_steps(options, names, await, [&all](std::vector<Inspection> some) {
     all.insert(all.end(), std::make_move_iterator(some.begin()), std::make_move_iterator(some.end()));
     return true;
   });
   if (!done) return unexpected<Error>(std::move(done.error()));
   return all;
+}
+
+}  // namespace
+
+expected<void, Error> inspect_in_steps(const ClientOptions& options, std::span<const LockName> names,
+                                       const std::function<bool(std::vector<Inspection>)>& take) {
+  return run_steps(options, names, Await::all, take);
+}
+
+expected<std::vector<Inspection>, Error> inspect(const ClientOptions& options,
+                                                 const std::vector<LockName>& names) {
+  return inspect_all(options, names, Await::all);
+}
+
+expected<std::vector<Inspection>, Error> inspect_promptly(const ClientOptions& options,
+                                                          const std::vector<LockName>& names) {
+  return inspect_all(options, names, Await::majority);
 }
 
 }  // namespace redlock::admin

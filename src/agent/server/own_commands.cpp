@@ -193,6 +193,9 @@ CommandOrder::Abort OwnCommands::acquire(const Caller& caller, const Arguments& 
   const Millis wait = request->options.wait.value_or(Millis{0});
   request->options.wait =
       std::max((caller.times_out ? std::min(wait, kMaxTimedWait) : wait) - age(), Millis{0});
+  // Earlier commands of the connection may have used up the wait. A free lock is still granted, but a stall
+  // is not ridden out.
+  if (wait > Millis{0}) request->options.try_timeout = options_.min_node_timeout;
   const auto done = [=, this, name = request->names.front(),
                      fenced = request->options.fencing](const auto& lease) {
     if (!lease) return answer(Reply::error(lease.error()));

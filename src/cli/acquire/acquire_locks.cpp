@@ -129,14 +129,6 @@ Acquired failed(Failure why) {
   return acquired;
 }
 
-// Whether `error` may come from another program's data under the lock's key. A node then refuses the lock as
-// if another client held it: SET with NX fails for a key of any type.
-bool may_be_foreign(const Error& error) {
-  return error.code == ErrorCode::contended || std::ranges::any_of(error.nodes, [](const NodeReport& node) {
-           return node.cause == Cause::wrong_type;
-         });
-}
-
 // Whether it is useless to wait after this error.
 bool is_hopeless(const Error& error) {
   return error.code == ErrorCode::denied || error.code == ErrorCode::invalid;
@@ -153,6 +145,14 @@ AcquireArguments from_now(AcquireArguments arguments, std::chrono::steady_clock:
 
 bool failed_with(const Waited& waited, ErrorCode code) {
   return waited.signal == 0 && !*waited.result && waited.result->error().code == code;
+}
+
+// Whether the wait ended before a majority could answer, although it is not late either.
+bool was_cut_short(const Waited& waited) {
+  if (!failed_with(waited, ErrorCode::too_slow)) return false;
+  const std::vector<NodeReport>& nodes = waited.result->error().nodes;
+  const auto is_late = [](const NodeReport& node) { return node.vote == Vote::unknown; };
+  return nodes.empty() || std::ranges::count_if(nodes, is_late) <= (std::ssize(nodes) - 1) / 2;
 }
 
 // Whether nodes settle or are slow, as opposed to being down.
@@ -225,7 +225,9 @@ Acquired acquire_locks(const ClientOptions& client, const AcquireArguments& argu
   }
   if (waits && none) {
     if (on_wait) on_wait();
+    const Error first = waited.result->error();
     waited = wait_for_lock(client, *manager, from_now(arguments, start), signals, output);
+    if (first.code == ErrorCode::contended && was_cut_short(waited)) waited.result = unexpected<Error>(first);
   }
 
   if (waited.signal != 0) return failed(interrupted(waited.signal, arguments.title()));

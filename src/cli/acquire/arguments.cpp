@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <set>
 #include <string_view>
 
@@ -10,6 +11,19 @@
 #include "lock/core/api/lock_request.h"
 
 namespace redlock::cli {
+namespace {
+
+// Whoever shortens a timeout wants to fail quickly. A try then gets one connect timeout to connect, and
+// another for its request, which is no slower than a handshake.
+std::optional<std::chrono::milliseconds> try_timeout(const ClientOptions& client) {
+  const ClientOptions usual;
+  if (client.connect_timeout >= usual.connect_timeout && client.min_node_timeout >= usual.min_node_timeout)
+    return std::nullopt;
+  const auto login = client.credentials ? client.credentials.options().timeout : std::chrono::milliseconds{0};
+  return login + 2 * client.connect_timeout + client.min_node_timeout;
+}
+
+}  // namespace
 
 std::string AcquireArguments::title() const {
   if (names.size() == 1) return names.front().str();
@@ -29,6 +43,8 @@ AcquireArguments read_acquire_arguments(const Input& input) {
     reject("--wait-settling and --wait cannot be used together; --wait already waits for quarantined nodes");
   lock.options.ttl = input.ttl();
   lock.options.wait = input.settings.duration("wait");
+  if (lock.try_once || lock.options.wait == std::chrono::milliseconds{0})
+    lock.options.try_timeout = try_timeout(input.client);
   lock.options.max_hold = input.settings.duration("max-hold");
   lock.options.fencing = input.line.has("fence");
   lock.options.note = input.line.text("note").value_or("");

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/locks/inspect_promptly.h"
 #include "cli/display/holder.h"
 #include "cli/display/status_table.h"
 #include "cli/password/password_command.h"
@@ -21,9 +22,9 @@ using Inspections = std::vector<admin::Inspection>;
 
 Inspections inspect_after(const ClientOptions& client, const AcquireArguments& arguments,
                           const Error& error) {
-  if (error.code != ErrorCode::contended && error.code != ErrorCode::no_quorum) return {};
+  if (!may_be_foreign(error)) return {};
   if (blames_password_command(error)) return {};  // it would wait for the command once more
-  return admin::inspect(client, arguments.names).value_or(Inspections());
+  return admin::inspect_promptly(client, arguments.names).value_or(Inspections());
 }
 
 bool is_no_lock(const admin::NodeKey& key) {
@@ -81,6 +82,12 @@ Failure with_other_settings(const ClientOptions& client, const std::string& titl
 }
 
 }  // namespace
+
+bool may_be_foreign(const Error& error) {
+  return error.code == ErrorCode::contended || std::ranges::any_of(error.nodes, [](const NodeReport& node) {
+           return node.cause == Cause::wrong_type;
+         });
+}
 
 std::optional<Failure> blocked(const ClientOptions& client, const AcquireArguments& arguments,
                                const Error& error) {

@@ -12,6 +12,10 @@
 
 namespace redlock::cli {
 
+// Whether `error` may come from another program's data under the lock's key. A node then refuses the lock as
+// if another client held it: SET with NX fails for a key of any type.
+bool may_be_foreign(const Error& error);
+
 // Returns a failure if another program's data under the key of a lock caused `error`. Then nobody ever gets
 // the lock.
 std::optional<Failure> blocked(const ClientOptions& client, const AcquireArguments& arguments,

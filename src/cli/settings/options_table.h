@@ -121,7 +121,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .default_value = "50ms", .field = "ClientOptions::min_node_timeout",
    .help = "lower bound of the adaptive timeout for a node's reply",
    .more = "A node that times out is skipped only if a majority has replied. Otherwise, the client keeps waiting: for "
-           "up to three quarters of the TTL to acquire a lock, and until the lease expires to extend it."},
+           "up to three quarters of the TTL (at most 22.5s) to acquire a lock, and until the lease expires to extend it."},
   {.name = "color", .other_name = "colour", .kind = Kind::choice, .value = "WHEN", .choices = "auto always never",
    .in_file = true, .variable = "REDLOCK_COLOR", .bad_variable_warns = true, .default_value = "auto",
    .help = "when to use color: always, never or auto. With auto, color is used on a terminal unless NO_COLOR is set"},
@@ -144,7 +144,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "maximum time to wait for the lock, or for the probed node to become ready"},
   {.name = "try", .commands = "run acquire", .field = "AcquireOptions::wait = 0",
    .help = "fail immediately if the lock is held",
-   .more = "If several clients try to acquire a free lock simultaneously, one of them succeeds."},
+   .more = "If several clients try to acquire a free lock simultaneously, one of them succeeds. If --connect-timeout "
+           "or --node-timeout is shorter than its default, the try ends after two connect timeouts and one node timeout."},
   {.name = "wait-settling", .commands = "run acquire",
    .help = "fail if the lock is held, like --try, but wait for nodes that are settling (quarantined after a restart "
            "or failover)",

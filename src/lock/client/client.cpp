@@ -62,7 +62,7 @@ expected<CallId, Error> Client::acquire(const core::LockRequest& request, Acquir
     done = observed_->watch(record, std::move(done));
     events = observed_->watch(record, std::move(events));
   }
-  auto call = request.all.empty() ? sessions_.acquire(request, std::move(done), std::move(events))
+  auto call = request.all.empty() ? admission_.acquire(request, std::move(done), std::move(events))
                                   : multi_.acquire(request, std::move(done), std::move(events));
   if (observed_ && !call) observed_->refused(record, call.error());
   return call;
@@ -70,7 +70,7 @@ expected<CallId, Error> Client::acquire(const core::LockRequest& request, Acquir
 
 void Client::cancel(CallId call) {
   if (MultiCalls::is_multi(call)) return multi_.cancel(call);
-  sessions_.cancel(call);
+  admission_.cancel(call);
 }
 
 expected<void, Error> Client::extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done) {
@@ -80,13 +80,13 @@ expected<void, Error> Client::extend(CallId lease, std::optional<core::Millis> t
   return sessions_.extend(lease, ttl, std::move(done));
 }
 
-void Client::release(CallId lease, ReleaseCallback done, bool at_once, TokenIs token) {
+void Client::release(CallId lease, ReleaseCallback done, bool at_once, TokenIs token, ReleaseWait wait) {
   if (observed_) done = observed_->releasing(lease, std::move(done));
   if (MultiCalls::is_multi(lease)) return multi_.release(lease, std::move(done), at_once);
   const SessionSlot* held = sessions_.held(lease);
   const core::Millis min_hold = held == nullptr ? core::Millis{0} : held->session.setup().min_hold;
   if (min_hold > core::Millis{0}) stay_in_use(min_hold);
-  sessions_.release(lease, std::move(done), at_once, token);
+  sessions_.release(lease, std::move(done), at_once, token, wait);
 }
 
 void Client::detach(CallId lease) {
@@ -137,6 +137,7 @@ void Client::release_by_token(LockName name, Token token, ReleaseCallback done) 
 void Client::close() {
   if (observed_) observed_->close();
   sessions_.close();
+  admission_.close();
   multi_.close();
   guard_.close();
   // A closed client no longer verifies the nodes. So deliver the votes that wait for a verification now, as
@@ -145,7 +146,8 @@ void Client::close() {
 }
 
 bool Client::quiet() const {
-  return multi_.empty() && sessions_.empty() && releases_.empty() && extensions_.empty() && scheduler_.idle();
+  return multi_.empty() && admission_.empty() && sessions_.empty() && releases_.empty() &&
+         extensions_.empty() && scheduler_.idle();
 }
 
 void Client::stay_in_use(core::Millis time) {
@@ -157,10 +159,9 @@ void Client::stay_in_use(core::Millis time) {
 
 void Client::on_iteration_end() {
   scheduler_.begin_calls();
-  // begin_heads() starts each call that has become the first of this client for its lock. It must come after
-  // begin_calls(), which may release locks. So a node gets a release and the next call's request in one
-  // write.
-  sessions_.admission().begin_heads();
+  // This comes after begin_calls(), which may release locks. So a node gets a release and the next request in
+  // one write.
+  admission_.review_queues();
   guard_.end_rest();
   scheduler_.finish_event();
 }
@@ -170,6 +171,12 @@ void Client::on_wake() {
     switch (key.machine) {
       case Machine::session:
         sessions_.on_timer(key.slot);
+        break;
+      case Machine::call:
+        admission_.on_deadline(key.slot);
+        break;
+      case Machine::cohort:
+        admission_.on_cohort_timeout(key.slot);
         break;
       case Machine::release:
         releases_.on_timer(key.slot);
@@ -202,6 +209,7 @@ std::optional<core::Reply> Client::withheld(core::Node node, const core::Request
 }
 
 void Client::on_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text) {
+  context_.silent.on_reply(node, reply);
   if (tag.machine == Machine::release) {  // the reply to a removal is no vote, so the guard does not check it
     releases_.on_reply(node, tag, reply, text);
     return scheduler_.finish_event();
@@ -256,6 +264,7 @@ void Client::on_lost(core::Node node, std::string_view key, Token token, std::st
 // ---- nodes -----------------------------------------------------------------------------------------------
 
 void Client::on_node_up(core::Node node) {
+  context_.silent.on_node_up(node);
   notes_.on_node_up(node);
   if (nodes_) nodes_->on_up(node);
   releases_.on_node_up(node);
@@ -263,6 +272,7 @@ void Client::on_node_up(core::Node node) {
 }
 
 void Client::on_node_down(core::Node node) {
+  context_.silent.on_node_down(node);
   notes_.on_node_down(node);
   if (nodes_) nodes_->on_down(node);
   guard_.on_node_down(node);

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "lock/client/calls/admission.h"
 #include "lock/client/calls/holder_notes.h"
 #include "lock/client/calls/releases.h"
 #include "lock/client/calls/sessions.h"
@@ -49,7 +50,8 @@ class Client {
   // Ends the lease. `done` may be empty. Its result is already_gone if the lease was lost before. If min_hold
   // is not over yet, the lock stays taken until it is. With `at_once`, the lock becomes free now. If the
   // token is secret, the lease may pass to the next caller instead (lock/core/lease/cohort.h).
-  void release(CallId lease, ReleaseCallback done, bool at_once = false, TokenIs token = TokenIs::revealed);
+  void release(CallId lease, ReleaseCallback done, bool at_once = false, TokenIs token = TokenIs::revealed,
+               ReleaseWait wait = ReleaseWait::result);
   // Forgets the lease but leaves its keys on the nodes, so that another process can adopt it. If the lease
   // has a watchdog, the keys are first extended to a full ttl. From this call on, no loss removes them.
   void detach(CallId lease);
@@ -74,18 +76,16 @@ class Client {
   void stay_in_use(core::Millis time);
   // Call this right after acquire(). Unless `prefix` is 0, it replaces the first 32 bits of the call's
   // tokens.
-  void set_token_prefix(CallId call, std::uint32_t prefix) { sessions_.set_token_prefix(call, prefix); }
+  void set_token_prefix(CallId call, std::uint32_t prefix) { admission_.set_token_prefix(call, prefix); }
   // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.
   // Returns its votes, or nothing if the lease is lost. With `holds_back`, the next call for this lock does
-  // not start before resume(), but waits at most for core::Cohort::kDuration (calls/admission_guest.cpp).
+  // not start before resume(), but waits at most for core::Cohort::kDuration (calls/admission_cohorts.cpp).
   [[nodiscard]] std::optional<core::LiveVotes> abandon(CallId lease, bool holds_back = false);
   // Whether a call is held back that belongs to the holder's cohort. The guest may then release the lock
   // without handing it over.
-  [[nodiscard]] bool has_successor(std::string_view name) {
-    return sessions_.admission().has_successor(name);
-  }
-  // Starts the call that is held back, if there is one. Call this inside the event that sends the release.
-  void resume(std::string_view name, bool as_successor) { sessions_.admission().resume(name, as_successor); }
+  [[nodiscard]] bool has_successor(std::string_view name) { return admission_.has_successor(name); }
+  // Lets the calls that are held back go on. Call this inside the event that sends the release.
+  void resume(std::string_view name, bool as_successor) { admission_.resume(name, as_successor); }
   // Shortens the TTL of a key if this reply shows that it is longer than any client asks for.
   void trim(core::Node node, const std::string& key, const core::Reply& reply) {
     guard_.trim(node, key, reply);
@@ -143,21 +143,24 @@ class Client {
   void deliver_early_votes(Discard discard);
   [[nodiscard]] bool is_awaited(RequestTag tag);
 
-  // Each of these members may use those declared before it, but not those declared after it.
+  // Each of these members may use those declared before it, but not those declared after it. Only
+  // `sessions_` reports to a later one, through an interface.
   Context context_;
   Scheduler& scheduler_ = context_.scheduler;
   const ClientConfig& config_ = context_.config;
   NodeGuard guard_{context_.host, scheduler_,
-                   config_};                        // decides whether votes count, and makes nodes settle
-  Releases releases_{context_};                     // removes keys that are no longer needed
-  TokenExtensions extensions_{context_};            // extends locks for callers that know only the token
-  HolderNotes notes_{context_.host, config_};       // tells other people who holds a lock
-  Sessions sessions_{context_, releases_, notes_};  // manages calls and leases
-  MultiCalls multi_{context_, sessions_};           // manages calls for several locks, one session for each
-  std::optional<ObservedCalls> observed_;           // reports calls and leases to the user's observer and log
-  std::optional<ObservedNodes> nodes_;              // reports the state of the nodes to the user's observer
-  core::Instant in_use_until_{};                    // the client counts as in use until then
-  std::vector<EarlyVote> early_votes_;              // held back until the list of voting nodes is known
+                   config_};                   // decides whether votes count, and makes nodes settle
+  Releases releases_{context_};                // removes keys that are no longer needed
+  TokenExtensions extensions_{context_};       // extends locks for callers that know only the token
+  HolderNotes notes_{context_.host, config_};  // tells other people who holds a lock
+  Sessions sessions_{context_, releases_, notes_, admission_};  // drives requests and leases
+  Admission admission_{context_, sessions_};                    // manages calls until they are answered
+  MultiCalls multi_{context_, sessions_,
+                    admission_};           // manages calls for several locks, one session for each
+  std::optional<ObservedCalls> observed_;  // reports calls and leases to the user's observer and log
+  std::optional<ObservedNodes> nodes_;     // reports the state of the nodes to the user's observer
+  core::Instant in_use_until_{};           // the client counts as in use until then
+  std::vector<EarlyVote> early_votes_;     // held back until the list of voting nodes is known
   Guest* guest_ = nullptr;
 };
 

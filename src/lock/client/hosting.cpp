@@ -18,7 +18,7 @@ std::optional<core::LiveVotes> Client::abandon(CallId lease, bool holds_back) {
   const core::LiveVotes votes = held->session.live_votes();
   if (observed_) observed_->detached(lease);
   stay_in_use(config_.max_ttl);
-  if (holds_back) sessions_.admission().hold_back_next(*held, sessions_.next_order());
+  if (holds_back) admission_.hold_back(*held);
   sessions_.forget(lease);
   return votes;
 }

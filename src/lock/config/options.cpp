@@ -236,6 +236,7 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
     errors.push_back("ttl is " + format_duration(options.ttl) + "; " + options::setting_name("max_ttl") +
                      " is " + format_duration(client.max_ttl));
   if (options.wait) check_length("wait", *options.wait, milliseconds{0}, errors);
+  if (options.try_timeout) check_length("try_timeout", *options.try_timeout, milliseconds{1}, errors);
   if (options.min_validity < milliseconds{0})
     errors.emplace_back("min_validity is negative; use 0 to accept any lease that is still valid");
   if (ttl_is_sane && options.min_validity > milliseconds{0}) {

@@ -1,4 +1,4 @@
-// One call to acquire or adopt a lock, and the lease that it wins. A session consists of two state machines:
+// One request to acquire or adopt a lock, and the lease that it wins. It consists of two state machines:
 // an Acquisition (acquisition.h) until the lock is won, then a HeldLease (held_lease.h) until the lease is
 // released or lost. The session passes each event to the current machine.
 //
@@ -37,6 +37,8 @@ class Session {
   explicit Session(const Setup& setup) : machine_(std::in_place_type<Acquisition>, setup) {}
 
   void step(const Event& event, Instant now, Actions& out);
+  // Only before the lock is held; see Acquisition.
+  void serve(const Setup& caller) { std::get<Acquisition>(machine_).serve(caller); }
   // Makes this lease part of the common lease of several locks. That may change deadline().
   void join(const CommonLease& common, Instant now);
   // Only while the lock is held; see HeldLease.
@@ -58,9 +60,13 @@ class Session {
   [[nodiscard]] Fencing fencing() const { return claim().fencing; }
   // When the lease ends, unless it is extended before. Only while the lock is held.
   [[nodiscard]] Instant valid_until() const { return term().valid_until; }
-  // Why the last attempt failed. Only before the lock is held.
-  [[nodiscard]] ErrorCode last_error() const {
-    return acquisition() ? acquisition()->last_error() : ErrorCode::no_quorum;
+  // Why the lock is not held yet, if that is known.
+  [[nodiscard]] std::optional<Obstacle> obstacle() const {
+    return acquisition() ? acquisition()->obstacle() : std::nullopt;
+  }
+  // The position in the nodes' queues at which the session waits, or has won the lock. May be kNoArrival.
+  [[nodiscard]] Arrival arrival() const {
+    return acquisition() ? acquisition()->arrival() : queued() ? claim().wait->arrival() : kNoArrival;
   }
   // If the lease was lost because it expired while the machine was suspended: for how long it was suspended
   // since the last extension. Otherwise 0.
@@ -110,7 +116,7 @@ class Session {
     const bool lacks_votes = extension().outcome() == Extend::Outcome::unknown || extension().is_stalled();
     return lacks_votes && extension().round() > first_round();
   }
-  // Whether the call's attempt or latest heartbeat has found no majority. last_error() says why.
+  // Whether the call's attempt or latest heartbeat has found no majority. obstacle() says why.
   [[nodiscard]] bool lacks_majority() const {
     const bool asks = phase() == Phase::attempting || phase() == Phase::queued;
     return asks && votes().tally().verdict() == Verdict::lost;

@@ -217,6 +217,20 @@ class MoreTest(AgentTest):
 
 
 class MoreTimed(support.TimedProgramTest, AgentTest):
+    @with_margin(0.2)
+    def test_pipelined_waits_end_on_time_while_a_majority_hangs(self) -> None:
+        client = self.connect(self.agent()[1])
+        self.assertIsInstance(client.ask("REDLOCK.ACQUIRE", self.name, "10000", "WAIT", "10000"), str)
+        for node in self.cluster.nodes[:3]:
+            node.pause()
+            self.addCleanup(node.resume)
+        began = time.monotonic()
+        for number in range(5):
+            client.send("REDLOCK.ACQUIRE", f"{self.name}-{number}", "10000", "WAIT", "500")
+        for _ in range(5):
+            self.assertIn("NOQUORUM", str(client.read()))
+        on_time(time.monotonic() - began < 2, "all are refused")
+
     @with_margin(0.29)  # the node timeout, and the time that the agent gets to read its grant
     def test_lock_that_the_client_did_not_get_is_released(self) -> None:
         """The agent has waited for the lock, but the nodes hang when the client comes for it."""

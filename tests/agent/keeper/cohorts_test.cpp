@@ -78,6 +78,15 @@ TEST_F(KeeperCohorts, AWaiterWithLittleTimeAsksTheNodesAtOnce) {
   EXPECT_GT(requests_of(first), kNodes);
 }
 
+TEST_F(KeeperCohorts, TheCohortGoesOnWhileTheOldestWaitersTimeOut) {  // L12
+  wait_together({5s, 5ms, 6ms, 5s});
+  pass(10ms);
+  EXPECT_EQ(requests_of(first), kNodes);
+  EXPECT_EQ(release_through(first, tokens.at(0)), true);
+  EXPECT_THAT(tokens, SizeIs(2));
+  EXPECT_EQ(requests_of(first), 2 * kNodes);
+}
+
 TEST_F(KeeperCohorts, ConcurrentIncrementsShareOneLeaseAndOneMarker) {
   run(first, [&] {
     for (int i = 0; i < 10; ++i) count();

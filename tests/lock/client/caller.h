@@ -27,8 +27,11 @@ struct Caller {
   explicit Caller(FakeHost& host) : host(host) {}
 
   void acquire(const std::string& name, AcquireOptions options = {}) {
+    acquire({*LockName::make(name), std::move(options)});
+  }
+  void acquire(const core::LockRequest& request) {
     in_call = true;
-    auto started = host.client->acquire({*LockName::make(name), options},
+    auto started = host.client->acquire(request,
                                         [this](expected<Granted, Error> result) {
                                           EXPECT_FALSE(in_call);
                                           ++answers;

@@ -53,11 +53,11 @@ TEST_F(ClientTest, ATryAfterAReleaseInTheSameIterationIsNotContended) {
   tries.acquire("x", {.wait = 0ms});
   late.acquire("x", {.wait = 0ms});
   host.finish_iteration();
-  ASSERT_TRUE(late.error) << "another call tries before it";
-  EXPECT_EQ(late.error->code, ErrorCode::contended);
   all(kGranted);
   all(kGranted);
   EXPECT_TRUE(tries.lease) << tries.error->message();
+  ASSERT_TRUE(late.error) << "another call tries before it";
+  EXPECT_EQ(late.error->code, ErrorCode::contended);
 }
 
 TEST_F(ClientTest, ACallThatIsRefusedRunsNoCallback) {

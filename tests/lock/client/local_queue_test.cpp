@@ -1,92 +1,80 @@
-// Callers of a lock are served in order. The first caller for each lock, the head, may send requests. The
-// number of callers behind it is limited (docs/internals/waiting.md, "The queue"; rule L5 in
+// The containers of the local queues (docs/internals/waiting.md, "The local queue"; rule L5 in
 // docs/internals/protocol.md).
 #include "lock/client/calls/local_queue.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <array>
+#include <cstdint>
 #include <string>
+#include <vector>
 
 namespace redlock::client {
 namespace {
 
-using Entered = LocalQueue::Admission;
-CallId call(std::uint32_t slot) {
-  return {slot, 1};
-}
+using testing::ElementsAre;
 
-TEST(LocalQueue, TheFirstIsTheHeadAndTheRestWaitInOrder) {
-  LocalQueue queue;
-  EXPECT_EQ(queue.enter("x", call(1), 10), Entered::head);
-  EXPECT_EQ(queue.enter("x", call(2), 10), Entered::waiting);
-  EXPECT_EQ(queue.enter("x", call(3), 10), Entered::waiting);
-  EXPECT_EQ(queue.head("x"), call(1));
-  EXPECT_EQ(queue.leave("x", call(1)), call(2));
-  EXPECT_EQ(queue.leave("x", call(2)), call(3));
-  EXPECT_EQ(queue.leave("x", call(3)), std::nullopt);
-  EXPECT_EQ(queue.head("x"), std::nullopt);
-}
-
-TEST(LocalQueue, EachNameHasAQueueOfItsOwn) {
-  LocalQueue queue;
-  EXPECT_EQ(queue.enter("x", call(1), 10), Entered::head);
-  EXPECT_EQ(queue.enter("y", call(2), 10), Entered::head);
-  EXPECT_EQ(queue.leave("x", call(2)), std::nullopt);  // call 2 is in the queue of another name
-  EXPECT_EQ(queue.head("y"), call(2));
-}
-
-TEST(LocalQueue, LeavingTheMiddleKeepsTheOrder) {
-  LocalQueue queue;
-  for (std::uint32_t i = 1; i <= 4; ++i) queue.enter("x", call(i), 10);
-  EXPECT_EQ(queue.leave("x", call(3)), std::nullopt);
-  EXPECT_EQ(queue.leave("x", call(1)), call(2));
-  EXPECT_EQ(queue.leave("x", call(2)), call(4));
-}
-
-TEST(LocalQueue, TheLimitDoesNotCountTheHead) {
-  LocalQueue queue;
-  EXPECT_EQ(queue.enter("x", call(1), 0), Entered::head);
-  EXPECT_EQ(queue.enter("x", call(2), 0), Entered::full);
-  EXPECT_EQ(queue.enter("x", call(3), 1), Entered::waiting);
-  EXPECT_EQ(queue.enter("x", call(4), 1), Entered::full);
-  EXPECT_EQ(queue.leave("x", call(4)), std::nullopt);  // it was refused, and is not in the queue
-  EXPECT_EQ(queue.leave("x", call(1)), call(3));
-  EXPECT_EQ(queue.enter("x", call(5), 1), Entered::waiting);
-}
-
-TEST(LocalQueue, TheSameSlotInAnotherGenerationIsAnotherCall) {
-  LocalQueue queue;
-  queue.enter("x", {1, 1}, 10);
-  queue.enter("x", {2, 1}, 10);
-  EXPECT_EQ(queue.leave("x", {1, 2}), std::nullopt);
-  EXPECT_EQ(queue.head("x"), (CallId{1, 1}));
-}
-
-// The memory of an empty queue is used again for another name. Nothing from the old name may stay in it.
-TEST(LocalQueue, AnEmptiedQueueServesAnyOtherName) {
-  LocalQueue queue;
-  for (std::uint32_t i = 0; i < 1000; ++i) {
-    const std::string name = std::string(i % 60, 'x') + std::to_string(i);
-    EXPECT_EQ(queue.enter(name, call(3 * i), 1), Entered::head);
-    EXPECT_EQ(queue.enter(name, call(3 * i + 1), 1), Entered::waiting);
-    EXPECT_EQ(queue.enter(name, call(3 * i + 2), 1), Entered::full);
-    EXPECT_EQ(queue.leave(name, call(3 * i)), call(3 * i + 1));
-    EXPECT_EQ(queue.leave(name, call(3 * i + 1)), std::nullopt);
-    EXPECT_EQ(queue.head(name), std::nullopt);
+class CallListTest : public testing::Test {
+ protected:
+  void insert(std::uint64_t order) {
+    calls.at(order).order = order;
+    list.insert(calls.at(order));
   }
+  // Also checks the links in the other direction.
+  [[nodiscard]] std::vector<std::uint64_t> orders() const {
+    std::vector<std::uint64_t> found;
+    const Call* previous = nullptr;
+    for (const Call* call = list.first(); call != nullptr; previous = call, call = call->following) {
+      EXPECT_EQ(call->previous, previous);
+      found.push_back(call->order);
+    }
+    EXPECT_EQ(list.last(), previous);
+    EXPECT_EQ(list.size(), found.size());
+    return found;
+  }
+
+  std::array<Call, 6> calls;
+  CallList list;
+};
+
+TEST_F(CallListTest, ACallThatBeganEarlierMovesForward) {
+  for (const std::uint64_t order : {3U, 5U, 4U, 1U}) insert(order);
+  EXPECT_THAT(orders(), ElementsAre(1, 3, 4, 5));
 }
 
-TEST(LocalQueue, TheOrderHoldsWhileCallersComeAndGo) {
-  LocalQueue queue;
-  std::uint32_t last = 0;
-  queue.enter("x", call(last), 100);
-  for (std::uint32_t head = 0; head < 1000; ++head) {
-    // Two callers enter for each one that leaves, up to the limit.
-    for (int i = 0; i < 2; ++i)
-      if (queue.enter("x", call(last + 1), 50) == Entered::waiting) ++last;
-    ASSERT_EQ(queue.head("x"), call(head));
-    ASSERT_EQ(queue.leave("x", call(head)), call(head + 1));
-    EXPECT_EQ(queue.leave("x", call(head)), std::nullopt);  // it has left already
+TEST_F(CallListTest, CallsLeaveFromAnyPosition) {
+  for (const std::uint64_t order : {1U, 2U, 3U, 4U}) insert(order);
+  list.remove(calls[2]);
+  EXPECT_THAT(orders(), ElementsAre(1, 3, 4));
+  list.remove(calls[1]);
+  list.remove(calls[4]);
+  EXPECT_THAT(orders(), ElementsAre(3));
+  list.remove(calls[3]);
+  EXPECT_THAT(orders(), ElementsAre());
+}
+
+TEST(LocalQueues, EachNameHasAQueueOfItsOwn) {
+  LocalQueues queues;
+  const LocalQueue& first = queues.of("x");
+  EXPECT_NE(&queues.of("y"), &first);
+  EXPECT_EQ(&queues.of("x"), &first);
+  EXPECT_EQ(queues.find(first.id), &first);
+  EXPECT_EQ(queues.find("z"), nullptr);
+}
+
+// The memory of an erased queue is used again for another name. Nothing from the old name may stay in it.
+TEST(LocalQueues, AnErasedQueueServesAnyOtherName) {
+  LocalQueues queues;
+  for (std::size_t i = 0; i < 1000; ++i) {
+    const std::string name = std::string(i % 60, 'x') + std::to_string(i);
+    LocalQueue& queue = queues.of(name);
+    const CallId id = queue.id;
+    EXPECT_EQ(queues.find(name), &queue);
+    EXPECT_FALSE(std::exchange(queue.state.obstacle, core::Obstacle{}));
+    queues.erase(queue);
+    EXPECT_EQ(queues.find(name), nullptr);
+    EXPECT_EQ(queues.find(id), nullptr);
   }
 }
 

@@ -250,6 +250,7 @@ void Stage::acquire(const std::string& who, const Words& words) {
   auto done = [this, who](expected<client::Granted, Error> result) {
     --callers_[who].open_calls;
     if (!result) return fail(who, "", result.error());
+    callers_[who].call = result->call;
     std::string line = who + ": granted t" + std::to_string(result->token.low) + ", ";
     if (result->fencing != core::kNoFencing) line += "fencing " + std::to_string(result->fencing) + ", ";
     say(line + left(result->valid_until) + " left");

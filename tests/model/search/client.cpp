@@ -28,7 +28,7 @@ void Model::begin_call(State& state, int client) const {
   setup.nodes = bounds_.nodes;
   setup.ttl = kTtl;
   const bool queues = bounds_.wait_queue && !reduced(client);
-  setup.once = setup.attempt_only = !queues;  // a repeated attempt is like a second call
+  if (!queues) setup.mode = core::CallMode::attempt;  // a repeated attempt is like a second call
   setup.queue = queues;
   setup.watchdog = client < bounds_.watchdogs;
   if (reads(client)) setup.sharing = core::Sharing::readers;

@@ -16,8 +16,8 @@ constexpr std::string_view kUsage =
                [--keep-going]                          runs many seeds; stops at the first fault, or lists all
                [--expect KIND | --expect-two-holders | --expect-fault]
                                                        fails unless a seed has such a fault
-       always: [--unguarded] [--turns] [--several | --ring | --slow | --contention] [--lists]
-               [--agents | --libraries | --durable]
+       always: [--unguarded] [--turns] [--several | --ring | --slow | --contention | --overload]
+               [--lists] [--agents | --libraries | --durable]
                [--cluster | --isolation] [--restarts] [--cohorts] [--settle-percent N] [--apart-percent N]
        to shorten a history: [--without A,B,...] [--only crash.0,cut.3,... | none] [--nodes N]
                [--processes N] [--actors N] [--names N] [--calls N] [--until MS]
@@ -57,6 +57,7 @@ constexpr Mode kModes[] = {
     {"--agents", &Arguments::agents},         {"--libraries", &Arguments::libraries},
     {"--cohorts", &Arguments::cohorts},       {"--slow", &Arguments::slow},
     {"--contention", &Arguments::contention}, {"--durable", &Arguments::durable},
+    {"--overload", &Arguments::overload},
 };
 
 void add_system_options(test::CommandLine& line, Arguments& args) {
@@ -93,6 +94,7 @@ void add_shrink_options(test::CommandLine& line, Smaller& smaller) {
 Swarm Arguments::drawn(std::uint64_t seed) const {
   auto swarm = ring ? Swarm::draw_ring(seed) : slow ? Swarm::draw_slow(seed) : Swarm::draw(seed);
   if (contention) swarm = Swarm::draw_contention(seed);
+  if (overload) swarm = Swarm::draw_overload(seed);
   if (durable) swarm = Swarm::draw_durable(seed);
   if (several) swarm.use_several_names(seed);
   if (lists) swarm.use_lists(seed);

@@ -10,6 +10,7 @@
 #include "tests/model/sim/clients/contention.h"
 #include "tests/model/sim/clients/multi_workload.h"
 #include "tests/model/sim/clients/observer.h"
+#include "tests/model/sim/clients/overload.h"
 #include "tests/model/sim/clients/process.h"
 #include "tests/model/sim/clients/workload.h"
 #include "tests/model/sim/faults.h"
@@ -45,6 +46,7 @@ class Simulation {
     faults_.plan();
     changes_.plan();
     contention_.plan();
+    overload_.plan();
     if (world_.swarm.is_durable) truth_.watch();
     if (world_.swarm.trouble != Swarm::Trouble::none)
       troublemakers_.emplace(world_, observer_, servers_).plan();
@@ -68,6 +70,7 @@ class Simulation {
     for (auto& violation : observer_.liveness().violations(agent_history_.exemptions))
       observer_.violation(std::move(violation));
     contention_.check();
+    overload_.check();
     for (const std::string& violation : changes_.violations()) observer_.violation(violation);
     for (auto& violation : agent_history_.violations(world_.swarm, truth_, observer_.history()))
       observer_.violation(std::move(violation));
@@ -150,7 +153,7 @@ class Simulation {
   }
 
   bool idle() {
-    bool all = contention_.idle();
+    bool all = contention_.idle() && overload_.idle();
     each_living([&](Process&, Workload& w) { all = all && w.idle(); });
     for (const auto& workload : multi_workloads_) all = all && workload->idle();
     for (const auto& agent : agents_) all = all && agent->idle();
@@ -261,10 +264,12 @@ class Simulation {
   AgentHistory agent_history_;
   GroundTruth truth_{world_, servers_, changes_};
   std::vector<std::unique_ptr<AgentWorkload>> agents_;
-  Contention contention_{world_, observer_, servers_, [this]() -> Process& {
-                           start_process(false);
-                           return *processes_.back();
-                         }};
+  const std::function<Process&()> add_idle_process_ = [this]() -> Process& {
+    start_process(false);
+    return *processes_.back();
+  };
+  Contention contention_{world_, observer_, servers_, add_idle_process_};
+  Overload overload_{world_, observer_, servers_, add_idle_process_};
   Faults faults_{world_, servers_, processes_, [this] { add_process(); }};
 };
 

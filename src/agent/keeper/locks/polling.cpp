@@ -48,11 +48,12 @@ void Polling::wait(const std::string& name, Poller& poller) {
       ours->kept = {};
     }
   };
-  const auto granted = [this, find, ended](const expected<client::Granted, Error>& lease) {
+  const auto granted = [this, call, find, ended](const expected<client::Granted, Error>& lease) {
     if (!lease) return ended(lease.error());
     Poller* const ours = find();
     if (ours == nullptr) return nodes_.client().release(lease->call, nullptr);
     ours->kept = lease->token;
+    ours->call = *call = lease->call;
   };
   const auto begun = nodes_.client().acquire({*LockName::make(name), options}, granted, {{}, ended});
   if (!begun) return;

@@ -216,7 +216,8 @@ void LoopSide::release(Call* call, LeaseState& lease) {
       answer(*call);
     };
   }
-  client_.release(lease.call, std::move(done), lease.frees_at_once, lease.token_is());
+  client_.release(lease.call, std::move(done), lease.frees_at_once, lease.token_is(),
+                  lease.is_unlocked ? client::ReleaseWait::node_timeout : client::ReleaseWait::result);
 }
 
 // The steps are listed in lock/net/uv_host.h.

@@ -28,6 +28,7 @@ struct LeaseState : LeaseRecord {
   const std::shared_ptr<ManagerCore> core;
   std::stop_source on_give_up{std::nostopstate};  // created when the holder first asks
   std::shared_ptr<SimulatedLease> simulated;      // null with real nodes
+  bool is_unlocked = false;  // by a mutex, which has no use for the result of the release
   // ---- commands to the loop for which no caller waits; each is posted once at most
   Command cancel{Command::Kind::cancel};
   Command ending;  // release or detach

@@ -42,7 +42,8 @@ class SimulatedCore final : public ManagerCore {
     } else if (call.command.kind == Command::Kind::extend) {
       call.error = simulation_->extend(*call.command.lease->simulated, call.ttl);
     } else {
-      call.released = release(*call.command.lease);
+      const LeaseState& lease = *call.command.lease;
+      call.released = release(lease, lease.is_unlocked ? options().min_node_timeout : core::Micros::max());
     }
     return std::nullopt;
   }
@@ -80,8 +81,8 @@ class SimulatedCore final : public ManagerCore {
     });
     return *lease->simulated;
   }
-  Released release(const LeaseState& lease) {
-    return simulation_->release(*lease.simulated, lease.frees_at_once);
+  Released release(const LeaseState& lease, core::Micros timeout = core::Micros{0}) {
+    return simulation_->release(*lease.simulated, lease.frees_at_once, timeout);
   }
 
   const std::shared_ptr<Simulation> simulation_;

@@ -61,7 +61,8 @@ class Simulation {
   [[nodiscard]] virtual std::chrono::milliseconds valid_for(const SimulatedLease& lease) const = 0;
   virtual std::optional<Error> extend(SimulatedLease& lease,
                                       std::optional<std::chrono::milliseconds> ttl) = 0;
-  virtual Released release(SimulatedLease& lease, bool at_once) = 0;
+  // If the nodes hang, waits for them for at most `timeout`.
+  virtual Released release(SimulatedLease& lease, bool at_once, std::chrono::microseconds timeout) = 0;
   virtual void detach(SimulatedLease& lease) = 0;
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "lock/api/blocking/manager_core.h"
 #include "lock/api/blocking/raise.h"
 
 namespace redlock::detail {
@@ -45,7 +46,9 @@ void ThreadLeases::release(bool of_any_thread, Role role) noexcept {
     released.splice(released.end(), held_, std::next(found).base());
     if (held_.empty()) any_lost_.reset();
   }
-  released.front().lease.release();
+  Lease& lease = released.front().lease;
+  lease.state_->is_unlocked = true;
+  lease.release();
 }
 
 void ThreadLeases::keep(Lease lease, Role role) {

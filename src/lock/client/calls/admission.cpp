@@ -1,196 +1,325 @@
+// How calls enter the local queues, and for which of them the nodes are asked.
 #include "lock/client/calls/admission.h"
 
-#include <chrono>
-#include <limits>
+#include <algorithm>
+#include <string>
 #include <utility>
+
+#include "lock/core/guard/guard_facts.h"
 
 namespace redlock::client {
 
+using core::CallMode;
 using core::EventKind;
-using Phase = core::Session::Phase;
 
-bool Admission::enter(Entry& entry) {
-  constexpr core::Micros kNever = std::chrono::years{1};
-  const auto result = enqueue(entry, context_.config.max_waiters_per_name);
-  // With no caller ahead of it, a call must not expire in the local queue, even if the thread stalls before
-  // begin(). That would report a free lock as held. The session keeps the call's real deadline.
-  if (result == LocalQueue::Admission::head && entry.value.give_up_at)
-    entry.value.give_up_at = *entry.value.give_up_at + kNever;
-  return result != LocalQueue::Admission::full || entry.value.session.setup().once;
+namespace {
+
+// The time that a call needs to get a request of its own granted, or to collect its other locks.
+constexpr core::Micros kMinTimeLeft{20000};
+constexpr int kRoundTripsLeft = 8;
+
+bool suits(const SessionSlot& request, const Call& call) {
+  return core::asks_alike(request.session.setup(), call.setup) && request.token_prefix == call.token_prefix;
 }
 
-void Admission::enter_in_order(Entry& entry) {
-  if (enqueue(entry, std::numeric_limits<std::size_t>::max()) != LocalQueue::Admission::waiting) return;
-  queue_.move_forward(name_of(entry),
-                      [&](CallId other) { return find(other)->value.order > entry.value.order; });
-  let_precede(entry, entry.value.session.setup().arrival);
+core::Arrival earlier(core::Arrival one, core::Arrival other) {
+  return one == core::kNoArrival || other == core::kNoArrival ? std::max(one, other) : std::min(one, other);
 }
 
-LocalQueue::Admission Admission::enqueue(Entry& entry, std::size_t max_waiters) {
-  const CallId call{entry.slot, entry.generation};
-  const bool once = entry.value.session.setup().once;
-  const auto result = queue_.enter(name_of(entry), call, once ? 0 : max_waiters);
-  if (result == LocalQueue::Admission::head) {
-    heads_.add(call);
-    scheduler_.wake_at_iteration_end();
-  } else if (once) {
-    try_again(call);
-  } else if (result == LocalQueue::Admission::waiting && entry.value.give_up_at) {
-    scheduler_.set_timer({Machine::session, call.slot}, entry.value.give_up_at);
-    scheduler_.arm();
-  }
-  return result;
+}  // namespace
+
+// ---- calls -----------------------------------------------------------------------------------------------
+
+std::optional<Error> Admission::refusal(const LockName& name) const {
+  if (context_.config.prefix.empty() && name.str().starts_with(core::kOwnKeys))
+    return Error{ErrorCode::invalid,
+                 "a lock name cannot start with '" + std::string(core::kOwnKeys) +
+                     "' when the prefix is empty, because such names are reserved for internal keys",
+                 {},
+                 {}};
+  if (sessions_.is_closed()) return Error{ErrorCode::closed, "", {}, {}};
+  if (calls_.size() < context_.config.max_pending_calls) return std::nullopt;
+  return Error{ErrorCode::overloaded, "too many calls are pending (max_pending_calls)", {}, {}};
 }
 
-void Admission::on_timer(Entry& entry) {
-  if (entry.value.is_held_back) return resume(name_of(entry), false);
-  if (entry.value.give_up_at && core::passed(*entry.value.give_up_at, scheduler_.now()))
-    expire_in_queue(entry);
+Call* Admission::find(CallId id) {
+  auto* entry = calls_.find(id.slot ^ kCall, id.generation);
+  return entry != nullptr ? &entry->value : nullptr;
 }
 
-void Admission::on_ended(const Entry& entry) {
-  const core::Session& session = entry.value.session;
-  // note() makes the next call for this name join the nodes' wait queues at once, where it may also take free
-  // keys. Do not call note() if this call never got the lock. A key may then be free only because its node
-  // restarted and lost it, while its holder still has the lock. In this case, the next call starts with a
-  // normal attempt.
-  if (session.queued() && session.was_held() && !session.queue_was_empty()) {
-    contended_.note(name_of(entry), scheduler_.now());
-  } else if (session.phase() != Phase::idle) {
-    contended_.forget(name_of(entry));
-  }
-  leave(entry);
+Call& Admission::add(const AcquireOptions& options, CallMode mode, AcquireCallback done, LeaseEvents events) {
+  auto& entry = calls_.add();
+  Call& call = entry.value;
+  call.slot = entry.slot;
+  call.order = next_order();
+  call.setup = {.nodes = context_.nodes,
+                .ttl = options.ttl,
+                .min_validity = options.min_validity,
+                .mode = mode,
+                .max_hold = options.max_hold,
+                .min_hold = options.min_hold,
+                .watchdog = options.watchdog,
+                .queue = context_.subscriptions.waiter() != core::kNobody,
+                .want_time_left = options.want_time_left,
+                .fenced = options.fencing,
+                .max_ttl = context_.config.max_ttl};
+  call.try_timeout = core::try_timeout(options);
+  call.note = options.note;
+  call.value = options.value;
+  call.done = std::move(done);
+  call.events = std::move(events);
+  return call;
 }
 
-// Called for a call with `wait` = 0 while another caller in this process has the lock. That caller may have
-// called release() in this loop iteration, but a release begins only at the end of the iteration. So the call
-// tries once more at that time.
-void Admission::try_again(CallId call) {
-  scheduler_.begin_later([this, call] {
-    Entry* entry = find(call);
-    if (entry == nullptr) return;
-    if (queue_.enter(name_of(*entry), call, 0) == LocalQueue::Admission::head) {
-      heads_.add(call);
-    } else if (entry->value.session.setup().sharing != core::Sharing::exclusive) {
-      begin_outside_the_queue(*entry);
-    } else {
-      expire_in_queue(*entry);
-    }
-  });
-}
-
-// `waiting` is a call in the local queue, and `arrival` is when it arrived. Only the first call in that queue
-// also waits on the nodes. If this first call began later than `waiting`, it uses `arrival` as its own time
-// there. Otherwise a client of another process could get the lock before `waiting`, although it came later.
-void Admission::let_precede(const Entry& waiting, core::Arrival arrival) {
-  if (arrival == core::kNoArrival) return;
-  scheduler_.begin_later([this, call = CallId{waiting.slot, waiting.generation}, arrival] {
-    const Entry* entry = find(call);
-    const auto head = entry ? queue_.head(name_of(*entry)) : std::nullopt;
-    if (!head || *head == call) return;
-    Entry& first = *find(*head);
-    if (first.value.order <= entry->value.order) return;
-    owner_.step(first, {.kind = core::EventKind::precede, .arrival = arrival});
-    resume(name_of(*entry), false);  // the step has cleared the timer of a call that is held back
-  });
-}
-
-void Admission::begin_heads() {
-  while (!heads_.empty())
-    heads_.work_off([this](CallId call) {
-      Entry* head = find(call);
-      if (head && head->value.session.phase() == Phase::idle && !head->value.is_held_back) begin(*head);
+expected<CallId, Error> Admission::acquire(const core::LockRequest& request, AcquireCallback done,
+                                           LeaseEvents events) {
+  if (auto why = refusal(request.name)) return unexpected<Error>(std::move(*why));
+  const AcquireOptions& options = request.options;
+  if (request.adopted) {
+    Call& call = add(options, CallMode::wait, std::move(done), std::move(events));
+    scheduler_.begin_later([this, id = id_of(call), lease = *request.adopted] {
+      if (const Call* call = find(id))
+        sessions_.step(
+            *call->session,
+            {.kind = EventKind::adopt, .token = lease.token, .fencing = to_fencing(lease.fencing)});
     });
-}
-
-void Admission::begin(Entry& entry) {
-  core::Session::Setup setup = entry.value.session.setup();
-  if (setup.outage_timeout) {
-    setup.give_up_at = scheduler_.now() + core::Micros{*setup.outage_timeout};
-    entry.value.session = core::Session(setup);
-  } else if (entry.value.give_up_at && core::passed(*entry.value.give_up_at, scheduler_.now())) {
-    expire_in_queue(entry);
-    return;
+    sessions_.open(request.name.str(), call);
+    return id_of(call);
   }
-  const bool wait_at_once = !contended_.empty() && contended_.has(name_of(entry), scheduler_.now());
-  owner_.step(entry, {.kind = EventKind::begin, .contended = wait_at_once});
+  const bool tries = options.wait == core::Millis{0};
+  LocalQueue& queue = queues_.of(request.name.str());
+  // The limit leaves out one caller: the holder, or the one that is about to ask the nodes.
+  if (!tries && queue.waiting.size() + (queue.is_held() || !queue.tries.empty() ? 1 : 0) >
+                    context_.config.max_waiters_per_name)
+    return unexpected<Error>(Error{
+        ErrorCode::overloaded, "too many callers are waiting for this lock (max_waiters_per_name)", {}, {}});
+  Call& call = add(options, tries ? CallMode::try_lock : CallMode::wait, std::move(done), std::move(events));
+  call.setup.sharing = request.sharing;
+  if (options.wait && !tries) call.deadline = {scheduler_.now(), *options.wait, request.patient};
+  // Without the option, a try is limited by its request, which allows more time for split votes.
+  if (tries && options.try_timeout) call.deadline = {scheduler_.now(), call.try_timeout};
+  if (request.sharing == core::Sharing::readers && !context_.config.cohorts)
+    call.arrival = sessions_.arrival_at(scheduler_.now());
+  enqueue(queue, call);
+  return id_of(call);
 }
 
-// Starts a call with `wait` = 0 that wants a share of the lock, while another caller in this process asks for
-// the lock. Both may get a share. The nodes' wait queues have only one entry for each client, so this call
-// must not use them.
-void Admission::begin_outside_the_queue(Entry& entry) {
-  core::Session::Setup setup = entry.value.session.setup();
-  setup.queue = false;
-  entry.value.session = core::Session(setup);
-  begin(entry);
+CallId Admission::acquire_part(const LockName& name, const AcquireOptions& options, const Part& part,
+                               AcquireCallback done, LeaseEvents events) {
+  Call& call = add(options, part.mode, std::move(done), std::move(events));
+  LocalQueue& queue = queues_.of(name.str());
+  call.order = part.order;
+  call.part = part.id;
+  call.arrival = part.arrival;
+  call.is_held = part.is_held;
+  if (part.mode != CallMode::try_lock || options.try_timeout) call.deadline = part.deadline;
+  enqueue(queue, call);
+  return id_of(call);
 }
 
-// Called when a call ran out of time before it asked any node, because another caller in this process holds
-// the lock or is ahead in the local queue. Ends the call, unless it is a patient one that goes on.
-void Admission::expire_in_queue(Entry& entry) {
-  Error why{
-      ErrorCode::contended, "another caller in this process holds the lock or is waiting for it", {}, {}};
-  const auto head = queue_.head(name_of(entry));
-  const Entry* first = head ? find(*head) : nullptr;
-  // The first caller in the local queue may wait because nodes fail, not because another client has the lock.
-  // Then report that failure, since it also kept this call waiting.
-  const bool failing = first && first != &entry &&
-                       (first->value.session.phase() == Phase::backing_off || first->value.awaits_hand_over ||
-                        (first->value.session.lacks_majority() && !entry.value.session.setup().once)) &&
-                       first->value.session.last_error() != ErrorCode::contended;
-  if (waits_on_in_queue(entry, failing)) return;
-  if (failing)
-    why = context_.reporter.error(first->value.session.last_error(), first->value.session.votes(),
-                                  first->value.messages);
-  owner_.reject(entry, std::move(why));
+void Admission::enqueue(LocalQueue& queue, Call& call) {
+  call.queue = &queue;
+  queue.list_of(call).insert(call);
+  schedule(queue);
+  if (!call.deadline.at()) return;
+  set_timer(call);
+  scheduler_.arm();
 }
 
-// Returns true if the call goes on after its deadline. Only a `patient` call (client.h) does so. Even such a
-// call ends if nodes were missing or too slow at two deadlines in a row. This function is for calls behind
-// the first one in the local queue. For the first one, core::Acquisition::gives_up() decides in the same way.
-bool Admission::waits_on_in_queue(Entry& entry, bool nodes_failed) {
-  const auto& outage_timeout = entry.value.session.setup().outage_timeout;
-  if (!outage_timeout || (nodes_failed && entry.value.nodes_failed)) return false;
-  entry.value.nodes_failed = nodes_failed;
-  entry.value.give_up_at = scheduler_.now() + core::Micros{*outage_timeout};
-  scheduler_.set_timer({Machine::session, entry.slot}, entry.value.give_up_at);
-  return true;
-}
-
-void Admission::leave(const Entry& entry) {
-  const auto next = queue_.leave(name_of(entry), {entry.slot, entry.generation});
-  if (!next || closed_) return;
-  heads_.add(*next);
-  scheduler_.wake_at_iteration_end();
-}
-
-// Releases the lock so that an earlier call of this client gets it. That call enters the nodes' wait queues
-// before the release is sent. So it gets the lock, unless a client of another process came even earlier.
-void Admission::hand_on(Entry& entry) {
-  const CallId call{entry.slot, entry.generation};
-  contended_.note(name_of(entry), scheduler_.now());
-  if (const auto next = queue_.leave(name_of(entry), call)) heads_.add(*next);
-  entry.value.hands_on = true;
-  scheduler_.begin_later([this, call] {
-    if (Entry* held = find(call)) owner_.step(*held, {.kind = core::EventKind::release, .at_once = true});
+void Admission::cancel(CallId id) {
+  Call* const call = find(id);
+  if (call == nullptr) return;
+  call->is_cancelled = true;
+  scheduler_.begin_later([this, id] {
+    if (Call* call = find(id)) fail(*call, sessions_.error_of(call->session, ErrorCode::cancelled));
   });
+}
+
+void Admission::close() {
+  scheduler_.begin_later([this] {
+    calls_.each([&](auto& entry) { fail(entry.value, {ErrorCode::closed, "", {}, {}}); });
+  });
+}
+
+// ---- parts of a call for several locks
+
+// If an earlier call of this client waits, it enters the nodes' queues before the release is sent. So it gets
+// the lock, unless a client of another process came even earlier.
+void Admission::give_up(CallId lease) {
+  scheduler_.begin_later([this, lease] {
+    SessionEntry* const entry = sessions_.find(lease);
+    if (entry == nullptr) return;
+    if (!entry->value.session.setup().queue || !earlier_waits(lease))
+      return sessions_.step(*entry, {.kind = EventKind::release, .at_once = true});
+    contended_.note(entry->value.queue->name, scheduler_.now());
+    leave(entry->value);
+    give_up(lease);
+  });
+}
+
+bool Admission::has_waiters(const LockName& name) const {
+  const LocalQueue* const queue = queues_.find(name.str());
+  return queue != nullptr && !queue->waiting.empty();
 }
 
 bool Admission::earlier_waits(CallId lease) {
-  const Entry* entry = find(lease);
-  if (entry == nullptr) return false;
-  const auto next = queue_.first_waiting(name_of(*entry));
-  return next && find(*next)->value.order < entry->value.order;
+  const SessionSlot* const held = sessions_.held(lease);
+  const Call* const next =
+      held != nullptr && held->queue != nullptr ? first_with_time(*held->queue, true) : nullptr;
+  return next != nullptr && next->order < held->order;
 }
 
-std::optional<PartId> Admission::later_part_before(CallId waiting) {
-  const Entry* entry = find(waiting);
-  const auto head = queue_.head(name_of(*entry));
-  if (!head || *head == waiting) return std::nullopt;
-  const SessionSlot& before = find(*head)->value;
-  if (!before.is_part() || before.order < entry->value.order) return std::nullopt;
-  return before.part;
+std::optional<PartId> Admission::later_holder(CallId waiting) {
+  const Call& call = *find(waiting);
+  const SessionEntry* const entry = call.queue->state.session;
+  if (entry == nullptr || !entry->value.holds()) return std::nullopt;
+  const SessionSlot& holder = entry->value;
+  return holder.part.is_set() && holder.order > call.order ? std::optional(holder.part) : std::nullopt;
+}
+
+// ---- requests --------------------------------------------------------------------------------------------
+
+void Admission::schedule(LocalQueue& queue) {
+  if (std::exchange(queue.state.is_scheduled, true)) return;
+  changed_.add(&queue);
+  scheduler_.wake_at_iteration_end();
+}
+
+void Admission::review_queues() {
+  while (!changed_.empty()) changed_.work_off([this](LocalQueue* queue) { review(*queue); });
+}
+
+void Admission::review(LocalQueue& queue) {
+  if (queue.state.is_held_back && !queue.waiting.empty() && queue.waiting.first()->part.is_set())
+    resume(queue.name, false);
+  const Call* const served = queue.state.session != nullptr ? queue.state.session->value.call : nullptr;
+  const bool has_choice = served != nullptr && !queue.waiting.empty();
+  if (has_choice && (served->part.is_set() || queue.waiting.first()->part.is_set())) reassign(queue);
+  if (!sessions_.is_closed()) {
+    start_request(queue);
+    admit_tries(queue);
+  }
+  queue.state.is_scheduled = false;
+  if (queue.empty()) erase(queue);
+}
+
+void Admission::erase(LocalQueue& queue) {
+  if (queue.state.is_held_back) scheduler_.clear_timer({Machine::cohort, queue.id.slot});
+  queues_.erase(queue);
+}
+
+// Handles the new calls that do not wait for other holders.
+void Admission::admit_tries(LocalQueue& queue) {
+  Call* next = nullptr;
+  for (Call* call = queue.tries.last(); call != nullptr && !call->is_admitted; call = call->previous)
+    next = call;
+  while (next != nullptr) {
+    Call& call = *std::exchange(next, next->following);
+    call.is_admitted = true;
+    if (call.session == nullptr) admit_behind(queue, call);
+  }
+  answer_tries(queue);
+}
+
+// A try stays in the queue until the request before it shows whether the lock is free.
+void Admission::admit_behind(LocalQueue& queue, Call& call) {
+  if (call.setup.mode == CallMode::attempt) return fail(call, {ErrorCode::contended, {}, {}, {}});
+  const bool is_shared = call.setup.sharing != core::Sharing::exclusive;
+  if (queue.is_held() && !is_shared) return;
+  const core::Instant now = scheduler_.now();
+  if (auto why = context_.silent.refusal(call.try_timeout, now)) return fail(call, std::move(*why));
+  if (!is_shared) {
+    if (!call.deadline.at()) call.deadline = {now, call.try_timeout};
+    return set_timer(call);
+  }
+  // Both calls may get a share. The nodes' queues have only one entry for each client, so this one must not
+  // use them.
+  queue.tries.remove(call);
+  call.queue = nullptr;
+  call.setup.queue = false;
+  sessions_.step(sessions_.open(queue.name, call), {.kind = EventKind::begin});
+}
+
+// Returns the oldest waiting call that is not about to time out, or null. A part that got its lock too late
+// would keep it idle, and then give it up.
+Call* Admission::first_with_time(const LocalQueue& queue, bool only_parts_need_time) const {
+  Call* call = queue.waiting.first();
+  if (call == nullptr || (only_parts_need_time && !call->part.is_set())) return call;
+  const core::Instant now = scheduler_.now();
+  const core::Micros needed = std::max(kMinTimeLeft, kRoundTripsLeft * sessions_.round_trip());
+  for (; call != nullptr; call = call->following) {
+    if (only_parts_need_time && !call->part.is_set()) break;
+    if (call->deadline.leaves(std::min(needed, call->deadline.timeout() / 2), now)) break;
+  }
+  return call;
+}
+
+// The call for which the next request is made. After a withdrawal, the calls may all differ. Then each
+// request for the oldest one would be withdrawn in turn.
+Call* Admission::next_call(const LocalQueue& queue) const {
+  Call* waiter = first_with_time(queue, !queue.state.withdrawn);
+  if (waiter == nullptr) waiter = queue.waiting.first();
+  Call* const tries = queue.tries.first();
+  return tries != nullptr && (waiter == nullptr || tries->order < waiter->order) ? tries : waiter;
+}
+
+void Admission::start_request(LocalQueue& queue) {
+  while (Call* const call = queue.may_start() ? next_call(queue) : nullptr) {
+    const bool may_be_futile = call->setup.mode == CallMode::try_lock && !context_.silent.empty();
+    if (call->deadline.at() && call->deadline.has_passed(scheduler_.now())) {
+      expire(*call);
+    } else if (auto why = may_be_futile ? context_.silent.refusal(call->try_timeout, scheduler_.now())
+                                        : std::nullopt) {
+      fail(*call, std::move(*why));
+    } else {
+      const core::Arrival kept = queue.state.withdrawn.value_or(core::kNoArrival);
+      const bool is_contended = !contended_.empty() && contended_.has(queue.name, scheduler_.now());
+      begin(queue, *call,
+            {.kind = EventKind::begin,
+             .arrival = earlier(kept, call->arrival),
+             .contended = call->waits() && is_contended,
+             .is_held =
+                 call->waits() && ((call->is_held && !queue.state.was_held) || kept != core::kNoArrival)});
+    }
+  }
+}
+
+void Admission::begin(LocalQueue& queue, Call& call, const core::Event& event) {
+  SessionEntry& entry = sessions_.open(queue.name, call);
+  entry.value.queue = &queue;
+  queue.state.session = &entry;
+  queue.state.withdrawn.reset();
+  sessions_.step(entry, event);
+}
+
+// Lets the queue's request serve the call that is next now. If it suits none and has lost its call, it is
+// withdrawn, and the next request takes its position.
+void Admission::reassign(LocalQueue& queue) {
+  SessionEntry& entry = *queue.state.session;
+  SessionSlot& request = entry.value;
+  Call* next = first_with_time(queue, true);
+  const core::Arrival arrival = next != nullptr ? next->arrival : core::kNoArrival;
+  if (next != nullptr && !suits(request, *next)) next = first_with_time(queue, false);
+  if (next == nullptr && request.call == nullptr) next = queue.waiting.first();
+  if (next != nullptr && suits(request, *next) && !sessions_.is_closed()) {
+    sessions_.serve(entry, *next);
+  } else if (request.call == nullptr) {
+    if (request.session.setup().mode == CallMode::wait) queue.state.withdrawn = request.session.arrival();
+    return sessions_.step(entry, {.kind = EventKind::cancel});
+  }
+  // Otherwise a client of another process could get the lock before that call, although it came later.
+  if (arrival != core::kNoArrival) sessions_.step(entry, {.kind = EventKind::precede, .arrival = arrival});
+}
+
+// Lets the next request start, although this session may go on.
+void Admission::leave(SessionSlot& slot) {
+  LocalQueue& queue = *std::exchange(slot.queue, nullptr);
+  queue.state.session = nullptr;
+  if (!queue.state.is_held_back) queue.state.guest_cohort.reset();
+  if (queue.empty() && !queue.state.is_scheduled) return erase(queue);
+  queue.state.was_held = slot.session.was_held();
+  if (queue.state.was_held) queue.state.contended_at = scheduler_.now();
+  schedule(queue);
 }
 
 }  // namespace redlock::client

@@ -1,99 +1,123 @@
-// Decides when a call may start to send requests.
+// Manages the calls for locks until they are answered: which of them the nodes are asked for, and when they
+// give up (docs/internals/waiting.md, "The local queue").
 //
-// Calls for the same name wait in a local queue, and only the first of them sends requests (local_queue.h).
-// So a process competes for each lock only once, however many of its threads want it. A call that has won
-// only a share of the lock leaves the local queue, since the next one may get a share, too.
+// Calls for the same name wait in a local queue. The request on the nodes, and its position in their queue,
+// belong to the local queue, not to a call. Under overload the oldest call is always about to time out. If it
+// took its request back, the next one would start again at the end, and none would ever be granted.
+//
+// admission_answers.cpp has how calls end, and admission_cohorts.cpp how one grant serves several of them.
 #pragma once
 
-#include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string_view>
 
 #include "lock/client/calls/contended.h"
 #include "lock/client/calls/local_queue.h"
-#include "lock/client/calls/session_slot.h"
+#include "lock/client/calls/sessions.h"
 #include "lock/client/loop/slots.h"
 #include "lock/client/loop/work_list.h"
 #include "lock/client/nodes/context.h"
 
 namespace redlock::client {
 
-class Admission {
+class Admission final : public Sessions::Listener {
  public:
-  using Entry = Slots<SessionSlot>::Entry;
+  Admission(Context& context, Sessions& sessions) : context_(context), sessions_(sessions) {}
 
-  // Runs the sessions. Either function may remove `entry`.
-  class Owner {
-   public:
-    virtual ~Owner() = default;
-    virtual void step(Entry& entry, const core::Event& event) = 0;
-    virtual void reject(Entry& entry, Error why) = 0;
+  // ---- calls; client.h describes them. This bit is set in their slots, so their ids never equal those of
+  // leases.
+  static constexpr std::uint32_t kCall = std::uint32_t{1} << 30U;
+  expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events);
+  void cancel(CallId id);
+  void close();
+  void set_token_prefix(CallId id, std::uint32_t prefix) {
+    if (Call* call = find(id)) call->token_prefix = prefix;
+  }
+  // Returns the error if a call for this name cannot begin now, otherwise nothing.
+  [[nodiscard]] std::optional<Error> refusal(const LockName& name) const;
+
+  // ---- a *part*: one of several locks that a call takes together
+  struct Part {
+    PartId id;
+    std::uint64_t order = 0;                   // when the call began: earlier calls have smaller numbers
+    core::Arrival arrival = core::kNoArrival;  // its position in wait queues, if the nodes' time is known
+    core::CallMode mode = core::CallMode::wait;
+    core::Deadline deadline{};
+    bool is_held = false;  // another client is known to have the lock
   };
-
-  Admission(Owner& owner, Slots<SessionSlot>& slots, Context& context)
-      : owner_(owner), slots_(slots), context_(context) {}
-
-  // Returns false if too many calls already wait for this name.
-  [[nodiscard]] bool enter(Entry& entry);
-  // For one lock of a call for several: there is no limit, and SessionSlot::order decides the position.
-  void enter_in_order(Entry& entry);
-  // Starts the calls that have reached the head of their queue.
-  void begin_heads();
-  void on_timer(Entry& entry);  // only for a call that has not started
-  void on_ended(const Entry& entry);
-  void leave(const Entry& entry);
-  void hand_on(Entry& entry);
-  void close() { closed_ = true; }
-
-  [[nodiscard]] bool is_closed() const { return closed_; }
-  [[nodiscard]] std::optional<CallId> head(std::string_view name) const { return queue_.head(name); }
-  // How many calls wait in the local queue for the lock of `holder`, and the first of them.
-  [[nodiscard]] std::size_t waiting_behind(const Entry& holder) const {
-    return queue_.waiting(name_of(holder));
-  }
-  [[nodiscard]] Entry* next_behind(const Entry& holder) {
-    const auto next = queue_.first_waiting(name_of(holder));
-    return next ? find(*next) : nullptr;
-  }
-  // Call this when the lease at the head has passed to the first waiting call, and has its new id.
-  void replace_next(const Entry& holder) {
-    queue_.replace_next(name_of(holder), {holder.slot, holder.generation});
-  }
+  [[nodiscard]] std::uint64_t next_order() { return ++orders_; }
+  // Works like acquire(), but `part` replaces options.wait, and the limit on waiting calls does not apply.
+  CallId acquire_part(const LockName& name, const AcquireOptions& options, const Part& part,
+                      AcquireCallback done, LeaseEvents events);
+  // Releases the lease of a part at once.
+  void give_up(CallId lease);
+  [[nodiscard]] bool has_waiters(const LockName& name) const;
   // True if another call of this client waits for the lock of this lease, and began before the lease's own
   // call.
   [[nodiscard]] bool earlier_waits(CallId lease);
-  // `waiting` is a call in the local queue. The first call in that queue may have begun later, and take
-  // several locks. If so, this returns that call's part for this lock.
-  [[nodiscard]] std::optional<PartId> later_part_before(CallId waiting);
+  // Returns the part that holds the lock for which this call waits, if that part's call began later.
+  [[nodiscard]] std::optional<PartId> later_holder(CallId waiting);
 
   // ---- the guest's cohorts; client.h describes them
-  // No call that waits now has a larger SessionSlot::order than `last_order`.
-  void hold_back_next(const SessionSlot& lease, std::uint64_t last_order);
+  void hold_back(const SessionSlot& lease);
   [[nodiscard]] bool has_successor(std::string_view name);
   void resume(std::string_view name, bool as_successor);
 
- private:
-  [[nodiscard]] Entry* find(CallId call) { return slots_.find(call.slot, call.generation); }
-  [[nodiscard]] std::string_view name_of(const Entry& entry) const {
-    return std::string_view(entry.value.key).substr(context_.config.prefix.size());
-  }
-  LocalQueue::Admission enqueue(Entry& entry, std::size_t max_waiters);
-  [[nodiscard]] Entry* held_back(std::string_view name);
-  void try_again(CallId call);
-  void let_precede(const Entry& waiting, core::Arrival arrival);
-  void begin(Entry& entry);
-  void begin_outside_the_queue(Entry& entry);
-  void expire_in_queue(Entry& entry);
-  bool waits_on_in_queue(Entry& entry, bool nodes_failed);
+  // ---- events
+  // Starts requests for the queues that have changed in this loop iteration.
+  void review_queues();
+  void on_deadline(std::uint32_t slot) { expire(calls_.at(slot).value); }
+  void on_cohort_timeout(std::uint32_t slot) { resume(queues_.at(slot).name, false); }
 
-  Owner& owner_;
-  Slots<SessionSlot>& slots_;
+  [[nodiscard]] bool empty() const { return calls_.size() == 0; }
+
+ private:
+  [[nodiscard]] Call* find(CallId id);
+  [[nodiscard]] CallId id_of(const Call& call) {
+    return {call.slot | kCall, calls_.at(call.slot).generation};
+  }
+  Call& add(const AcquireOptions& options, core::CallMode mode, AcquireCallback done, LeaseEvents events);
+  void enqueue(LocalQueue& queue, Call& call);
+  void set_timer(const Call& call) { scheduler_.set_timer({Machine::call, call.slot}, call.deadline.at()); }
+  void schedule(LocalQueue& queue);
+  void review(LocalQueue& queue);
+  void erase(LocalQueue& queue);
+  void admit_tries(LocalQueue& queue);
+  void admit_behind(LocalQueue& queue, Call& call);
+
+  [[nodiscard]] Call* first_with_time(const LocalQueue& queue, bool only_parts_need_time) const;
+  [[nodiscard]] Call* next_call(const LocalQueue& queue) const;
+  void start_request(LocalQueue& queue);
+  void begin(LocalQueue& queue, Call& call, const core::Event& event);
+  void reassign(LocalQueue& queue);
+  void leave(SessionSlot& slot);
+
+  void expire(Call& call);
+  [[nodiscard]] Error why_waiting(const Call& call) const;
+  void answer_tries(LocalQueue& queue);
+  void fail(Call& call, Error why);
+  void answer(Call& call, expected<Granted, Error> result);
+
+  // Sessions::Listener
+  void on_waiting(SessionEntry& entry, core::Instant now) override;
+  void on_granted(SessionEntry& entry, core::Instant now) override;
+  void on_failed(SessionEntry& entry, ErrorCode why) override;
+  void on_ended(SessionEntry& entry) override;
+  [[nodiscard]] bool pass_on(SessionEntry& entry, TokenIs token, bool at_once) override;
+
+  void form_cohort(SessionSlot& slot, core::Instant now);
+  void gather_readers(LocalQueue& queue, const SessionSlot& first);
+  void admit_readers(CallId id);
+
   Context& context_;
   Scheduler& scheduler_ = context_.scheduler;
-  LocalQueue queue_;
-  WorkList<CallId> heads_;  // calls that became the first for their name, and have not started yet
+  Sessions& sessions_;
+  Slots<Call> calls_;
+  LocalQueues queues_;
+  WorkList<LocalQueue*> changed_;
   Contended contended_;
-  bool closed_ = false;
+  std::uint64_t orders_ = 0;
 };
 
 }  // namespace redlock::client

@@ -37,7 +37,7 @@ class HolderNotes {
   // Deletes the note of a lease that ends, if it has one.
   void on_ended(SessionSlot& slot);
   // Whether what the nodes store about the lease of `holder` is also right for `next`.
-  [[nodiscard]] static bool also_describe(const SessionSlot& holder, const SessionSlot& next) {
+  [[nodiscard]] static bool also_describe(const SessionSlot& holder, const Call& next) {
     return holder.value == next.value && (holder.noted_at == core::Micros{0} || holder.note == next.note);
   }
 

@@ -1,15 +1,9 @@
-// Queues the callers of one client that want the same lock, in order of arrival. Only the first caller, the
-// head, sends requests. So a process competes for each lock only once, however many of its callers want it.
-// After a release, the next caller becomes the head within the same loop iteration.
-//
-// Most names have only one caller at a time. So an empty queue is kept and reused for another name, which
-// saves allocations.
+// The callers of one client that want the same lock, and the one session that asks the nodes for all of them.
+// So a process competes for each lock only once. admission.h decides what happens in a queue.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,117 +11,120 @@
 #include <utility>
 #include <vector>
 
-#include "lock/client/interface/types.h"
+#include "lock/client/calls/call.h"
+#include "lock/client/calls/session_slot.h"
+#include "lock/core/lease/cohort.h"
 
 namespace redlock::client {
 
-class LocalQueue {
+// Calls in the order in which they began. Under overload, thousands leave it each second, so the links are a
+// part of the calls.
+class CallList {
  public:
-  enum class Admission : std::uint8_t { head, waiting, full };
-
-  // `limit` is the number of callers that may wait behind the head.
-  Admission enter(std::string_view name, CallId call, std::size_t limit) {
-    Queue& queue = queue_of(name);
-    if (!queue.head) {
-      queue.head = call;
-      return Admission::head;
-    }
-    if (queue.waiting.size() - queue.served >= limit) return Admission::full;
-    queue.waiting.push_back(call);
-    return Admission::waiting;
+  void insert(Call& call) {
+    call.previous = last_;
+    while (call.previous != nullptr && call.previous->order > call.order)
+      call.previous = call.previous->previous;
+    call.following = std::exchange(call.previous != nullptr ? call.previous->following : first_, &call);
+    (call.following != nullptr ? call.following->previous : last_) = &call;
+    ++size_;
+  }
+  void remove(Call& call) {
+    (call.previous != nullptr ? call.previous->following : first_) = call.following;
+    (call.following != nullptr ? call.following->previous : last_) = call.previous;
+    --size_;
   }
 
-  [[nodiscard]] std::optional<CallId> head(std::string_view name) const {
-    const auto it = queues_.find(name);
-    return it == queues_.end() ? std::nullopt : it->second.head;
-  }
+  [[nodiscard]] Call* first() const { return first_; }  // null if the list is empty, like last()
+  [[nodiscard]] Call* last() const { return last_; }
+  [[nodiscard]] std::size_t size() const { return size_; }
+  [[nodiscard]] bool empty() const { return size_ == 0; }
 
-  // The call that becomes the head next, if any waits.
-  [[nodiscard]] std::optional<CallId> first_waiting(std::string_view name) const {
-    const auto it = queues_.find(name);
-    if (it == queues_.end() || it->second.served == it->second.waiting.size()) return std::nullopt;
-    return it->second.waiting[it->second.served];
-  }
+ private:
+  Call* first_ = nullptr;
+  Call* last_ = nullptr;
+  std::size_t size_ = 0;
+};
 
-  [[nodiscard]] std::size_t waiting(std::string_view name) const {
-    const auto it = queues_.find(name);
-    return it == queues_.end() ? 0 : it->second.waiting.size() - it->second.served;
-  }
+struct LocalQueue {
+  // The readers that were waiting when one of them got its share.
+  struct Readers {
+    std::uint64_t last_order = 0;
+    core::Arrival arrival = core::kNoArrival;  // the position at which that share was won
+    int joining = 0;                           // how many of them are asking the nodes
+  };
+  struct State {
+    SessionEntry* session = nullptr;  // asks for the lock, or holds all of it
+    bool is_scheduled = false;        // for Admission::review()
+    // Why the calls wait, as last seen, and when that was last another holder.
+    std::optional<core::Obstacle> obstacle;
+    std::optional<core::Instant> contended_at;
+    // Set if the latest request was withdrawn because it suited no caller: its position in the nodes' queues.
+    std::optional<core::Arrival> withdrawn;
+    bool was_held = false;  // the latest session had the lock, so no other client can be holding it
+    Readers readers;
+    // The guest holds the lock, and no request starts until it is released (admission_cohorts.cpp).
+    bool is_held_back = false;
+    std::optional<core::Cohort> guest_cohort;
+  };
 
-  // Makes the first waiting call the head, under the id `lease`.
-  void replace_next(std::string_view name, CallId lease) {
-    Queue& queue = queues_.find(name)->second;
-    queue.next();
-    queue.head = lease;
-  }
+  CallId id;
+  std::string name;
+  CallList waiting;
+  CallList tries;  // the calls that do not wait for other holders
+  State state;
 
-  // Moves the call that entered last towards the front. It passes each call for which `came_later` returns
-  // true, and stops behind the first call for which it returns false.
-  template <class Fn>
-  void move_forward(std::string_view name, Fn&& came_later) {
-    Queue& queue = queues_.find(name)->second;
-    for (std::size_t at = queue.waiting.size() - 1; at > queue.served; --at) {
-      if (!came_later(queue.waiting[at - 1])) return;
-      std::swap(queue.waiting[at - 1], queue.waiting[at]);
-    }
+  [[nodiscard]] CallList& list_of(const Call& call) { return call.waits() ? waiting : tries; }
+  [[nodiscard]] bool empty() const { return state.session == nullptr && waiting.empty() && tries.empty(); }
+  // Whether a caller of this client has the whole lock.
+  [[nodiscard]] bool is_held() const {
+    return state.is_held_back || (state.session != nullptr && state.session->value.holds());
   }
+  [[nodiscard]] bool may_start() const {
+    return state.session == nullptr && state.readers.joining == 0 && !state.is_held_back;
+  }
+  void recycle() { state = {}; }
+};
 
-  // Removes `call` from the queue. If it was the head and other callers wait, returns the new head.
-  std::optional<CallId> leave(std::string_view name, CallId call) {
-    const auto it = queues_.find(name);
-    if (it == queues_.end()) return std::nullopt;
-    Queue& queue = it->second;
-    if (queue.head != call) {
-      const auto waiting = queue.waiting.begin() + static_cast<std::ptrdiff_t>(queue.served);
-      queue.waiting.erase(std::remove(waiting, queue.waiting.end(), call), queue.waiting.end());
-      return std::nullopt;
-    }
-    queue.head = queue.next();
-    if (queue.head) return queue.head;
-    auto emptied = queues_.extract(it);
-    if (spare_.size() < kSpare) spare_.push_back(std::move(emptied));
-    return std::nullopt;
+// Most names have only one caller at a time. So a queue's memory is reused for other names.
+class LocalQueues {
+ public:
+  // Creates the queue if there is none.
+  LocalQueue& of(std::string_view name) {
+    if (LocalQueue* queue = find(name)) return *queue;
+    auto& entry = slots_.add();
+    LocalQueue& queue = entry.value;
+    queue.id = {entry.slot, entry.generation};
+    queue.name = name;
+    if (spare_.empty()) return *by_name_.emplace(queue.name, &queue).first->second;
+    spare_.back().key() = queue.name;
+    spare_.back().mapped() = &queue;
+    by_name_.insert(std::move(spare_.back()));
+    spare_.pop_back();
+    return queue;
+  }
+  [[nodiscard]] LocalQueue* find(std::string_view name) const {
+    const auto found = by_name_.find(name);
+    return found != by_name_.end() ? found->second : nullptr;
+  }
+  [[nodiscard]] LocalQueue* find(CallId id) {
+    auto* entry = slots_.find(id.slot, id.generation);
+    return entry != nullptr ? &entry->value : nullptr;
+  }
+  [[nodiscard]] LocalQueue& at(std::uint32_t slot) { return slots_.at(slot).value; }
+  void erase(LocalQueue& queue) {
+    auto node = by_name_.extract(queue.name);
+    if (spare_.size() < kSpare) spare_.push_back(std::move(node));
+    slots_.remove(slots_.at(queue.id.slot));
   }
 
  private:
-  // How many empty queues are kept for reuse. One loop iteration rarely needs more. Even with long names,
-  // they take less than a megabyte.
-  static constexpr std::size_t kSpare = 256;
+  static constexpr std::size_t kSpare = 256;  // one loop iteration rarely needs more
+  using ByName = std::unordered_map<std::string_view, LocalQueue*>;
 
-  struct Queue {
-    std::optional<CallId> head;
-    std::vector<CallId> waiting;  // only the elements from index `served` on still wait
-    std::size_t served = 0;
-
-    std::optional<CallId> next() {
-      if (served == waiting.size()) return std::nullopt;
-      const CallId first = waiting[served++];
-      // The first `served` callers in the list no longer wait. Erasing them moves all others, so erase them
-      // only when they are more than half of the list.
-      if (served > waiting.size() / 2) {
-        waiting.erase(waiting.begin(), waiting.begin() + static_cast<std::ptrdiff_t>(served));
-        served = 0;
-      }
-      return first;
-    }
-  };
-  struct Hash {
-    using is_transparent = void;
-    std::size_t operator()(std::string_view name) const { return std::hash<std::string_view>()(name); }
-  };
-  using Queues = std::unordered_map<std::string, Queue, Hash, std::equal_to<>>;
-
-  Queue& queue_of(std::string_view name) {
-    if (const auto it = queues_.find(name); it != queues_.end()) return it->second;
-    if (spare_.empty()) return queues_[std::string(name)];
-    auto node = std::move(spare_.back());
-    spare_.pop_back();
-    node.key() = name;
-    return queues_.insert(std::move(node)).position->second;
-  }
-
-  Queues queues_;
-  std::vector<Queues::node_type> spare_;
+  Slots<LocalQueue> slots_;
+  ByName by_name_;
+  std::vector<ByName::node_type> spare_;
 };
 
 }  // namespace redlock::client

@@ -30,17 +30,18 @@ std::string LockLog::name_of(const SessionSlot& slot) const {
 
 void LockLog::trace(const SessionSlot& slot, const core::Action& action) const {
   if (config_.log_level > LogLevel::trace) return;
-  if (action.kind == ActionKind::clean && slot.session.phase() == Phase::backing_off)
+  const auto obstacle = slot.session.phase() == Phase::backing_off ? slot.session.obstacle() : std::nullopt;
+  if (action.kind == ActionKind::clean && obstacle)
     config_.log(LogLevel::trace,
-                name_of(slot) + ": " + std::string(to_string(slot.session.last_error())) + ", retrying");
+                name_of(slot) + ": " + std::string(to_string(obstacle->code)) + ", retrying");
 }
 
 void LockLog::check_outage(const SessionSlot& slot, core::Instant now) {
   const core::Session& session = slot.session;
-  const ErrorCode why = session.last_error();
   if (session.phase() != Phase::backing_off && !session.lacks_majority()) return;
+  const ErrorCode why = session.obstacle().value_or(core::Obstacle{}).code;
   if (why != ErrorCode::no_quorum && why != ErrorCode::settling) return;
-  if (session.setup().once) return;  // its own error follows soon
+  if (session.setup().mode != core::CallMode::wait) return;  // its own error follows soon
   if (!outage_ || core::passed(outage_->seen + kOutageOver, now)) outage_ = {now, now + kMinOutage};
   outage_->seen = now;
   if (!core::passed(outage_->log_at, now)) return;

@@ -32,7 +32,8 @@ class LockLog {
   // Call this after each step of a session. Logs an outage or a danger if there is one, unless one of the
   // same kind was logged within the last minute.
   void check(const SessionSlot& slot, core::Instant now) {
-    if (enabled() || (config_.report_outage && !slot.give_up_at)) check_outage(slot, now);
+    if (enabled() || (config_.report_outage && slot.call != nullptr && !slot.call->deadline.at()))
+      check_outage(slot, now);
     if (enabled()) check_danger(slot, now);
   }
   // Call this when any lock is granted. It ends the current outage, if there is one.

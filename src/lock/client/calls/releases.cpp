@@ -8,11 +8,12 @@ namespace redlock::client {
 using core::ActionKind;
 
 void Releases::start(const Origin& origin, const std::string& key, const core::Action& clean,
-                     core::Waiter waiter, ReleaseCallback done) {
+                     core::Waiter waiter, ReleaseCallback done, ReleaseWait wait) {
   Entry& entry = slots_.add();
   entry.value.key = key;
   entry.value.origin = origin;
   entry.value.done = std::move(done);
+  entry.value.wait = wait;
   entry.value.waiter = waiter;
   const std::uint32_t session = origin.acquired.slot;
   if (session >= successors_.size()) successors_.resize(session + 1);
@@ -76,19 +77,25 @@ void Releases::on_timer(std::uint32_t slot) {
   });
 }
 
+void Releases::answer(Slot& slot, Released result) {
+  if (!slot.done) return;
+  scheduler_.call_back(
+      [done = std::exchange(slot.done, nullptr), result,
+       nodes = context_.reporter.reports(slot.release.votes(), slot.messages)] { done(result, nodes); });
+}
+
 void Releases::run(Entry& entry, core::Instant now) {
   Slot& slot = entry.value;
   for (const core::Action& action : actions_) {
     if (action.kind == ActionKind::send) {
       send(context_, action, slot.key, {entry.slot, entry.generation, {}, Machine::release}, slot.waiter);
-    } else if (action.kind == ActionKind::released && slot.done) {
-      scheduler_.call_back(
-          [done = std::move(slot.done), result = action.result,
-           nodes = context_.reporter.reports(slot.release.votes(), slot.messages)] { done(result, nodes); });
-      slot.done = nullptr;
+    } else if (action.kind == ActionKind::released) {
+      answer(slot, action.result);
     }
   }
   actions_.clear();
+  if (slot.wait == ReleaseWait::node_timeout && slot.release.votes().tally().verdict() == core::Verdict::lost)
+    answer(slot, Released::unknown);
   const TimerKey timer{Machine::release, entry.slot};
   if (slot.release.done()) {
     scheduler_.clear_timer(timer);

@@ -33,7 +33,7 @@ class Releases {
   // Removes the keys of a token. `clean` is the action by which the session asks for this. The nodes may then
   // hand the lock to any waiting client except `waiter`. `done` may be empty.
   void start(const Origin& origin, const std::string& key, const core::Action& clean, core::Waiter waiter,
-             ReleaseCallback done);
+             ReleaseCallback done, ReleaseWait wait);
   // Releases a lock for a caller that knows only the token.
   void start(const std::string& key, Token token, ReleaseCallback done);
 
@@ -54,6 +54,7 @@ class Releases {
     Origin origin;
     std::string key;
     ReleaseCallback done;
+    ReleaseWait wait = ReleaseWait::result;
     core::Waiter waiter = core::kNobody;
     Messages messages;
 
@@ -62,6 +63,7 @@ class Releases {
       origin = {};
       waiter = core::kNobody;
       done = nullptr;
+      wait = ReleaseWait::result;
       messages.clear();
     }
   };
@@ -73,6 +75,7 @@ class Releases {
   };
 
   void run(Entry& entry, core::Instant now);
+  void answer(Slot& slot, Released result);
 
   Context& context_;
   Scheduler& scheduler_ = context_.scheduler;

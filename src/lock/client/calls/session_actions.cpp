@@ -1,4 +1,4 @@
-// Steps a session, and carries out the actions that it returns: requests, answers to the caller, and
+// Steps a session, and carries out the actions that it returns: requests, results for the caller, and
 // removals.
 #include <chrono>
 #include <utility>
@@ -22,6 +22,7 @@ void Sessions::step(Entry& entry, const core::Event& event) {
 // would shorten the lease.
 void Sessions::attempt(Entry& entry) {
   notes_.on_ended(entry.value);  // deletes the note of the previous attempt's token
+  if (!in_queue_.empty()) in_queue_.erase(entry.value.session.token());
   const Random random = context_.host.random();
   core::Event event;
   event.kind = core::EventKind::attempt;
@@ -31,7 +32,10 @@ void Sessions::attempt(Entry& entry) {
   event.jitter = random.jitter;
   if (entry.value.session.setup().fenced) event.wall = context_.host.wall();
   event.nodes = context_.subscriptions.nodes();
-  if (entry.value.session.queued()) event.arrival = node_clocks_.now(context_.nodes, scheduler_.now());
+  if (entry.value.session.queued()) {
+    event.arrival = node_clocks_.now(context_.nodes, scheduler_.now());
+    in_queue_[event.token] = entry.slot;
+  }
   entry.value.messages.clear();
   step(entry, event);
 }
@@ -46,6 +50,7 @@ void Sessions::run(Entry& entry, core::Instant now) {
   }
   log_.check(entry.value, now);
   if (entry.value.session.phase() == Phase::ended) return drop(entry);
+  if (entry.value.call != nullptr) listener_.on_waiting(entry, now);
   if (entry.value.events.watchdog) report_watchdog(entry.value, now, false);
   entry.value.awaits_hand_over = entry.value.session.waits_in_queue();
   if (entry.value.awaits_hand_over) context_.subscriptions.start();
@@ -65,16 +70,11 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
       break;
     case ActionKind::granted:
       log_.granted();
-      if (context_.config.cohorts && pending_ > 1) form_cohort(entry, now);
-      grant(entry, now);
-      if (slot.session.setup().sharing == core::Sharing::exclusive) break;
-      admission_.leave(entry);
-      if (slot.session.queued()) handed_shares_[slot.session.token()] = {entry.slot, entry.generation};
+      listener_.on_granted(entry, now);
       break;
     case ActionKind::failed:
       notes_.on_ended(slot);
-      answer(entry,
-             unexpected<Error>(context_.reporter.error(action.error, slot.session.votes(), slot.messages)));
+      listener_.on_failed(entry, action.error);
       break;
     case ActionKind::extended:
       notes_.on_extended(slot, now);
@@ -113,20 +113,6 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
   }
 }
 
-void Sessions::grant(Entry& entry, core::Instant now) {
-  SessionSlot& slot = entry.value;
-  slot.granted_at = now.boot;
-  if (slot.session.adopted()) notes_.on_extended(slot, now);
-  notes_.on_granted(slot, now);
-  answer(entry, Granted{{entry.slot, entry.generation},
-                        slot.session.token(),
-                        slot.session.valid_until(),
-                        slot.session.fencing(),
-                        context_.reporter.reports(slot.session.votes(), slot.messages),
-                        {},
-                        entry.generation != slot.tag_generation});
-}
-
 // Reports the watchdog's latest extension to the user's observer. With `extended`, reports its success.
 // Otherwise reports a failure if too few nodes answered, but only once for each extension.
 void Sessions::report_watchdog(SessionSlot& slot, core::Instant now, bool extended) {
@@ -155,31 +141,18 @@ void Sessions::remove_keys(Entry& entry, const core::Action& action) {
   const core::Session& session = entry.value.session;
   const RequestTag acquired{entry.slot, entry.value.tag_generation, session.first_round(), Machine::session};
   // The nodes never hand the lock to the client `waiter`. Normally that is this client, because the next
-  // caller in its local queue asks for the lock anyway. But an adopted lease, a share, or a lease after
-  // hand_on() is not in the local queue. Another call of this client may then wait on the nodes. So `waiter`
-  // is kNobody, and that call can get the lock.
+  // caller in its local queue asks for the lock anyway. But an adopted lease, a share, or a lease that yields
+  // to an earlier call is not in the local queue. Another request of this client may then wait on the nodes.
+  // So `waiter` is kNobody, and that request can get the lock.
   const bool others_may_wait =
-      session.adopted() || entry.value.hands_on || session.setup().sharing != core::Sharing::exclusive;
+      entry.value.queue == nullptr || session.setup().sharing != core::Sharing::exclusive;
   const core::Waiter waiter = others_may_wait ? core::kNobody : context_.subscriptions.waiter();
   // Pass on the callback of the user's release() only if the lease was still valid. If
   // it had expired, its keys are removed as after a failed attempt, and release() reports already_gone.
   const bool released = action.hand_over == core::HandOver::ours_or_free;
   releases_.start({acquired, session.raise_round()}, entry.value.key, action, waiter,
-                  released ? std::exchange(entry.value.released, nullptr) : nullptr);
-}
-
-// Answers the user's call. The callback is cleared, so that it runs only once.
-void Sessions::answer(Entry& entry, expected<Granted, Error> result) {
-  auto done = std::exchange(entry.value.acquired, nullptr);
-  if (!done) return;
-  --pending_;
-  scheduler_.call_back(
-      [done = std::move(done), result = std::move(result)]() mutable { done(std::move(result)); });
-}
-
-void Sessions::reject(Entry& entry, Error why) {
-  answer(entry, unexpected<Error>(std::move(why)));
-  drop(entry);
+                  released ? std::exchange(entry.value.released, nullptr) : nullptr,
+                  entry.value.release_wait);
 }
 
 void Sessions::answer_extension(SessionSlot& slot, expected<core::Instant, Error> result) {
@@ -196,8 +169,8 @@ void Sessions::drop(Entry& entry) {
   // remove_keys() has taken this callback unless the lease was already lost.
   if (auto done = std::exchange(entry.value.released, nullptr))
     scheduler_.call_back([done = std::move(done)] { done(Released::already_gone, {}); });
-  admission_.on_ended(entry);
-  if (!handed_shares_.empty()) handed_shares_.erase(entry.value.session.token());
+  listener_.on_ended(entry);
+  if (!in_queue_.empty()) in_queue_.erase(entry.value.session.token());
   slots_.remove(entry);
 }
 

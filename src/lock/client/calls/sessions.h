@@ -1,7 +1,7 @@
-// Manages the calls for locks, and the leases that they win. Each call has a *session*, a state machine that
+// Drives the requests for locks, and the leases that they win. Each has a *session*, a state machine that
 // makes the decisions (lock/core/session.h). This class passes events to the sessions (session_events.cpp),
-// and carries out their actions (session_actions.cpp). Admission (admission.h) decides when a session starts.
-// A session outlives its first caller if the lease passes to others (session_cohorts.cpp).
+// and carries out their actions (session_actions.cpp). Admission (admission.h) decides when a session starts,
+// and which call it serves.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +12,6 @@
 #include <string>
 #include <string_view>
 
-#include "lock/client/calls/admission.h"
 #include "lock/client/calls/holder_notes.h"
 #include "lock/client/calls/lock_log.h"
 #include "lock/client/calls/releases.h"
@@ -23,47 +22,55 @@
 
 namespace redlock::client {
 
-class Sessions final : private Admission::Owner {
+class Sessions {
  public:
-  Sessions(Context& context, Releases& releases, HolderNotes& notes)
+  // Learns what becomes of the sessions. It must not step any of them from inside these functions.
+  class Listener {
+   public:
+    virtual ~Listener() = default;
+    virtual void on_waiting(SessionEntry& entry, core::Instant now) = 0;  // after a step without a result
+    virtual void on_granted(SessionEntry& entry, core::Instant now) = 0;  // must call grant()
+    virtual void on_failed(SessionEntry& entry, ErrorCode why) = 0;
+    virtual void on_ended(SessionEntry& entry) = 0;
+    // The holder releases the lease. Returns true if it has passed to another caller instead.
+    [[nodiscard]] virtual bool pass_on(SessionEntry& entry, TokenIs token, bool at_once) = 0;
+  };
+
+  Sessions(Context& context, Releases& releases, HolderNotes& notes, Listener& listener)
       : context_(context),
         releases_(releases),
         notes_(notes),
-        log_(context.config, context.reporter),
-        admission_(*this, slots_, context) {}
+        listener_(listener),
+        log_(context.config, context.reporter) {}
 
-  // ---- calls; client.h describes them
-  expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events);
-  void cancel(CallId call);
-  expected<void, Error> extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done);
-  void release(CallId lease, ReleaseCallback done, bool at_once, TokenIs token = TokenIs::revealed);
-  void close();
-  void set_token_prefix(CallId call, std::uint32_t prefix) {
-    if (Entry* entry = find(call)) entry->value.token_prefix = prefix;
+  // ---- for Admission
+  // Creates an idle session that serves `call`. `mode` replaces the call's own.
+  SessionEntry& open(std::string_view name, Call& call, std::optional<core::CallMode> mode = std::nullopt);
+  // Lets a request serve another call, for which core::asks_alike() must hold.
+  void serve(SessionEntry& entry, Call& call);
+  // May end the session, so do not use `entry` afterwards.
+  void step(SessionEntry& entry, const core::Event& event);
+  // Makes the session's call the holder, and returns its answer.
+  [[nodiscard]] Granted grant(SessionEntry& entry, core::Instant now);
+  // The same after core::Session::pass_on(). Also answers the former holder.
+  [[nodiscard]] Granted pass_on(SessionEntry& entry, Call& next, core::Instant now);
+  // Adds the nodes' answers to the session, which may be null.
+  [[nodiscard]] Error error_of(const SessionEntry* entry, ErrorCode why) const;
+  [[nodiscard]] SessionEntry* find(CallId lease) { return slots_.find(lease.slot, lease.generation); }
+  [[nodiscard]] std::string_view name_of(const SessionSlot& slot) const {
+    return std::string_view(slot.key).substr(context_.config.prefix.size());
   }
-
-  // Returns the error if a call for this name cannot begin now, otherwise nothing.
-  [[nodiscard]] std::optional<Error> refusal(const LockName& name) const;
-
-  // ---- a *part*: one of several locks that a call takes together
-  struct Part {
-    PartId id;
-    std::uint64_t order = 0;                   // when the call began: earlier calls have smaller numbers
-    core::Arrival arrival = core::kNoArrival;  // its position in wait queues, if the nodes' time is known
-    std::optional<core::Instant> give_up_at{};
-    bool attempt_only = false;  // with options.wait = 0: do not join a queue even if the votes are split
-    bool contended = false;     // another client is known to have the lock
-  };
-  [[nodiscard]] std::uint64_t next_order() { return ++orders_; }
   // Returns what the nodes' clocks showed at the time `then`, or none if that is not known. A call that began
   // at `then` uses the result as its position in the nodes' wait queues.
   [[nodiscard]] core::Arrival arrival_at(core::Instant then) const;
-  // Works like acquire(), for one lock of a call for several. The limit on waiting calls does not apply. The
-  // local queue is sorted by `part.order`.
-  CallId acquire_part(const LockName& name, const AcquireOptions& options, const Part& part,
-                      AcquireCallback done, LeaseEvents events);
-  // Cancels the call, or releases its lease.
-  void give_up(CallId call);
+  [[nodiscard]] core::Micros round_trip() const { return node_clocks_.round_trip(context_.nodes); }
+
+  // ---- leases; client.h describes these calls
+  expected<void, Error> extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done);
+  void release(CallId lease, ReleaseCallback done, bool at_once, TokenIs token = TokenIs::revealed,
+               ReleaseWait wait = ReleaseWait::result);
+  void close();
+  [[nodiscard]] bool is_closed() const { return closed_; }
   // Makes the lease a part of a common lease of several locks. Returns the end of the lease, which may be
   // earlier than before because of the common max_hold.
   core::Instant join(CallId lease, const core::CommonLease& common, std::shared_ptr<KeyFate> keys);
@@ -101,63 +108,49 @@ class Sessions final : private Admission::Owner {
   void on_lost(core::Node node, std::string_view key, Token token, std::string_view why);
 
   // ---- hand-over messages
-  // The call that waits for `key` under this token, or has already won it with the votes of other nodes.
+  // The session that waits for `key` under this token, or has already won it with the votes of other nodes.
   [[nodiscard]] std::optional<CallId> awaiting(std::string_view key, Token token);
-  // Returns when `call` sent this heartbeat, or none if that is no longer stored.
+  // Returns when that session sent this heartbeat, or none if that is no longer stored.
   [[nodiscard]] std::optional<core::Instant> t0_of(CallId call, core::Round heartbeat);
   // `vote` is the vote that the message represents, after the guard has checked it.
   void on_hand_over(CallId call, core::Node node, const core::HandOverMessage& message,
                     const core::Reply& vote);
 
-  [[nodiscard]] Admission& admission() { return admission_; }
   [[nodiscard]] bool empty() const { return slots_.size() == 0; }
 
  private:
-  using Entry = Slots<SessionSlot>::Entry;
+  using Entry = SessionEntry;
   using EventKind = core::EventKind;
   using Phase = core::Session::Phase;
 
-  [[nodiscard]] Entry* find(CallId call) { return slots_.find(call.slot, call.generation); }
   [[nodiscard]] Entry* find(RequestTag tag) {
     Entry* entry = slots_.find(tag.slot);
     return entry != nullptr && entry->value.tag_generation == tag.generation ? entry : nullptr;
   }
-  [[nodiscard]] core::Session::Setup setup_for(const AcquireOptions& options) const;
-  Entry& add(const LockName& name, const AcquireOptions& options, const core::Session::Setup& setup,
-             AcquireCallback done, LeaseEvents events);
 
-  void step(Entry& entry, const core::Event& event) override;
-  void reject(Entry& entry, Error why) override;
   void attempt(Entry& entry);
   // Carry out what the session's last step decided: either all of actions_, or the single `action`. `now` is
   // the time of that step.
   void run(Entry& entry, core::Instant now);
   void run(Entry& entry, const core::Action& action, core::Instant now);
-  void grant(Entry& entry, core::Instant now);
   void remove_keys(Entry& entry, const core::Action& action);
-  void answer(Entry& entry, expected<Granted, Error> result);
   void answer_extension(SessionSlot& slot, expected<core::Instant, Error> result);
   void report_watchdog(SessionSlot& slot, core::Instant now, bool extended);
   void drop(Entry& entry);
-
-  void form_cohort(Entry& entry, core::Instant now);
-  // Returns true if the lease now belongs to the next caller, and its former holder has been answered.
-  [[nodiscard]] bool pass_on(Entry& entry, TokenIs token, bool at_once);
 
   Context& context_;
   Scheduler& scheduler_ = context_.scheduler;
   Releases& releases_;
   HolderNotes& notes_;
+  Listener& listener_;
   LockLog log_;
 
   Slots<SessionSlot> slots_;
-  Admission admission_;
-  std::map<Token, CallId>
-      handed_shares_;  // shared leases won in the nodes' queues; they leave the local queue
+  std::map<Token, std::uint32_t>
+      in_queue_;  // the slots of the sessions whose tokens have entered the nodes' queues
   core::ArrivalClock node_clocks_;
   core::Actions actions_;  // the actions of the current step
-  std::uint64_t orders_ = 0;
-  std::size_t pending_ = 0;  // number of calls for a lease that have not been answered
+  bool closed_ = false;
 };
 
 }  // namespace redlock::client

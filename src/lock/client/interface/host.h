@@ -52,8 +52,8 @@ struct HolderNote;
 
 namespace redlock::client {
 
-enum class Machine : std::uint8_t { session, release, extension, guard, multi, guest };
-inline constexpr int kMachines = 6;
+enum class Machine : std::uint8_t { session, release, extension, guard, multi, guest, call, cohort };
+inline constexpr int kMachines = 8;
 
 // Names the sender of a request: a state machine of the client, and its round (one request to each node). The
 // host returns the tag with the reply, so that the client knows which request was answered.

@@ -26,8 +26,8 @@
 
 namespace redlock::client {
 
-// Identifies a call of acquire or adopt, or a lease (Granted::call). The id of a lease is that of its call,
-// unless another caller passed the lease on. It becomes invalid when the lease is released, lost or detached.
+// Identifies a call of acquire or adopt until it is answered, or a lease (Granted::call) until it is
+// released, lost or detached. A lease need not have the id of its call.
 struct CallId {
   std::uint32_t slot = 0;
   std::uint32_t generation = 0;
@@ -58,6 +58,12 @@ inline core::Fencing to_fencing(std::optional<std::uint64_t> value) {
 }
 
 using core::TokenIs;
+
+// What the callback of a release waits for. The keys are removed either way.
+enum class ReleaseWait : std::uint8_t {
+  result,       // the answers of a majority, for up to a quarter of the ttl
+  node_timeout  // the same, but no longer than until a majority is late
+};
 
 using AcquireCallback = std::function<void(expected<Granted, Error>)>;
 // Called after an extension. Gets the new end of the lease's validity, or an error.

@@ -2,11 +2,11 @@
 // its own.
 #include "lock/client/multi/multi_calls.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
 #include "lock/core/api/lock_request.h"
-#include "lock/core/vote/stall.h"
 
 namespace redlock::client {
 
@@ -14,7 +14,7 @@ expected<CallId, Error> MultiCalls::acquire(const core::LockRequest& request, Ac
                                             LeaseEvents events) {
   const AcquireOptions& options = request.options;
   for (const LockName& name : request.all)
-    if (auto why = sessions_.refusal(name)) return unexpected<Error>(std::move(*why));
+    if (auto why = admission_.refusal(name)) return unexpected<Error>(std::move(*why));
   CallEntry& entry = calls_.add();
   Call& call = entry.value;
   call.parts.resize(request.all.size());
@@ -24,17 +24,26 @@ expected<CallId, Error> MultiCalls::acquire(const core::LockRequest& request, Ac
   call.done = std::move(done);
   call.events = std::move(events);
   call.began = scheduler_.now();
-  call.order = sessions_.next_order();
+  call.order = admission_.next_order();
   core::MultiAcquisition::Setup setup;
   setup.names = static_cast<int>(call.names.size());
   setup.once = options.wait && options.wait->count() == 0;
-  if (options.wait && !setup.once) call.give_up_at = call.began + core::Micros{*options.wait};
-  setup.give_up_at =
-      setup.once ? call.began + core::stall_timeout(options.ttl, options.min_validity) : call.give_up_at;
+  if (options.wait) call.deadline = {call.began, setup.once ? core::try_timeout(options) : *options.wait};
+  setup.give_up_at = call.deadline.at();
   setup.has_queue = context_.config.waiter != core::kNobody;
   setup.jitter = context_.host.random().jitter;
   call.machine = core::MultiAcquisition(setup);
   call.machine.begin(call.began, actions_);
+  // Attempts for the other locks would only get in the way of the calls that are ahead.
+  const auto busy =
+      std::ranges::find_if(call.names, [this](const LockName& name) { return admission_.has_waiters(name); });
+  if (!setup.once && busy != call.names.end()) {
+    const int name = static_cast<int>(busy - call.names.begin());
+    call.error.code = ErrorCode::contended;
+    name_lock(call.error, call, name);
+    actions_.clear();
+    call.machine.on_refused(name, ErrorCode::contended, call.began, actions_);
+  }
   run(entry);
   return CallId{entry.slot | kMulti, entry.generation};
 }
@@ -103,17 +112,15 @@ void MultiCalls::start(CallEntry& entry, const core::MultiAction& action) {
   options.watchdog = true;
   options.max_hold.reset();
   options.min_hold = core::Millis{0};
-  options.wait.reset();
-  if (attempts) options.wait = core::Millis{0};
-  Sessions::Part how;
+  Admission::Part how;
   how.id = id;
   how.order = call.order;
   how.arrival = call.arrival;
-  how.give_up_at = call.give_up_at;
-  how.attempt_only = attempts && !once;
-  how.contended = action.contended;
+  if (attempts) how.mode = once ? core::CallMode::try_lock : core::CallMode::attempt;
+  how.deadline = call.deadline;
+  how.is_held = action.contended;
   const LockName& name = call.names[static_cast<std::size_t>(action.name)];
-  part.value.session = sessions_.acquire_part(
+  part.value.session = admission_.acquire_part(
       name, options, how, [this, id](expected<Granted, Error> result) { on_answer(id, std::move(result)); },
       {[this, id](core::Instant end) { on_extended(id, end); },
        [this, id](Error why) { on_lost(id, std::move(why)); }, call.events.watchdog});
@@ -121,7 +128,7 @@ void MultiCalls::start(CallEntry& entry, const core::MultiAction& action) {
   // Our call now waits for this lock. Another call of this client may hold it, and wait for further locks. If
   // that call began later than ours, tell it to give the lock up. Otherwise both could wait for ever. It
   // cannot find our call on the nodes, because ours waits only in the local queue.
-  if (const auto holder = sessions_.admission().later_part_before(part.value.session))
+  if (const auto holder = admission_.later_holder(part.value.session))
     scheduler_.begin_later([this, later = *holder] {
       if (PartEntry* held = find(later); held && held->value.held) make_way(call_of(*held));
     });
@@ -130,7 +137,7 @@ void MultiCalls::start(CallEntry& entry, const core::MultiAction& action) {
 void MultiCalls::give_up(Call& call, int name) {
   PartEntry* part = find(call.parts[static_cast<std::size_t>(name)]);
   if (part == nullptr) return;
-  sessions_.give_up(part->value.session);
+  part->value.held ? admission_.give_up(part->value.session) : admission_.cancel(part->value.session);
   drop_part(*part);
 }
 
@@ -161,27 +168,39 @@ void MultiCalls::fail(CallEntry& entry, ErrorCode why) {
 
 // ---- events ----------------------------------------------------------------------------------------------
 
+// Whether a part has failed only because the call had spent its time waiting for the holder of another lock.
+bool MultiCalls::is_cut_short(const Call& call, const Error& why, core::Instant now) const {
+  const auto is_late = [](const NodeReport& node) { return node.vote == Vote::unknown; };
+  const bool nodes_are_late =
+      std::ranges::count_if(why.nodes, is_late) > context_.nodes - core::quorum_of(context_.nodes);
+  return why.code == ErrorCode::too_slow && !nodes_are_late && call.error.code == ErrorCode::contended &&
+         call.deadline.has_passed(now);
+}
+
 void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {
   PartEntry* part = find(id);
-  if (part == nullptr) return;
+  if (part == nullptr) return result ? admission_.give_up(result->call) : void();
   CallEntry& entry = call_of(*part);
   Call& call = entry.value;
   const core::Instant now = scheduler_.now();
   const int name = part->value.name;
   if (!result) {
     drop_part(*part);
-    call.error = std::move(result.error());
-    name_lock(call.error, call, name);
+    if (!is_cut_short(call, result.error(), now)) {
+      call.error = std::move(result.error());
+      name_lock(call.error, call, name);
+    }
     call.machine.on_refused(name, call.error.code, now, actions_);
     return run(entry);
   }
   if (name == 0) call.nodes = std::move(result->nodes);
+  part->value.session = result->call;
   part->value.held = true;
   part->value.token = result->token;
   part->value.valid_until = result->valid_until;
   part->value.fencing = result->fencing;
   call.machine.on_granted(name, now, actions_);
-  if (sessions_.admission().earlier_waits(part->value.session)) call.machine.on_earlier_waiter(now, actions_);
+  if (admission_.earlier_waits(part->value.session)) call.machine.on_earlier_waiter(now, actions_);
   run(entry);
 }
 

@@ -15,6 +15,7 @@
 #include <optional>
 #include <vector>
 
+#include "lock/client/calls/admission.h"
 #include "lock/client/calls/sessions.h"
 #include "lock/client/loop/slots.h"
 #include "lock/client/nodes/context.h"
@@ -25,7 +26,8 @@ namespace redlock::client {
 
 class MultiCalls {
  public:
-  MultiCalls(Context& context, Sessions& sessions) : context_(context), sessions_(sessions) {}
+  MultiCalls(Context& context, Sessions& sessions, Admission& admission)
+      : context_(context), sessions_(sessions), admission_(admission) {}
 
   // ---- calls; client.h describes them. This bit is set in their slots, so their ids never equal those of
   // calls for one lock.
@@ -37,7 +39,7 @@ class MultiCalls {
   void release(CallId lease, ReleaseCallback done, bool at_once);
   // Divides the common lease into the leases of the single locks, and returns these. No lock is released.
   std::vector<CallId> split(CallId lease);
-  // Ends all calls, but not their sessions. So Sessions::close() must be called as well.
+  // Ends all calls, but not their sessions. So Sessions and Admission must be closed as well.
   void close();
 
   // ---- events
@@ -51,7 +53,7 @@ class MultiCalls {
   struct Part {
     std::uint32_t call = 0;  // the slot of the call for all locks, which exists as long as the part
     int name = 0;
-    CallId session;
+    CallId session;  // its call until it is `held`, and then its lease
     bool held = false;
     Token token;
     core::Instant valid_until;
@@ -67,7 +69,7 @@ class MultiCalls {
     AcquireOptions options;
     AcquireCallback done;
     LeaseEvents events;
-    std::optional<core::Instant> give_up_at;
+    core::Deadline deadline;
     core::Instant began;
     std::uint64_t order = 0;
     core::Arrival arrival = core::kNoArrival;
@@ -105,6 +107,7 @@ class MultiCalls {
   static void name_lock(Error& error, const Call& call, int name);
   void look(Call& call);
   void fail(CallEntry& entry, ErrorCode why);
+  [[nodiscard]] bool is_cut_short(const Call& call, const Error& why, core::Instant now) const;
   void on_answer(PartId id, expected<Granted, Error> result);
   void make_way(CallEntry& entry);
 
@@ -122,6 +125,7 @@ class MultiCalls {
   Context& context_;
   Scheduler& scheduler_ = context_.scheduler;
   Sessions& sessions_;
+  Admission& admission_;
   Slots<Call> calls_;
   Slots<Part> parts_;
   core::MultiActions actions_;  // the actions of the current step

@@ -8,6 +8,7 @@
 #include "lock/client/loop/scheduler.h"
 #include "lock/client/nodes/reporter.h"
 #include "lock/client/nodes/settling_nodes.h"
+#include "lock/client/nodes/silent_nodes.h"
 #include "lock/client/nodes/subscriptions.h"
 #include "lock/core/messages/action.h"
 
@@ -22,6 +23,7 @@ struct Context {
   const Reporter reporter{host,
                           config.node_labels};  // makes errors and reports that contain the nodes' names
   SettlingNodes settling{};
+  SilentNodes silent{};
 };
 
 // The nodes that must not get this request, because it would set an attempt's key while they settle.

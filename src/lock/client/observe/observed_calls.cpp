@@ -138,6 +138,7 @@ ObservedCalls::RecordId& ObservedCalls::record_of(CallId lease) {
 }
 
 ObservedCalls::Entry* ObservedCalls::find_held(CallId lease) {
+  if ((lease.slot & Admission::kCall) != 0) return nullptr;
   Entry* entry = find(record_of(lease));
   const bool found = entry != nullptr && entry->value.lease == lease && entry->value.state == State::held;
   return found ? entry : nullptr;

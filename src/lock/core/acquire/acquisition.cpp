@@ -1,4 +1,4 @@
-// The events and deadlines of an acquisition, adoption, and how it ends. It is specified in
+// The events of an acquisition, adoption, and how it ends. It is specified in
 // docs/internals/protocol.md ("Acquire", steps 4 to 6; "Hold", detach and adopt; rules S1, S2, L2, L3, L5
 // and L10).
 #include "lock/core/acquire/acquisition.h"
@@ -8,13 +8,17 @@
 #include "lock/core/vote/grant.h"
 
 namespace redlock::core {
+namespace {
+
+constexpr Obstacle kNoAnswer{ErrorCode::too_slow, true};
+
+}  // namespace
 
 void Acquisition::step(const Event& event, Instant now, Actions& out) {
   switch (event.kind) {
     case EventKind::begin:
       REDLOCK_ASSERT(state_ == State::idle);
-      claim_.queued = (event.contended || setup_.contended) && setup_.queue && !setup_.once;
-      return await_token(out);
+      return begin(event, now, out);
     case EventKind::adopt:
       REDLOCK_ASSERT(state_ == State::idle);
       return begin_adoption(event, now, out);
@@ -47,15 +51,31 @@ void Acquisition::step(const Event& event, Instant now, Actions& out) {
       if (state_ == State::queued || state_ == State::confirming) queue_again(HandOver::ours, now, out);
       return;
     case EventKind::precede:
-      if (arrival_ != kNoArrival && arrival_ <= event.arrival) return;
+      if (arrival() != kNoArrival && arrival() <= event.arrival) return;
       arrival_ = event.arrival;
       if (state_ == State::queued) claim_.wait->move_forward(arrival_, now);
       return;
   }
 }
 
+void Acquisition::begin(const Event& event, Instant now, Actions& out) {
+  claim_.queued = (event.contended || event.is_held) && setup_.queue && !is_try();
+  take_free_ = !event.is_held;
+  arrival_ = event.arrival;
+  if (is_try()) try_limit_ = TryLimit(setup_.ttl, now);
+  await_token(out);
+}
+
+void Acquisition::serve(const SessionSetup& caller) {
+  REDLOCK_ASSERT(asks_alike(setup_, caller));
+  const bool queue = setup_.queue;  // false if the nodes have refused the queue's commands
+  setup_ = caller;
+  setup_.queue = queue;
+}
+
 void Acquisition::on_reply(const Event& event, Instant now, Actions& out) {
   claim_.answered(event.node, event.round, event.reply);
+  try_limit_.on_reply(event.node, event.reply, now);
   switch (state_) {
     case State::attempting:
       if (running<Attempt>().asks_after_probe(event.node, event.round, event.reply, out))
@@ -82,14 +102,17 @@ void Acquisition::on_wake(Instant now, Actions& out) {
   if (state_ == State::failed) return;
   if (state_ == State::attempting) {
     running<Attempt>().on_wake(now);
-    if (running<Attempt>().verdict() != Verdict::pending) return after_attempt(now, out);
+    if (running<Attempt>().verdict() != Verdict::pending || answers_until_) return after_attempt(now, out);
   }
   if (state_ == State::adopting) {
     wake_extension(now, out);
     return after_adoption(now, out);
   }
-  if (gives_up(now)) return on_deadline(now, out);
+  if (try_limit_.has_passed(now))
+    return fail(obstacle().value_or(obstacle_.value_or(kNoAnswer)).code, now, out);
   if (state_ == State::queued) {
+    if (setup_.mode == CallMode::attempt && passed(claim_.wait->deadline(now), now))
+      return fail(ErrorCode::contended, now, out);
     if (claim_.wait->on_wake(now, out)) claim_.sent(setup_.nodes, claim_.wait->entry_ttl(), now);
     return after_queue(now, out);
   }
@@ -106,39 +129,19 @@ void Acquisition::wake_extension(Instant now, Actions& out) {
   claim_.sent_again(running<Extend>().ask_again(now, out), setup_.ttl, now);
 }
 
-// Returns true if the call must end because its deadline has passed. With `outage_timeout`, the call waits
-// for other holders without limit, but not for nodes that fail. So each deadline is replaced by a later one.
-// The call ends only if nodes were missing or too slow at two deadlines in a row.
-bool Acquisition::gives_up(Instant now) {
-  if (!setup_.give_up_at || !passed(*setup_.give_up_at, now)) return false;
-  if (!setup_.outage_timeout) return true;
-  const ErrorCode why = state_ == State::attempting ? running<Attempt>().reason()
-                        : state_ == State::queued   ? claim_.wait->votes().reason()
-                                                    : last_error_;
-  const bool nodes_failed = why != ErrorCode::contended;
-  if (nodes_failed && nodes_failed_) return true;
-  nodes_failed_ = nodes_failed;
-  setup_.give_up_at = now + Micros{*setup_.outage_timeout};
-  return false;
+std::optional<Obstacle> Acquisition::obstacle() const {
+  return state_ == State::attempting ? obstacle_in(running<Attempt>().last_votes()) : obstacle_;
 }
 
-// The deadline may interrupt an attempt before all nodes have answered. Then the error of the last complete
-// attempt explains the failure better, so keep it.
-void Acquisition::on_deadline(Instant now, Actions& out) {
-  if (state_ == State::attempting && (!retrying_ || running<Attempt>().reason() == ErrorCode::contended))
-    last_error_ = running<Attempt>().reason();
-  if (state_ == State::queued && last_error_ == ErrorCode::no_quorum)
-    last_error_ = claim_.wait->votes().reason();
-  fail(last_error_, now, out);
-}
-
-// A call that started in the queue has had no failed attempt, so its heartbeats must show why it waits.
-ErrorCode Acquisition::last_error() const {
-  if (state_ == State::attempting && votes().tally().verdict() == Verdict::lost)
-    return running<Attempt>().reason();
-  if (state_ != State::queued || retrying_ || last_error_ != ErrorCode::no_quorum) return last_error_;
-  const Votes& votes = claim_.wait->votes();
-  return votes.tally().verdict() == Verdict::lost ? votes.reason() : ErrorCode::contended;
+// A round that is not decided yet may already show that another client has the lock. The keys of a minority
+// do not show that while the other nodes are late.
+std::optional<Obstacle> Acquisition::obstacle_in(const Votes& votes) {
+  const ErrorCode why = votes.reason();
+  const bool is_contended = why == ErrorCode::contended;
+  if (is_contended && votes.is_answered()) return Obstacle{};
+  if (votes.tally().verdict() != Verdict::lost) return std::nullopt;
+  if (!votes.awaits_late_nodes()) return Obstacle{why};
+  return Obstacle{is_contended ? ErrorCode::too_slow : why, true};
 }
 
 void Acquisition::await_token(Actions& out) {
@@ -188,7 +191,7 @@ void Acquisition::after_adoption(Instant now, Actions& out) {
 bool Acquisition::win(Instant valid_until, Instant extend_at, Instant t0, Instant now, Actions& out) {
   term_.valid_until = term_.granted_until = valid_until;
   term_.extend_at = extend_at;
-  if (setup_.max_hold) term_.max_until = t0 + Micros{*setup_.max_hold};
+  term_.max_until = setup_.max_hold ? std::optional(t0 + Micros{*setup_.max_hold}) : std::nullopt;
   term_.limit();
   if (!lasts_long_enough(term_.valid_until, setup_.min_validity, now)) return false;
   state_ = State::won;
@@ -224,7 +227,7 @@ std::optional<Instant> Acquisition::deadline(Instant now) const {
   const auto also = [&](Instant instant) { at = at ? sooner(*at, instant, now) : instant; };
   if (state_ == State::idle || state_ == State::won || state_ == State::failed) return at;
   if (state_ == State::adopting) return running<Extend>().next_wake(now);
-  if (setup_.give_up_at) also(*setup_.give_up_at);
+  if (is_try()) also(try_limit_.at(now));
   if (state_ == State::attempting) also(answers_until_ ? *answers_until_ : running<Attempt>().deadline());
   if (const auto repeat = latest<Attempt>().repeat_at(); repeat && state_ == State::attempting) also(*repeat);
   if (state_ == State::queued) also(claim_.wait->deadline(now));

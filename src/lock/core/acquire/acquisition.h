@@ -1,5 +1,5 @@
-// One call of acquire or adopt, until the lock is won or the call has failed. This state machine makes
-// attempts and waits in the queue. Once the lock is won, held_lease.h takes over. The *driver*,
+// One request for a lock, or one adoption, until the lock is won or the request has failed. This machine
+// makes attempts and waits in the queue. Once the lock is won, held_lease.h takes over. The *driver*,
 // lock/client/calls/sessions.h, sends the events and carries out the actions. A *round* is one request to
 // every node, with the answers.
 //
@@ -20,11 +20,13 @@
 //   confirming       | not extended, or invalidate  | awaiting token | queue_again
 //   backing off      | the pause is over            | awaiting token | await_token
 //   any at work      | a majority, for long enough  | won            | win
-//   any              | cancel, deadline, hopeless   | failed         | fail
+//   any              | cancel, hopeless, a try ends | failed         | fail
 // Each attempt and each wait in the queue needs a new token. The event `attempt` brings it. "At work" means:
 // attempting, queued, confirming or adopting. The driver sends `invalidate` if the client's own clock stood
 // still. The votes are then older than they seem, so none of them counts. A call is hopeless if waiting
 // cannot help, for example with a wrong password.
+//
+// A request that waits has no deadline. It outlives callers that give up, and serves the next one instead.
 //
 // This machine does not remove keys itself. Its action `clean` starts a Release (release.h), which removes
 // the keys of the old token while the next attempt runs.
@@ -37,6 +39,7 @@
 
 #include "lock/core/acquire/attempt.h"
 #include "lock/core/acquire/backoff.h"
+#include "lock/core/acquire/try_limit.h"
 #include "lock/core/lease/extend.h"
 #include "lock/core/lease/held_lease.h"
 #include "lock/core/messages/action.h"
@@ -44,6 +47,13 @@
 #include "lock/core/queue/claim.h"
 
 namespace redlock::core {
+
+// Why a request does not have its lock yet.
+struct Obstacle {
+  ErrorCode code = ErrorCode::contended;
+  bool is_stall = false;  // nodes are late or slow, so their next replies may show something else
+  friend bool operator==(const Obstacle&, const Obstacle&) = default;
+};
 
 class Acquisition {
  public:
@@ -60,10 +70,11 @@ class Acquisition {
   };
 
   Acquisition() = default;
-  explicit Acquisition(const SessionSetup& setup)
-      : setup_(setup), arrival_(setup.arrival), take_free_(!setup.contended) {}
+  explicit Acquisition(const SessionSetup& setup) : setup_(setup) {}
 
   void step(const Event& event, Instant now, Actions& out);
+  // From now on, the lease must suit this caller, for which asks_alike() must hold.
+  void serve(const SessionSetup& caller);
   // The latest time at which the driver must send a `wake` event. None while idle, won or failed.
   [[nodiscard]] std::optional<Instant> deadline(Instant now) const;
 
@@ -73,8 +84,12 @@ class Acquisition {
   // The end of the lease and its next extension. Set once a majority has voted, even if the lease was then
   // too short for the caller.
   [[nodiscard]] const LeaseTerm& term() const { return term_; }
-  // Why the last attempt failed.
-  [[nodiscard]] ErrorCode last_error() const;
+  // None until the nodes have answered the current attempt, or have timed out.
+  [[nodiscard]] std::optional<Obstacle> obstacle() const;
+  // Our position in the nodes' queues, if we have one.
+  [[nodiscard]] Arrival arrival() const {
+    return state_ == State::queued ? claim_.wait->arrival() : arrival_;
+  }
   // The votes of the last attempt or queue wait, whether it won the lock or not.
   [[nodiscard]] const Votes& votes() const {
     if (claim_.adopted) return extension().votes();
@@ -115,8 +130,7 @@ class Acquisition {
   [[nodiscard]] LiveVotes live_votes() const;
   void on_reply(const Event& event, Instant now, Actions& out);
   void on_wake(Instant now, Actions& out);
-  [[nodiscard]] bool gives_up(Instant now);
-  void on_deadline(Instant now, Actions& out);
+  void begin(const Event& event, Instant now, Actions& out);
   void await_token(Actions& out);
   void begin_attempt(const Event& event, Instant now, Actions& out);
   void after_attempt(Instant now, Actions& out);
@@ -127,7 +141,10 @@ class Acquisition {
   void fail(ErrorCode why, Instant now, Actions& out);
   void pause(ErrorCode why, Millis time_left, Instant now);
 
-  [[nodiscard]] bool waits_for_more_answers(Instant now);
+  [[nodiscard]] bool is_try() const { return setup_.mode == CallMode::try_lock; }
+  [[nodiscard]] bool is_split() const;
+  [[nodiscard]] bool may_have_votes() const;
+  [[nodiscard]] bool waits_for_more_answers(Micros time, Instant now);
   void on_stall(Instant now, Actions& out);
   [[nodiscard]] bool has_tries_left() const;
   void fail_attempt(ErrorCode why, Instant now, Actions& out);
@@ -135,6 +152,7 @@ class Acquisition {
 
   void join_queue(const Event& event, Instant now, Actions& out);
   void after_queue(Instant now, Actions& out);
+  [[nodiscard]] bool has_found_holder(Instant now);
   void after_hand_over(Instant now, Actions& out);
   void after_confirming(Instant now, Actions& out);
   void queue_again(HandOver removal, Instant now, Actions& out);
@@ -142,6 +160,7 @@ class Acquisition {
   void queue_at_the_end(Instant now, Actions& out);
   void go_on_without_queue(Instant now, Actions& out);
 
+  [[nodiscard]] static std::optional<Obstacle> obstacle_in(const Votes& votes);
   // True if waiting cannot help: the password is wrong, or the nodes belong to another deployment.
   [[nodiscard]] static bool is_hopeless(ErrorCode why) {
     return why == ErrorCode::denied || why == ErrorCode::invalid;
@@ -152,12 +171,16 @@ class Acquisition {
   Claim claim_;
   std::variant<Attempt, Extend> round_;  // the latest round; only one is stored, to save memory
   LeaseTerm term_;
-  ErrorCode last_error_ = ErrorCode::no_quorum;
+  std::optional<Obstacle> obstacle_;  // of the latest round that has failed
+  TryLimit try_limit_;
   Backoff backoff_;
   std::uint64_t jitter_ = 0;
   bool retrying_ = false;
-  bool nodes_failed_ = false;  // with `outage_timeout`: nodes were missing or too slow at the last deadline
-  std::optional<Instant> answers_until_;  // attempting: how long a refused attempt waits for more answers
+  // For a try: it has given up a token that may have had a majority, and the heartbeat after which it first
+  // saw another holder.
+  bool may_have_misled_ = false;
+  std::optional<Round> holder_seen_;
+  std::optional<Instant> answers_until_;  // attempting: how long it waits for the nodes after a majority
   Instant retry_at_;                      // backing off: when the pause ends
   Arrival arrival_ = kNoArrival;          // when this client first joined the queue; kept for the next wait
   Micros round_trip_{0};                  // of the latest attempt or heartbeat
@@ -168,9 +191,11 @@ class Acquisition {
 template <class V>
 void Acquisition::visit(V&& v) {
   v(state_);
-  if (setup_.give_up_at) v(*setup_.give_up_at);
+  try_limit_.visit(v);
   claim_.visit(v);
   v(retrying_);
+  if (is_try()) v(may_have_misled_);
+  if (holder_seen_) v(*holder_seen_);
   if (claim_.queued) v(arrival_);
   if (claim_.queued) v(take_free_);
   if (claim_.queued) v(yielded_to_);

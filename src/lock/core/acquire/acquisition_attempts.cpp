@@ -1,4 +1,4 @@
-// How an acquisition makes an attempt, and what it does after a failed one. A *single try* is a call that
+// How an acquisition makes an attempt, and what it does after a failed one. A *try* is a call that
 // does not wait if another client has the lock.
 #include <algorithm>
 
@@ -7,18 +7,16 @@
 namespace redlock::core {
 namespace {
 
-// How long a single try waits for the remaining nodes after a majority has refused it. It waits as long as
-// the attempt has taken so far, within these limits.
+// How long a try waits for the remaining nodes after a majority has refused it. It waits as long as the
+// attempt has taken so far, within these limits.
 constexpr Micros kMinWait{1000};
 constexpr Micros kMaxWait{50000};
-// If the votes are split, a single try waits until some client has the lock, but no longer than this, or
-// four round trips. The clients with the other votes may have died. Then nobody gets the lock until their
-// keys expire.
-constexpr Micros kUndecided{1000000};
+// The same if the votes are split. The remaining nodes may then still grant the lock, so there is no maximum.
+constexpr Micros kMinWaitIfSplit{5000};
 
 // Some votes are spoiled although their nodes work. A connection may have been closed while it was idle. And
 // when two nodes' clocks disagree, the guard discards the votes in flight while it finds out which one is
-// wrong. Neither must fail a call (rules L10 and I3), so even a single try repeats such an attempt. The bad
+// wrong. Neither must fail a call (rules L10 and I3), so even a try repeats such an attempt. The bad
 // node may be disputed with each of the others in turn.
 constexpr Round kMaxTryRounds{4};
 
@@ -48,12 +46,16 @@ void Acquisition::begin_attempt(const Event& event, Instant now, Actions& out) {
 }
 
 void Acquisition::after_attempt(Instant now, Actions& out) {
+  const Micros took = elapsed(running<Attempt>().t0(), now);
   switch (running<Attempt>().verdict()) {
     case Verdict::pending:
+      if (!is_split()) return answers_until_.reset();
+      if (!waits_for_more_answers(std::max(took, kMinWaitIfSplit), now))
+        fail_attempt(ErrorCode::contended, now, out);
       return;
     case Verdict::lost:
-      if (!waits_for_more_answers(now)) fail_attempt(running<Attempt>().reason(), now, out);
-      return;
+      if (may_have_votes() && waits_for_more_answers(std::clamp(took, kMinWait, kMaxWait), now)) return;
+      return fail_attempt(running<Attempt>().reason(), now, out);
     case Verdict::won:
       break;
   }
@@ -65,21 +67,29 @@ void Acquisition::after_attempt(Instant now, Actions& out) {
     fail_attempt(ErrorCode::too_slow, now, out);
 }
 
-// Returns true while a single try waits for more answers, although a majority has refused it.
+// Whether a majority has answered, but some of it for another client. That client may be waiting for the same
+// slow node, while the lock stays idle. The wait queue decides between us without that node.
+bool Acquisition::is_split() const {
+  const Votes& votes = running<Attempt>().votes();
+  return setup_.queue && votes.is_answered() && votes.alike().nodes.count() < quorum_of(setup_.nodes);
+}
+
+// Whether a try that a majority has refused does not know yet if any node has voted for it.
 //
 // Clients that try at the same moment may split the votes, so that a majority refuses each of them. If all of
 // them gave up, nobody would do the job that the lock protects.
 //
-// So a single try gives up only if certainly no node voted for it. To find that out, it waits for the
-// remaining nodes. If one of them may have voted for it, the call joins the queue, and waits until some
-// client has the lock. At least one of the clients has a vote, so at least one of them continues.
-bool Acquisition::waits_for_more_answers(Instant now) {
+// So a try gives up only if certainly no node voted for it. To find that out, it waits for the remaining
+// nodes. If one of them may have voted for it, the call joins the queue, and waits until some client has the
+// lock. At least one of the clients has a vote, so at least one of them continues.
+bool Acquisition::may_have_votes() const {
   const Attempt& attempt = running<Attempt>();
-  const bool decided = !attempt.votes().tally().granted().empty() || claim_.write_set.unanswered().empty();
-  if (!setup_.once || !setup_.queue || setup_.attempt_only) return false;
-  if (attempt.reason() != ErrorCode::contended || decided) return false;
-  const Micros as_long = std::clamp(elapsed(attempt.t0(), now), kMinWait, kMaxWait);
-  if (!answers_until_) answers_until_ = sooner(now + as_long, attempt.deadline(), now);
+  return is_try() && setup_.queue && attempt.reason() == ErrorCode::contended &&
+         attempt.votes().tally().granted().empty() && !claim_.write_set.unanswered().empty();
+}
+
+bool Acquisition::waits_for_more_answers(Micros time, Instant now) {
+  if (!answers_until_) answers_until_ = sooner(now + time, running<Attempt>().deadline(), now);
   return !passed(*answers_until_, now);
 }
 
@@ -88,7 +98,7 @@ bool Acquisition::waits_for_more_answers(Instant now) {
 void Acquisition::on_stall(Instant now, Actions& out) {
   Attempt& attempt = running<Attempt>();
   if (const auto at = attempt.repeat_at(); !at || !passed(*at, now)) return;
-  const bool goes_on = !setup_.once || setup_.attempt_only || has_tries_left();
+  const bool goes_on = !is_try() || has_tries_left();
   if (goes_on && may_win_anew(attempt.votes(), {}, now)) return fail_attempt(attempt.reason(), now, out);
   const NodeSet failed = NodeSet::first(setup_.nodes) - claim_.write_set.touched();
   attempt.ask_again(failed, now, out);
@@ -96,24 +106,23 @@ void Acquisition::on_stall(Instant now, Actions& out) {
 }
 
 bool Acquisition::has_tries_left() const {
-  return !setup_.attempt_only && claim_.last < kMaxTryRounds;
+  return is_try() && claim_.last < kMaxTryRounds;
 }
 
 void Acquisition::fail_attempt(ErrorCode why, Instant now, Actions& out) {
-  last_error_ = why;
-  const bool votes_shared = setup_.queue && !setup_.attempt_only && why == ErrorCode::contended &&
-                            !claim_.write_set.touched().empty();
   const Votes& votes = running<Attempt>().last_votes();
+  const bool may_win = may_win_anew(votes, votes.late(), now);
+  obstacle_ = Obstacle{why, may_win || why == ErrorCode::too_slow};
   round_trip_ = elapsed(votes.t0(), now);
-  const bool tries_again = votes_shared || (has_tries_left() && may_win_anew(votes, votes.late(), now));
-  if (setup_.once && tries_again) {
-    const Instant undecided = now + std::max(kUndecided, 4 * round_trip_);
-    const Instant limit = votes_shared ? sooner(undecided, vote_end(votes.t0(), setup_.ttl), now)
-                                       : votes.t0() + stall_timeout(setup_.ttl, setup_.min_validity);
-    setup_.give_up_at = sooner(setup_.give_up_at.value_or(limit), limit, now);
+  if (is_try() && setup_.queue && why == ErrorCode::contended && !claim_.write_set.touched().empty()) {
+    try_limit_.on_split_votes(votes, now);
+    may_have_misled_ = votes.may_win_with(votes.late());
+  } else if (has_tries_left() && may_win) {
+    try_limit_.end_by(votes.t0() + stall_timeout(setup_.ttl, setup_.min_validity), now);
+  } else if (setup_.mode != CallMode::wait) {
+    return fail(why, now, out);
   }
-  const bool too_late = gives_up(now);
-  if ((setup_.once && !tries_again) || is_hopeless(why) || too_late) return fail(why, now, out);
+  if (is_hopeless(why) || try_limit_.has_passed(now)) return fail(why, now, out);
   claim_.clean(removal(), setup_.ttl, out);
   if (setup_.queue && why == ErrorCode::contended) {
     claim_.queued = true;

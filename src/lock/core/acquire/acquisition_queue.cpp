@@ -9,6 +9,7 @@ namespace redlock::core {
 void Acquisition::join_queue(const Event& event, Instant now, Actions& out) {
   state_ = State::queued;
   claim_.first = next(claim_.last);
+  holder_seen_.reset();
   if (arrival_ == kNoArrival) arrival_ = event.arrival;
   QueueWait::Setup setup;
   setup.round_trip = round_trip_;
@@ -22,7 +23,7 @@ void Acquisition::join_queue(const Event& event, Instant now, Actions& out) {
   setup.arrival = arrival_;
   setup.take_free = take_free_;
   setup.yielded_to = yielded_to_;
-  setup.soon = setup_.once;
+  setup.soon = is_try();
   setup.sharing = setup_.sharing;
   const Fencing proposed = setup_.fenced ? proposal(event.wall) : kNoFencing;
   claim_.wait = QueueWait(setup, claim_.token, proposed, event.nodes, claim_.first, now, out);
@@ -35,18 +36,19 @@ void Acquisition::after_queue(Instant now, Actions& out) {
   const QueueWait& wait = *claim_.wait;
   claim_.last = wait.last_round();
   round_trip_ = wait.round_trip();
-  const bool won = wait.outcome() == QueueWait::Outcome::won;
-  if (!won && wait.votes().tally().verdict() == Verdict::lost) {
-    last_error_ = wait.votes().reason();
-    if (last_error_ == ErrorCode::denied) return go_on_without_queue(now, out);
-    if (is_hopeless(last_error_)) return fail(last_error_, now, out);
-    // `wrong_type` means that the key holds data of another program, not a lock. A single try (`once`) does
-    // not wait for other holders, nor until such data is gone. So it fails.
-    const int foreign = wait.votes().count(Cause::wrong_type);
-    if (setup_.once && foreign > setup_.nodes - quorum_of(setup_.nodes))
+  if (const auto seen = obstacle_in(wait.votes())) obstacle_ = seen;
+  if (wait.votes().tally().verdict() == Verdict::lost) {
+    const Votes& votes = wait.votes();
+    const ErrorCode why = votes.reason();
+    if (setup_.mode == CallMode::attempt || why == ErrorCode::invalid) return fail(why, now, out);
+    if (why == ErrorCode::denied) return go_on_without_queue(now, out);
+    // `wrong_type` means that the key holds data of another program, not a lock. A try does not wait for
+    // other holders, nor until such data is gone. So it fails.
+    const int foreign = votes.count(Cause::wrong_type);
+    if (is_try() && foreign > setup_.nodes - quorum_of(setup_.nodes))
       return fail(ErrorCode::no_quorum, now, out);
   }
-  if (setup_.once && !won && wait.somebody_has_it(now)) return fail(ErrorCode::contended, now, out);
+  if (is_try() && has_found_holder(now)) return fail(ErrorCode::contended, now, out);
   switch (wait.outcome()) {
     case QueueWait::Outcome::waiting:
       return;
@@ -61,6 +63,15 @@ void Acquisition::after_queue(Instant now, Actions& out) {
     case QueueWait::Outcome::won:
       return after_hand_over(now, out);
   }
+}
+
+// Another try may have taken our former keys for those of a holder, and given up. If we did the same with its
+// keys, nobody would get the lock. So the holder must still be there a round trip later.
+bool Acquisition::has_found_holder(Instant now) {
+  const QueueWait& wait = *claim_.wait;
+  if (!wait.somebody_has_it(now)) return false;
+  if (!holder_seen_) holder_seen_ = wait.last_round();
+  return !may_have_misled_ || wait.somebody_has_it(now, next(*holder_seen_));
 }
 
 // A key that was handed over usually lives for at most 4 s. If the validity certainly stays above the
@@ -93,8 +104,8 @@ void Acquisition::after_confirming(Instant now, Actions& out) {
   if (round.outcome() == Extend::Outcome::pending) return;
   const bool extended = round.outcome() == Extend::Outcome::extended;
   if (extended && win(round.valid_until(), round.t0() + Micros{setup_.ttl} / 3, round.t0(), now, out)) return;
-  last_error_ = extended ? ErrorCode::too_slow : round.reason();
-  if (last_error_ == ErrorCode::lost) last_error_ = ErrorCode::contended;
+  const ErrorCode why = extended ? ErrorCode::too_slow : round.reason();
+  obstacle_ = Obstacle{why == ErrorCode::lost ? ErrorCode::contended : why, why == ErrorCode::too_slow};
   queue_again(HandOver::ours, now, out);
 }
 
@@ -103,7 +114,9 @@ void Acquisition::after_confirming(Instant now, Actions& out) {
 // HandOver::nobody only deletes them. Use it if another client holds the lock. A node may have given us its
 // key only because it lost the holder's key in a restart. The holder will set its key again.
 void Acquisition::queue_again(HandOver removal, Instant now, Actions& out) {
+  if (setup_.mode == CallMode::attempt) return fail(ErrorCode::contended, now, out);
   const QueueWait& wait = *claim_.wait;
+  may_have_misled_ = true;
   arrival_ = wait.arrival();
   yielded_to_ = wait.possible_holder(now);
   take_free_ = yielded_to_ == 0;
@@ -114,28 +127,29 @@ void Acquisition::queue_again(HandOver removal, Instant now, Actions& out) {
   // and a client gets it only by asking. If we asked again at once, we would get it back. So pause first.
   constexpr std::uint64_t kSpread{250000};
   state_ = State::backing_off;
-  retry_at_ = now + QueueWait::kHeartbeatUnsubscribed + Micros{static_cast<std::int64_t>(jitter_ % kSpread)};
+  retry_at_ = now + Heartbeats::kUnsubscribed + Micros{static_cast<std::int64_t>(jitter_ % kSpread)};
 }
 
 // Called if nodes gave us different permits, and could not exchange them in time. Gives the permits up, and
 // continues to wait at the same position after a random pause. During the pause, another client can collect a
 // majority for one of them.
 void Acquisition::queue_after_a_pause(Instant now, Actions& out) {
-  last_error_ = ErrorCode::contended;
+  obstacle_ = Obstacle{ErrorCode::contended};
   arrival_ = claim_.wait->arrival();
   take_free_ = true;
   claim_.clean(HandOver::ours, setup_.ttl, out);
-  pause(last_error_, kNoTimeLeft, now);
+  pause(ErrorCode::contended, kNoTimeLeft, now);
 }
 
 // Called if our votes do not win the lock, for example because too few nodes answer us. Other clients may
 // reach more nodes. To let them go first, leave the queue, pause, and join it again at the end.
 void Acquisition::queue_at_the_end(Instant now, Actions& out) {
-  last_error_ = claim_.wait->votes().reason();
+  const Votes& votes = claim_.wait->votes();
+  obstacle_ = obstacle_in(votes).value_or(Obstacle{votes.reason(), true});
   arrival_ = kNoArrival;
   take_free_ = claim_.wait->possible_holder(now) == 0;
   claim_.clean(HandOver::ours, setup_.ttl, out);
-  pause(last_error_, claim_.wait->votes().time_left(), now);
+  pause(votes.reason(), votes.time_left(), now);
 }
 
 // The nodes do not permit this user the commands of the queue. So continue with attempts alone. If the next

@@ -101,6 +101,7 @@ inline void adapt_options(AcquireOptions& options, const ClientOptions& client) 
     options.ttl = std::min(client.default_ttl.value_or(options.ttl), client.max_ttl);
   constexpr std::chrono::years kUnlimited{100};  // also covers nanoseconds::max(), which is 292 years
   if (options.wait >= kUnlimited) options.wait.reset();
+  if (options.try_timeout >= kUnlimited) options.try_timeout.reset();
   if (options.max_hold >= kUnlimited) options.max_hold.reset();
 }
 

@@ -23,7 +23,7 @@ bool Extend::too_late(Instant now) const {
 
 // A client that knows only the token stops waiting for late nodes while there is still time to try again.
 Instant Extend::deadline(Instant now) const {
-  if (!old_end_ && is_stalled()) return t0() + Micros{ttl_} / 2;
+  if (!old_end_ && is_stalled()) return t0() + wait_basis(ttl_) / 2;
   const Instant own = vote_end(votes_.t0(), ttl_);
   return old_end_ ? sooner(*old_end_, own, now) : own;
 }

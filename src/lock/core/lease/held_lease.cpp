@@ -140,7 +140,7 @@ void HeldLease::on_wake(Instant now, Actions& out) {
 
 // The caller learns of slow nodes while it can still finish its work. Their replies extend the lease anyway.
 void HeldLease::on_extend(Millis ttl, Instant now, Actions& out) {
-  answer_by_ = now + Micros{std::max(ttl, setup_.ttl)} / 2;
+  answer_by_ = now + wait_basis(std::max(ttl, setup_.ttl)) / 2;
   if (state_ == State::holding) return begin_extension(ttl, State::extending, now, out);
   REDLOCK_ASSERT(state_ == State::renewing && !waiting_extension_);
   waiting_extension_ = ttl;

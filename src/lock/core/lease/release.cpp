@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "lock/core/vote/validity.h"
+
 namespace redlock::core {
 namespace {
 
@@ -32,7 +34,7 @@ Release::Release(int nodes, Token token, HandOver hand_over, Millis ttl, const W
   // request much later.
   until_ = write_set.touched().empty() ? now : now + key_ttl_;
   if (keep_until != Instant{}) until_ = later(until_, keep_until, now);
-  answer_by_ = now + std::max(Micros{ttl} / 4, Micros{50000});
+  answer_by_ = now + std::max(wait_basis(ttl) / 4, Micros{50000});
   decided_ = hand_over != HandOver::ours_or_free;
   // A release can also give the next client those keys that are free already. Do that only if the lock was
   // certainly ours alone. A lease that is known only by its token may have ended long ago, and a shared lock

@@ -14,16 +14,18 @@
 
 namespace redlock::core {
 
+// How long a session keeps asking for the lock.
+enum class CallMode : std::uint8_t {
+  attempt,   // one request to every node, whatever comes of it
+  try_lock,  // until some client has the lock, or the nodes have failed
+  wait       // until it has the lock, or is cancelled. The driver keeps the callers' deadlines
+};
+
 struct SessionSetup {
   int nodes = 0;
   Millis ttl{0};
-  Millis min_validity{0};               // do not grant a lease that is valid for less than this
-  bool once = false;                    // a single try: do not wait if another client has the lock
-  std::optional<Instant> give_up_at{};  // when the call stops waiting
-  // With `outage_timeout`, the call waits for other holders without limit, but not for nodes that fail. When
-  // `give_up_at` passes, the session sets a new one, `outage_timeout` later. The call fails if nodes were
-  // missing or too slow at two such times in a row.
-  std::optional<Millis> outage_timeout{};
+  Millis min_validity{0};  // do not grant a lease that is valid for less than this
+  CallMode mode = CallMode::wait;
   std::optional<Millis> max_hold{};  // the longest duration of the lease, from T0 of the round that won it
   Millis min_hold{0};                // no other client gets the lock earlier than this after it was granted
   bool watchdog = true;              // extend the lease in the background
@@ -32,13 +34,15 @@ struct SessionSetup {
   bool fenced = false;               // the caller wants a fencing token
   Millis max_ttl{0};                 // the deployment's; for fencing tokens, and to adopt a lease
   Sharing sharing = Sharing::exclusive;
-  // ---- only for one of several locks that are taken together (multi_acquisition.h)
-  bool attempt_only = false;  // with `once`: make one attempt, and join no queue even if the votes are split
-  bool contended = false;     // another client is known to have the lock: join the queue at once
-  // Decides the position in the queue. Without it, the time at which the client joins the queue decides.
-  Arrival arrival = kNoArrival;
   friend bool operator==(const SessionSetup&, const SessionSetup&) = default;
 };
+
+// Whether the nodes get the same requests for both setups. A session can then change from one to the other
+// while it waits (rule S14 in docs/internals/protocol.md).
+constexpr bool asks_alike(const SessionSetup& one, const SessionSetup& other) {
+  return one.mode == other.mode && one.ttl == other.ttl && one.sharing == other.sharing &&
+         one.fenced == other.fenced;
+}
 
 // The settings that a lease gets when it becomes part of the common lease of several locks.
 struct CommonLease {
@@ -49,7 +53,8 @@ struct CommonLease {
 };
 
 enum class EventKind : std::uint8_t {
-  begin,       // start the call; `contended`: other clients are known to wait, so join the queue at once
+  begin,       // start. With `contended`, join the queue at once, at the position `arrival` if that is set.
+               // `is_held` does the same, and leaves free keys to the client that is known to have the lock
   adopt,       // instead of `begin`: take over the lease that has `token` and `fencing`. The time of this
                // event is T0
   attempt,     // the reply to the action want_attempt: a new `token`, random bits in `jitter`, and the wall
@@ -64,7 +69,7 @@ enum class EventKind : std::uint8_t {
   extend,      // the caller wants to extend the lease to `ttl`
   release,     // end the lease; `at_once`: ignore min_hold
   invalidate,  // the votes and the lease are void: our clock stood still, or the only node freed the lock
-  precede      // an earlier call of this process waits until this one ends. So wait at the earlier position,
+  precede      // an earlier call of this process waits behind this session. So wait at the earlier position,
                // `arrival`
 };
 
@@ -81,6 +86,7 @@ struct Event {
   NodeSet nodes{};
   Arrival arrival = kNoArrival;
   bool contended = false;
+  bool is_held = false;
   bool subscribed = false;
   bool at_once = false;
 };

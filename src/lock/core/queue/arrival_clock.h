@@ -41,6 +41,18 @@ class ArrivalClock {
     return std::max<Arrival>((offsets[(n - 1) / 2] + now.boot).count(), 1);
   }
 
+  // The time in which a majority has answered, at best. 0 if that is not known.
+  [[nodiscard]] constexpr Micros round_trip(int nodes) const {
+    std::array<Micros, kMaxNodes> trips{};
+    std::size_t n = 0;
+    for (const Sample& best : samples_)
+      if (best.known) trips[n++] = best.took;
+    const auto quorum = static_cast<std::size_t>(quorum_of(nodes));
+    if (n < quorum) return Micros{0};
+    std::sort(trips.begin(), trips.begin() + static_cast<std::ptrdiff_t>(n));
+    return trips[quorum - 1];
+  }
+
  private:
   struct Sample {
     bool known = false;

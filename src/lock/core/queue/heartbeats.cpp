@@ -9,7 +9,7 @@ namespace {
 
 // If the votes are split, the client sends the next heartbeat earlier. It waits four times as long as the
 // slowest node took to reply, within these limits. By then, other clients may have finished short critical
-// sections, and a slow node may have caught up.
+// sections, and a slow node may have caught up. One that is far behind the majority is not waited for.
 constexpr Micros kMinProbe{20000};
 constexpr Micros kMaxProbe{250000};
 // All waiting clients know when the holder's key expires. To keep them from asking all at once, each asks
@@ -44,7 +44,8 @@ void Heartbeats::sent(Round round, Instant t0) {
 
 void Heartbeats::answered(Node node, const Reply& reply, Instant now) {
   const Micros took = elapsed(known_[0].t0, now);
-  if (reply.kind != ReplyKind::unknown) slowest_ = std::max(slowest_, took);
+  const bool is_far_behind = is_answered() && took > round_trip_ + kMinProbe;
+  if (reply.kind != ReplyKind::unknown && !is_far_behind) slowest_ = std::max(slowest_, took);
   if (!reply.final() || is_answered()) return;
   const bool is_vote = reply.counted && reply.kind != ReplyKind::unknown && reply.kind != ReplyKind::failed;
   (is_vote ? answered_ : failed_).add(node);
@@ -56,7 +57,7 @@ void Heartbeats::plan(const Situation& wait, Instant now) {
   const Instant asked = known_[0].t0;
   const Micros half_ttl = Micros{key_ttl()} / 2;
   if (!is_answered()) {
-    const Micros unanswered = known_[0].is_slow ? Micros{std::max(key_ttl(), kEntryTtl)} / 2 : kEvery;
+    const Micros unanswered = known_[0].is_slow ? wait_basis(std::max(key_ttl(), kEntryTtl)) / 2 : kEvery;
     next_at_ = asked + (wait.has_votes ? std::min(unanswered, half_ttl) : unanswered);
     return;
   }

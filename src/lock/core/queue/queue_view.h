@@ -31,6 +31,8 @@ class QueueView {
   [[nodiscard]] std::uint64_t possible_holder(int quorum, NodeSet others, Round since, Instant now) const;
   // The nodes among `others` that have answered this heartbeat.
   [[nodiscard]] NodeSet answered(NodeSet others, Round heartbeat) const;
+  // The same for `since` or any later heartbeat.
+  [[nodiscard]] NodeSet answered_since(NodeSet others, Round since) const;
   // True if the key is free on one of the nodes in `others` that answered this heartbeat.
   [[nodiscard]] bool has_free_key(NodeSet others, Round heartbeat) const;
   // True if one of the nodes in `others` gave its key to a client that joined the queue before us.
@@ -77,7 +79,6 @@ class QueueView {
     Instant free_at;  // only if `timed`: when the key expires
     friend bool operator==(const NodeReport&, const NodeReport&) = default;
   };
-  [[nodiscard]] NodeSet answered_since(NodeSet others, Round since) const;
   // The owner whose live keys on `nodes` reach `quorum` together with the nodes in `assumed`, or 0.
   [[nodiscard]] std::uint64_t majority_owner(int quorum, NodeSet nodes, NodeSet assumed, Instant now) const;
   NodeReport& at(Node node) { return answers_[static_cast<std::size_t>(index(node))]; }

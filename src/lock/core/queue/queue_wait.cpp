@@ -60,7 +60,7 @@ void QueueWait::send_heartbeat(Instant now, Actions& out) {
 // Split votes take up to four round trips to resolve. If a majority is late, it may still grant the lock.
 Micros QueueWait::too_long() const {
   return heartbeats_.is_answered() ? std::max(kTooLong, 4 * round_trip())
-                                   : kTooLong + Micros{request_.ttl} / 2;
+                                   : kTooLong + wait_basis(request_.ttl) / 2;
 }
 
 // The holder needs time to extend the lease. But the reply to a new heartbeat must always be good enough,
@@ -284,6 +284,9 @@ SplitVotes QueueWait::split_votes(Instant now) const {
       .has_chosen_permit = has_chosen_permit(),
       .heartbeat_is_due = passed(heartbeats_.next_at(), now),
       .other_has_majority = names_owners && view_.somebody_has(quorum(), voting, heartbeats_.previous(), now),
+      .prompt_nodes_answered =
+          heartbeats_.is_answered() &&
+          view_.answered_since(others() & votes_.tally().pending(), heartbeats_.previous()).empty(),
       .all_answered = votes_.tally().pending().empty(),
       .has_earlier_waiter = view_.has_earlier_waiter(others(), heartbeats_.latest()),
       .rival = names_owners ? possible_holder(now) : 0,

@@ -58,9 +58,6 @@ class QueueWait {
   };
 
   static constexpr Millis kEntryTtl = Heartbeats::kEntryTtl;
-  static constexpr Micros kHeartbeatEvery = Heartbeats::kEvery;
-  static constexpr Micros kHeartbeatSeldom = Heartbeats::kSeldom;
-  static constexpr Micros kHeartbeatUnsubscribed = Heartbeats::kUnsubscribed;
 
   QueueWait() = default;
   // `t0` was read before anything is sent (S2). `proposal` is the client's proposed fencing token at t0. Only
@@ -101,9 +98,10 @@ class QueueWait {
   [[nodiscard]] Millis entry_ttl() const { return request_.stay; }
   [[nodiscard]] Micros round_trip() const { return heartbeats_.round_trip(); }
 
-  // True if another client has a majority, according to the replies to the last two heartbeats.
-  [[nodiscard]] bool somebody_has_it(Instant now) const {
-    return view_.somebody_has(quorum(), others(), heartbeats_.previous(), now);
+  // True if another client has a majority, according to the replies to the last two heartbeats. With `since`,
+  // only the replies to that round and later ones count.
+  [[nodiscard]] bool somebody_has_it(Instant now, Round since = {}) const {
+    return view_.somebody_has(quorum(), others(), std::max(since, heartbeats_.previous()), now);
   }
   // Identifies a client that may have a majority, or is 0. See QueueView::possible_holder().
   [[nodiscard]] std::uint64_t possible_holder(Instant now) const {

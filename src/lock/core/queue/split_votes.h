@@ -32,6 +32,8 @@ struct SplitVotes {
   bool has_chosen_permit = false;
   bool heartbeat_is_due = false;
   bool other_has_majority = false;
+  // A majority has answered the latest heartbeat, and so has each node that answered the one before.
+  bool prompt_nodes_answered = false;
   bool all_answered = false;  // every node has answered the latest heartbeat, or timed out
   bool has_earlier_waiter = false;
   std::uint64_t rival = 0;       // 0 if there is none
@@ -55,11 +57,11 @@ struct SplitVotes {
   if (split.has_chosen_permit)
     return wait_unless(split.probes >= kMaxProbesForPermit && split.heartbeat_is_due, WaitOutcome::pause);
   if (split.other_has_majority) return wait_unless(false, WaitOutcome::withdraw);
-  if (split.all_answered && split.has_earlier_waiter) {
-    // Keys that we have given back once did not reach the rival. So it waits no more, and may hold the lock.
-    return split.rival != 0 && split.rival == split.yielded_to ? WaitOutcome::withdraw
-                                                               : WaitOutcome::give_back;
-  }
+  // Keys that we have given back once did not reach the rival. So it waits no more, and may hold the lock. Or
+  // it has died, and then we need the nodes that have yet to answer.
+  const bool has_yielded = split.rival != 0 && split.rival == split.yielded_to;
+  if (split.has_earlier_waiter && (split.all_answered || (split.prompt_nodes_answered && !has_yielded)))
+    return has_yielded ? WaitOutcome::withdraw : WaitOutcome::give_back;
   if (split.rival != 0)
     return wait_unless(split.all_answered && split.probes >= kMaxProbesAgainstRival, WaitOutcome::withdraw);
   return wait_unless(false, WaitOutcome::back_off);

@@ -25,7 +25,7 @@ constexpr Micros next_repeat(Micros age, Millis ttl) {
 // How long an attempt waits for late nodes, which is also the deadline of a call that only tries. A later
 // grant would leave the holder too little time to extend the lease.
 constexpr Micros stall_timeout(Millis ttl, Millis min_validity) {
-  return std::min(Micros{ttl} * 3 / 4, Micros{ttl - min_validity} - drift(ttl));
+  return std::min(wait_basis(ttl) * 3 / 4, Micros{ttl - min_validity} - drift(ttl));
 }
 
 }  // namespace redlock::core

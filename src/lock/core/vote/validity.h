@@ -28,9 +28,15 @@ constexpr Millis reported_validity(Micros left) {
   return std::max(std::chrono::floor<Millis>(left - kSignalMargin), Millis{0});
 }
 
+// Waits for nodes are fractions of this time, which is the ttl up to the default max_ttl. A caller that asks
+// for hours does so to cover its work, and does not want to wait for hours.
+constexpr Micros wait_basis(Millis ttl) {
+  return std::min(ttl, Millis{30000});
+}
+
 // The longest time that the client waits for a node's reply to a request with this ttl.
 constexpr Micros longest_node_timeout(Millis ttl) {
-  return Micros{ttl} / 4;
+  return wait_basis(ttl) / 4;
 }
 
 // When a vote expires. `t0` was read before the request for the vote was sent, so the node's key expires

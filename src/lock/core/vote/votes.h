@@ -51,6 +51,14 @@ class Votes {
   [[nodiscard]] bool may_win_with(NodeSet more) const {
     return (tally_.granted() | tally_.pending() | more).count() >= tally_.quorum();
   }
+  // Whether a majority has granted the request or refused it for another client.
+  [[nodiscard]] bool is_answered() const {
+    return tally_.granted().count() + count(Cause::held) >= tally_.quorum();
+  }
+  // Whether late nodes may still grant the request, or show that another client has the lock.
+  [[nodiscard]] bool awaits_late_nodes() const {
+    return !late().empty() && may_win_with(late() | with(Cause::held));
+  }
   // The tally's verdict, except that nodes that have only timed out keep the round pending.
   [[nodiscard]] Verdict verdict() const;
   // The shortest remaining TTL of another client's key, among the nodes that refused. kNoTimeLeft if none

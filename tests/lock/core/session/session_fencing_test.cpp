@@ -17,7 +17,7 @@ Session::Setup fenced(bool once = false) {
   Session::Setup setup;
   setup.nodes = 3;
   setup.ttl = 10s;
-  setup.once = once;
+  if (once) setup.mode = CallMode::try_lock;
   setup.fenced = true;
   setup.max_ttl = 30s;
   return setup;

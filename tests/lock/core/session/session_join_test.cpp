@@ -110,7 +110,7 @@ TEST(SessionRejoin, RemembersThatTheNodesAreSlow) {  // L10
 }
 
 TEST(SessionRejoin, LeavesFreeKeysToAPossibleHolderAndYieldsToItOnlyOnce) {  // L5
-  const std::vector replies{granted(), queued(4s, 5, 0, true, 8), not_connected()};
+  const std::vector replies{not_connected(), granted(), queued(4s, 5, 0, true, 8)};
   WaitingCall call;
   call.subscribed = {};
   call.join();

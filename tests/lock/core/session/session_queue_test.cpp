@@ -93,42 +93,14 @@ TEST(SessionQueue, AHandOverThatArrivesAfterTheWinCanBeRenewed) {  // L7
   EXPECT_GT(elapsed(before, driver.session.valid_until()), 5s);
 }
 
-// Other callers in the process report this error while they wait behind the call.
-TEST(SessionQueue, ACallThatStartsInTheQueueBlamesTheNodesOnlyIfTheyFail) {
+// The callers in the process report this obstacle at their deadlines.
+TEST(SessionQueue, ARequestThatStartsInTheQueueBlamesTheNodesOnlyIfTheyFail) {
   QueueDriver driver(setup());
   driver.step({.kind = EventKind::begin, .contended = true});
   driver.attempt();
-  EXPECT_EQ(driver.session.last_error(), ErrorCode::contended);
+  EXPECT_EQ(driver.session.obstacle(), std::nullopt);
   for (int node = 0; node < 2; ++node) driver.reply(node, {ReplyKind::unknown, Cause::not_connected});
-  EXPECT_EQ(driver.session.last_error(), ErrorCode::no_quorum);
-}
-
-// With `outage_timeout`, as in Mutex::lock(), a call waits for other holders without limit. But it fails soon
-// if the nodes fail.
-TEST(SessionQueue, APatientCallKeepsItsPlaceWhileOthersHoldTheLock) {
-  Session::Setup patient = setup();
-  patient.outage_timeout = 2s;
-  patient.give_up_at = test::at(2s);
-  QueueDriver driver(patient);
-  driver.refused();
-  ASSERT_EQ(driver.session.phase(), Phase::queued);
-  const auto answer_until = [&](Micros end, const Reply& reply) {
-    while (driver.now < end && driver.session.phase() == Phase::queued) {
-      driver.wake_at(driver.now + 100ms);
-      for (int i = 0; i < 3; ++i) driver.reply(i, reply);
-    }
-  };
-  driver.last.clear();
-  answer_until(60s, QueueDriver::queued());
-  ASSERT_EQ(driver.session.phase(), Phase::queued);
-  for (const Action& action : driver.last)
-    EXPECT_NE(action.kind, ActionKind::want_attempt) << "left the queue";
-
-  answer_until(120s, test::failed(Cause::disconnected));
-  EXPECT_EQ(driver.session.phase(), Phase::ended);
-  EXPECT_EQ(driver.last.back().error, ErrorCode::no_quorum);
-  EXPECT_GE(driver.now, 62s);
-  EXPECT_LE(driver.now, 65s);
+  EXPECT_EQ(driver.session.obstacle(), Obstacle{ErrorCode::no_quorum});
 }
 
 TEST(SessionQueue, QueuesAtOnceIfOthersAreKnownToWait) {
@@ -144,7 +116,7 @@ TEST(SessionQueue, QueuesAtOnceIfOthersAreKnownToWait) {
 // even if other clients are known to wait in the queue.
 TEST(SessionQueue, ASingleTryMakesAnAttemptFirst) {  // L2
   Session::Setup once = setup();
-  once.once = true;
+  once.mode = CallMode::try_lock;
   QueueDriver driver(once);
   driver.step({.kind = EventKind::begin, .contended = true});
   driver.attempt();
@@ -156,7 +128,7 @@ TEST(SessionQueue, ASingleTryMakesAnAttemptFirst) {  // L2
 // `wrong_type`. The call must end as soon as a majority has given it.
 TEST(SessionQueue, ASingleTryDoesNotWaitForKeysOfOtherPrograms) {
   Session::Setup once = setup();
-  once.once = true;
+  once.mode = CallMode::try_lock;
   QueueDriver driver(once);
   driver.begin();
   driver.attempt();
@@ -262,13 +234,6 @@ TEST(SessionQueue, ACancelledOrExpiredWaitLeavesTheQueue) {  // L2, L3
   cancels.refused();
   EXPECT_EQ(cancels.cancel(),
             (Lines{"clean hand_over token=2 touched={0,1,2} broken={}", "failed cancelled"}));
-
-  Session::Setup impatient = setup();
-  impatient.give_up_at = test::at(700ms);
-  QueueDriver late(impatient);
-  late.refused();
-  EXPECT_EQ(late.wake_at(700ms),
-            (Lines{"clean hand_over token=2 touched={0,1,2} broken={}", "failed contended"}));
 }
 
 // A node lost the holder's key in a restart, and gave the free key to us. The holder will set its key again.
@@ -311,7 +276,7 @@ TEST(SessionQueue, HandsOnKeysThatDoNotCountAndThenPauses) {  // L5
   reply.cause = Cause::own_clock;
   driver.reply(0, reply);
   EXPECT_EQ(driver.reply(1, reply), Lines{"clean hand_over token=2 touched={0,1,2} broken={}"});
-  EXPECT_EQ(driver.session.last_error(), ErrorCode::settling);
+  EXPECT_EQ(driver.session.obstacle(), Obstacle{ErrorCode::settling});
   EXPECT_EQ(driver.session.phase(), Phase::backing_off);
   driver.wake_at(driver.deadline());
   EXPECT_EQ(driver.attempt(), (Lines{"send {0,1,2} round=4 enter token=3 ttl=4000ms heartbeat=4"}))

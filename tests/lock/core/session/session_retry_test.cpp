@@ -18,18 +18,15 @@ using Phase = Session::Phase;
 using test::held;
 using test::timed_out;
 
-enum class CallKind : std::uint8_t { waits, single_try, one_attempt };
-
 // Has sent its first attempt.
 struct AttemptingCall : WaitingCall {
-  explicit AttemptingCall(CallKind kind = CallKind::waits, const Session::Setup& setup = with_queue())
-      : WaitingCall(of_kind(kind, setup)) {
+  explicit AttemptingCall(CallMode mode = CallMode::wait, const Session::Setup& setup = with_queue())
+      : WaitingCall(in_mode(mode, setup)) {
     begin();
     attempt();
   }
-  static Session::Setup of_kind(CallKind kind, Session::Setup setup) {
-    setup.once = kind != CallKind::waits;
-    setup.attempt_only = kind == CallKind::one_attempt;
+  static Session::Setup in_mode(CallMode mode, Session::Setup setup) {
+    setup.mode = mode;
     return setup;
   }
   void retry() {
@@ -47,7 +44,7 @@ TEST(SessionRetry, TheFirstAttemptAsksForTheHoldersTtlIfTheCallerWantsIt) {
 }
 
 TEST(SessionRetry, ANewAttemptInheritsNothingFromTheLastToken) {  // L3
-  AttemptingCall call(CallKind::waits, {.nodes = 3, .ttl = 10s, .fenced = true, .max_ttl = 30s});
+  AttemptingCall call(CallMode::wait, {.nodes = 3, .ttl = 10s, .fenced = true, .max_ttl = 30s});
   call.answer({test::disconnected(), test::counted(70), test::counted(90)});
   EXPECT_EQ(call.session.raise_round(), Round{2});
   call.reply(1, test::failed());
@@ -75,15 +72,15 @@ TEST(SessionRetry, AStalledAttemptIsReplacedAsOftenAsTheCallPermits) {  // L10
     call.wake_at(call.deadline());
     return call.session.phase();
   };
-  for (const CallKind kind : {CallKind::waits, CallKind::single_try}) {
-    AttemptingCall call(kind);
+  for (const CallMode mode : {CallMode::wait, CallMode::try_lock}) {
+    AttemptingCall call(mode);
     for (int attempts = 1; attempts < 4; ++attempts) {
       ASSERT_EQ(stall(call), Phase::backing_off);
       call.retry();
     }
-    EXPECT_EQ(stall(call), kind == CallKind::waits ? Phase::backing_off : Phase::attempting);
+    EXPECT_EQ(stall(call), mode == CallMode::wait ? Phase::backing_off : Phase::attempting);
   }
-  AttemptingCall call(CallKind::one_attempt);
+  AttemptingCall call(CallMode::attempt);
   EXPECT_EQ(stall(call), Phase::ended);
 }
 
@@ -97,33 +94,33 @@ TEST(SessionRetry, WaitingForLateNodesDoesNotProlongTheCleanup) {  // L3
 TEST(SessionRetry, ASingleTryRepeatsIfANodeHasJustSettled) {  // L10
   Reply settled = test::uncounted(Cause::settling);
   settled.time_left = 0ms;
-  AttemptingCall call(CallKind::single_try);
+  AttemptingCall call(CallMode::try_lock);
   call.answer({granted(), settled, test::not_connected()});
   EXPECT_EQ(call.session.phase(), Phase::backing_off);
 }
 
 TEST(SessionRetry, ASingleTryStopsWaitingForALateNodeIfANewAttemptMayShowTheHolder) {  // L10
-  AttemptingCall call(CallKind::single_try);
+  AttemptingCall call(CallMode::try_lock);
   call.answer({held(), timed_out(), kDiscardedVote});
   call.wake_at(call.deadline());
   EXPECT_EQ(call.session.phase(), Phase::backing_off);
 }
 
 TEST(SessionRetry, ASingleTryFailsIfMaxHoldIsOverBeforeTheGrant) {
-  AttemptingCall call(CallKind::single_try, {.nodes = 3, .ttl = 10s, .max_hold = 100ms});
+  AttemptingCall call(CallMode::try_lock, {.nodes = 3, .ttl = 10s, .max_hold = 100ms});
   call.now = 200ms;
   EXPECT_EQ(call.answer({granted(), granted()}),
             (Lines{"clean remove token=1 touched={0,1,2} broken={}", "failed too_slow"}));
 }
 
 TEST(SessionRetry, ACallForOneAttemptDoesNotResolveSplitVotes) {
-  AttemptingCall call(CallKind::one_attempt);
+  AttemptingCall call(CallMode::attempt);
   call.answer({granted(), held(), held()});
   EXPECT_EQ(test::text_of(call.last.back()), "failed contended");
 }
 
 TEST(SessionRetry, ASingleTryInTheQueueAsksOftenAndToleratesAMinorityOfForeignKeys) {  // L2
-  AttemptingCall call(CallKind::single_try);
+  AttemptingCall call(CallMode::try_lock);
   call.answer({granted(), held(), held()});
   call.attempt();
   call.answer({test::failed(Cause::wrong_type), test::queued(30s, 5, 0, false, 8), test::queued(30s, 5)});

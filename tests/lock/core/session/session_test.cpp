@@ -52,7 +52,7 @@ TEST(Session, ValidityCountsFromTheAttemptEvent) {  // S2
 
 TEST(Session, ASingleTryIsOneAttemptAndRemovesItsKeys) {
   auto setup = three();
-  setup.once = true;
+  setup.mode = CallMode::try_lock;
   SessionDriver call(setup);
   call.begin();
   call.attempt();
@@ -97,58 +97,9 @@ TEST(Session, DoesNotSleepPastTheHoldersEnd) {
   }
 }
 
-TEST(Session, TheWaitEndsAtItsDeadlineInEveryPhase) {  // L2
-  auto setup = three();
-  setup.give_up_at = at(100ms);
-
-  SessionDriver attempting(setup);
-  attempting.begin();
-  attempting.attempt();
-  EXPECT_LE(attempting.deadline(), 100ms);
-  attempting.reply(0, test::granted());
-  EXPECT_EQ(attempting.wake_at(99ms), kNothing);
-  EXPECT_EQ(attempting.wake_at(100ms),
-            (Lines{"clean remove token=1 touched={0,1,2} broken={}", "failed too_slow"}));
-
-  SessionDriver backing_off(setup);
-  backing_off.begin();
-  backing_off.attempt();
-  backing_off.now = 99999us;
-  backing_off.reply(0, test::held());
-  backing_off.reply(1, test::held());
-  EXPECT_LE(backing_off.deadline(), 100ms);
-  EXPECT_EQ(backing_off.wake_at(100ms), (Lines{"failed contended"}));
-
-  SessionDriver late(setup);
-  late.begin();
-  late.attempt();
-  late.now = 150ms;  // after the deadline, without a wake-up: the attempt fails now, and no other follows
-  late.reply(0, test::held());
-  EXPECT_EQ(late.reply(1, test::held()),
-            (Lines{"clean remove token=1 touched={2} broken={}", "failed contended"}));
-}
-
-// The first attempt fails because another client holds the lock. The deadline interrupts the second attempt
-// before any node answers. The caller must still get the error `contended`.
-TEST(Session, AnInterruptedAttemptReportsTheErrorOfTheOneBefore) {
-  auto setup = three();
-  setup.give_up_at = at(100ms);
-  SessionDriver call(setup);
-  call.begin();
-  call.attempt();
-  call.now = 98ms;
-  call.reply(0, test::held());
-  call.reply(1, test::held());
-  call.wake_at(99ms);
-  ASSERT_EQ(call.session.phase(), Phase::awaiting_token);
-  call.attempt();
-  EXPECT_EQ(call.wake_at(100ms),
-            (Lines{"clean remove token=2 touched={0,1,2} broken={}", "failed contended"}));
-}
-
 TEST(Session, AnUnansweredAttemptEndsWithItsTtl) {
   auto setup = three(100ms);
-  setup.once = true;
+  setup.mode = CallMode::try_lock;
   SessionDriver call(setup);
   call.begin();
   call.attempt();
@@ -166,7 +117,7 @@ TEST(Session, AWrongPasswordEndsTheWait) {
 }
 
 TEST(Session, RemovesKeysWhereTheNodeMayHaveSetOne) {
-  SessionDriver call(Session::Setup{.nodes = 5, .ttl = 10s, .once = true});
+  SessionDriver call(Session::Setup{.nodes = 5, .ttl = 10s, .mode = CallMode::try_lock});
   call.begin();
   call.attempt();
   call.reply(0, test::granted());
@@ -223,7 +174,7 @@ TEST(Session, CancelEndsTheWaitAfterEveryPrefix) {
 
 TEST(Session, ALeaseThatIsAlreadyOverIsNotGranted) {
   auto setup = three(100ms);
-  setup.once = true;
+  setup.mode = CallMode::try_lock;
   SessionDriver call(setup);
   call.begin();
   call.attempt();

@@ -22,7 +22,7 @@ Reply held_by(std::uint64_t holder) {
 
 struct Try : SessionDriver {
   explicit Try(bool queue = true)
-      : SessionDriver({.nodes = 5, .ttl = 10s, .once = true, .queue = queue, .max_ttl = 30s}) {
+      : SessionDriver({.nodes = 5, .ttl = 10s, .mode = CallMode::try_lock, .queue = queue, .max_ttl = 30s}) {
     subscribed = NodeSet::first(5);
     begin();
     attempt();
@@ -74,7 +74,7 @@ TEST(SessionTry, WaitsForALateMajorityForThreeQuartersOfTheTtl) {  // L10
 }
 
 TEST(SessionTry, WaitsForLateNodesOnlyWhileEnoughValidityIsLeft) {
-  SessionDriver call({.nodes = 1, .ttl = 10s, .min_validity = 9s, .once = true});
+  SessionDriver call({.nodes = 1, .ttl = 10s, .min_validity = 9s, .mode = CallMode::try_lock});
   call.begin();
   call.attempt();
   call.reply(0, test::unknown(Cause::connecting));

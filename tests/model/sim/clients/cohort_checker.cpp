@@ -14,6 +14,7 @@ void CohortChecker::granted(const Call& call, const client::Granted& lease, cons
   const auto [found, is_first] = cohorts_.try_emplace(lease.token);
   Cohort& cohort = found->second;
   if (is_first) {
+    check_first(call, lease, clocks);
     cohort.last_member = calls_;
     cohort.formed = clocks.latest;
     cohort.first_validity = core::remaining(lease.valid_until, clocks.latest);
@@ -44,6 +45,16 @@ void CohortChecker::releases(Token token, client::TokenIs secrecy, bool at_once,
 void CohortChecker::told(std::uint64_t call, const char* what) {
   if (passed_on_.contains(call))
     violation_(std::string("L4: a former holder was told of its successor's ") + what);
+}
+
+// The request may have been made for another call, which has given up.
+void CohortChecker::check_first(const Call& call, const client::Granted& lease, const Clocks& clocks) {
+  const AcquireOptions& asked = call.options;
+  const Micros left = core::remaining(lease.valid_until, clocks.latest);
+  if (left > std::min(asked.ttl, asked.max_hold.value_or(asked.ttl)))
+    violation_("S14: a lease lasts longer than its caller asked for");
+  if (asked.fencing != (lease.fencing != core::kNoFencing))
+    violation_("S14: a lease has a fencing token unless its caller asked for one");
 }
 
 void CohortChecker::check_bounds(const Cohort& cohort, const Call& next) {

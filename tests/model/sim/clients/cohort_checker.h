@@ -55,6 +55,7 @@ class CohortChecker {
     bool at_once = false;
   };
 
+  void check_first(const Call& call, const client::Granted& lease, const Clocks& clocks);
   void check_bounds(const Cohort& cohort, const Call& next);
   void check_former_holder(const Cohort& cohort, const Clocks& clocks);
   void check_options(const Cohort& cohort, const Call& next, const client::Granted& lease);

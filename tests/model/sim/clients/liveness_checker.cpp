@@ -45,27 +45,49 @@ void LivenessChecker::ended(Id id, const Process& process, bool is_lost) {
   calls_[id].is_lost = is_lost;
 }
 
-bool LivenessChecker::is_excused(const Call& call, Exemptions& exemptions) const {
-  const Micros trip = world_.swarm.lag_max;
+// The keys of a call remain until their removal arrives, which a hung node gets only when it recovers.
+std::vector<const LivenessChecker::Call*> LivenessChecker::rivals_of(const Call& call) const {
   const bool has_recovered =
       world_.swarm.minority == Swarm::Minority::hung && call.ended >= world_.swarm.faults_stop;
-  bool is_held = false;
-  bool has_rival = false;
-  bool has_local_rival = false;
+  std::vector<const Call*> rivals;
   for (const Call& other : calls_) {
-    // Its keys remain until their removal arrives, which a hung node gets only when it recovers.
-    const bool overlaps = other.began <= call.ended && (other.ended >= call.began - trip || has_recovered);
-    if (&other == &call || other.name != call.name || !overlaps) continue;
-    is_held = is_held || (other.granted && *other.granted <= call.ended + trip);
-    has_rival = true;
-    has_local_rival = has_local_rival || other.who == call.who;
+    const bool overlaps =
+        other.began <= call.ended && (other.ended >= call.began - world_.swarm.lag_max || has_recovered);
+    if (&other != &call && other.name == call.name && overlaps) rivals.push_back(&other);
   }
+  return rivals;
+}
+
+// Follows the tries that were told of a holder, to the calls whose keys they may have met.
+LivenessChecker::Rivalry LivenessChecker::rivalry_of(const Call& call) const {
+  std::vector<const Call*> refused{&call};
+  Rivalry found = Rivalry::all_refused;
+  for (std::size_t i = 0; i < refused.size(); ++i)
+    for (const Call* rival : rivals_of(*refused[i])) {
+      if (rival->granted) return Rivalry::won;
+      if (rival->options.wait != 0ms || rival->error != ErrorCode::contended) {
+        found = Rivalry::abandoned;
+      } else if (std::ranges::count(refused, rival) == 0) {
+        refused.push_back(rival);
+      }
+    }
+  return found;
+}
+
+bool LivenessChecker::is_excused(const Call& call, Exemptions& exemptions) const {
+  const Micros trip = world_.swarm.lag_max;
+  const bool has_rival = !rivals_of(call).empty();
   const bool tries = call.options.wait == 0ms;
   const Micros took = call.ended - call.began;
-  // A try that finds keys of others spends up to a second in the wait queue.
-  // Behind another caller of its process, it fails at once, perhaps with that caller's error.
-  if (tries && has_rival && (call.error == ErrorCode::contended || took >= 1s || has_local_rival)) {
-    exemptions.count(Exemption::rival_keys, is_held ? 0 : 1, 0);
+  if (tries && has_rival && call.error == ErrorCode::contended) {
+    const Rivalry rivalry = rivalry_of(call);
+    exemptions.count(Exemption::rival_keys, rivalry == Rivalry::won ? 0 : 1, 0);
+    // Without the wait queue, nothing decides between tries that have split the votes.
+    return rivalry != Rivalry::all_refused || !world_.swarm.wait_queue;
+  }
+  // A try that finds keys of others waits in the queue for only a second, if the nodes were fast until then.
+  if (tries && has_rival && took >= std::min<Micros>(1s, call.options.ttl * 3 / 4)) {
+    exemptions.count(Exemption::rival_keys, rivalry_of(call) == Rivalry::won ? 0 : 1, 0);
     return true;
   }
   if (!call.options.wait) return false;
@@ -115,7 +137,8 @@ std::vector<std::string> LivenessChecker::violations(Exemptions& exemptions) con
     if (call.is_lost && !call.is_short && !was_cut) report("L9", "lost its lease");
     if (call.options.wait == 0ms) exemptions.count(Exemption::rival_keys, 0);
     if (call.error && !is_excused(call, exemptions))
-      report("L10", "failed with " + std::string(to_string(*call.error)));
+      report(call.error == ErrorCode::contended ? "L13" : "L10",
+             "failed with " + std::string(to_string(*call.error)));
     if (!world_.swarm.wait_queue) continue;  // callers that poll may split the votes any number of times
     const Micros idle = waited_in_vain(call);
     const Micros limit = 8 * world_.swarm.lag_max + 3s;

@@ -1,9 +1,10 @@
-// Checks rules L9 and L10 in runs in which a majority of the nodes always answers within Swarm::lag_max. No
-// lease may be lost there. A call for a free lock may fail only at its deadline, and only if that leaves too
-// little time for the round trips that it needs.
+// Checks rules L9, L10 and L13 in runs in which a majority of the nodes always answers within Swarm::lag_max.
+// No lease may be lost there. A call for a free lock may fail only at its deadline, and only if that leaves
+// too little time for the round trips that it needs.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -49,6 +50,14 @@ class LivenessChecker {
     bool is_lost = false;
     int replacements = 0;  // of a connection, since the grant or the latest extension
   };
+  // What became of the calls that competed with a try.
+  enum class Rivalry : std::uint8_t {
+    won,         // one of them got the lock
+    abandoned,   // one gave up for a reason of its own, such as its deadline
+    all_refused  // all were told that another client has the lock
+  };
+  [[nodiscard]] std::vector<const Call*> rivals_of(const Call& call) const;
+  [[nodiscard]] Rivalry rivalry_of(const Call& call) const;
   [[nodiscard]] bool is_excused(const Call& call, Exemptions& exemptions) const;
   [[nodiscard]] core::Micros waited_in_vain(const Call& call) const;
 

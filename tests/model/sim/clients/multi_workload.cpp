@@ -100,9 +100,9 @@ void MultiWorkload::acquire(std::size_t who) {
     names.push_back(*LockName::make(name));
   }
   std::optional<Micros> bound;
-  // With a `wait` of 0, a call tries only once. That may take several rounds of requests, for the fencing
-  // token and for enough validity. So the call must be answered within one and a half times the ttl.
-  if (options.wait) bound = options.wait->count() > 0 ? Micros{*options.wait} : Micros{options.ttl} * 3 / 2;
+  // With a `wait` of 0, a call tries only once. That may take several rounds of requests, for split
+  // votes, the fencing token and enough validity. So the call must be answered within three times the ttl.
+  if (options.wait) bound = options.wait->count() > 0 ? Micros{*options.wait} : Micros{options.ttl} * 3;
   const auto id = begin("acquire" + all, bound);
   // When a run begins, some processes are not yet subscribed to hand-over messages. Nodes hand no lock to
   // these, so later calls overtake theirs. Do not count that during the first 100 ms.

@@ -48,10 +48,11 @@ void Process::start(std::vector<std::string> names) {
   // In half of the processes, only two callers may wait for the same lock, and further calls fail. If some
   // calls take several locks, more callers wait at the same time. So the limit is always high in such runs.
   config.max_waiters_per_name =
-      dice_.coin() || world_.swarm.several > 0 || world_.swarm.has_bursts() ? 10000 : 2;
+      dice_.coin() || world_.swarm.several > 0 || world_.swarm.has_bursts() || world_.swarm.overload ? 10000
+                                                                                                     : 2;
   is_agent_ = world_.swarm.is_agent(id_);
   is_old_ = !is_agent_ && is_old(world_, id_);
-  config.cohorts = !is_old_;
+  config.cohorts = !is_old_ && !world_.swarm.strict_order;
   Dice luck = world_.dice_for(World::Luck::subscription, static_cast<std::uint64_t>(id_));
   if (world_.swarm.wait_queue && (world_.calm() || !luck.chance(world_.swarm.queue_off_per_million)))
     config.waiter = is_old_ ? core::Waiter{luck.next() | 1ULL << 63U | 1U} : core::waiter_of(luck.next());

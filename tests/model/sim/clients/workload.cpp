@@ -128,7 +128,10 @@ void Workload::call(std::size_t who, const std::string& name, const AcquireOptio
   actor.name = name;
   actor.ttl = options.ttl;
   std::optional<Micros> bound;
-  if (options.wait) bound = options.wait->count() > 0 ? Micros{*options.wait} : Micros{options.ttl};
+  // Split votes take several round trips to resolve, and each may take a third of the TTL.
+  const Micros longest_try =
+      world_.swarm.wait_queue ? std::min<Micros>(3 * options.ttl, Millis{30000}) : options.ttl;
+  if (options.wait) bound = options.wait->count() > 0 ? Micros{*options.wait} : longest_try;
   if (adopted) bound = Micros{options.ttl} + Micros{world_.swarm.connect_timeout};
   const auto id = begin((adopted ? "adopt " : "acquire ") + name, bound);
   world_.trace(process_.truth(), process_.name(), adopted ? "ADOPTS" : "ACQUIRES", name, "ttl",

@@ -27,7 +27,7 @@ constexpr std::array kExemptionRules{
     ExemptionRule{"A6 former-ttl", "grants", 0.01},
     ExemptionRule{"L9 short-grant", "leases", 2},
     ExemptionRule{"L9 replaced-link", "leases", 0.5},
-    ExemptionRule{"L10 rival-keys", "tries", 3},
+    ExemptionRule{"L10 rival-keys", "tries", 0.5},
     ExemptionRule{"L10 split-votes", "calls", 0.01},
 };
 

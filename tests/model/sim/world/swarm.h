@@ -169,6 +169,11 @@ struct Swarm {
   bool reverses_lists = false;  // every other process lists the nodes in reverse order
   static Swarm draw_contention(std::uint64_t seed);
 
+  // ---- requests that keep arriving: see overload.h
+  bool overload = false;
+  bool strict_order = false;
+  static Swarm draw_overload(std::uint64_t seed);
+
   // ---- agents: see agent_workload.h
   bool agents = false;
   int native_every = 0;                   // one of so many processes uses the library instead; 0: none does
@@ -239,7 +244,10 @@ struct Swarm {
   // How far the nodes' clocks may differ at the beginning. During a run, a step may add as much again, and
   // different rates add 0.15 s. Fencing tokens grow only while all this together is at most max_ttl/4, so
   // `apart_percent` is small enough for that.
-  [[nodiscard]] core::Micros max_apart() const { return core::Micros{max_ttl} * apart_percent / 100; }
+  // The order of the wait queues is only as exact as the clocks, so runs that measure it have good ones.
+  [[nodiscard]] core::Micros max_apart() const {
+    return overload ? core::Micros{1000} : core::Micros{max_ttl} * apart_percent / 100;
+  }
 
   // If set, only these faults happen, each named by kind and number, such as crash.0. That serves to shorten
   // the history of a failed run.
