@@ -13,13 +13,13 @@ namespace redlock::bench {
 namespace {
 
 constexpr const char* kUsage =
-    "usage: bench_redlock [--mode batch|times|lat|fault|serve|tput|contend|share|hold|wait|idle]\n"
+    "usage: bench_redlock [--mode batch|times|lat|fault|serve|tput|contend|share|arrive|hold|wait|idle]\n"
     "       [--peer redlock-async|redlock-coroutine|redlock-blocking|floor|floor-checked|floor-threads|\n"
     "               bare-table|bare-session|bare-row|bare-condition] [--ports P,P,...|--node URL]\n"
     "       [--n N] [--workers N] [--timeout MS] [--warm N] [--ttl MS] [--prefix P] [--guard 0|1] [--line "
     "0|1] [--fencing "
     "0|1]\n"
-    "       [--strict 0|1] [--work US] [--tls CA.PEM]\n";
+    "       [--strict 0|1] [--work US] [--wait MS] [--tls CA.PEM]\n";
 
 [[noreturn]] void usage(const std::string& problem) {
   std::fprintf(stderr, "bench_redlock: %s\n%s", problem.c_str(), kUsage);
@@ -43,7 +43,8 @@ void one_of(const char* name, const std::string& value, const std::vector<std::s
 
 void check(const Arguments& a) {
   one_of("--mode", a.mode,
-         {"batch", "times", "lat", "fault", "serve", "tput", "contend", "share", "hold", "wait", "idle"});
+         {"batch", "times", "lat", "fault", "serve", "tput", "contend", "share", "arrive", "hold", "wait",
+          "idle"});
   one_of("--peer", a.peer,
          {"redlock-async", "redlock-coroutine", "redlock-blocking", "floor", "floor-checked", "floor-threads",
           "bare-table", "bare-session", "bare-row", "bare-condition"});
@@ -52,6 +53,8 @@ void check(const Arguments& a) {
     usage("--peer " + a.peer + ": needs --node, --mode times and --workers 1");
   if (a.peer == "floor-threads" && a.mode != "times") usage("--peer floor-threads: needs --mode times");
   if (a.work_us != 0 && a.peer != "redlock-blocking") usage("--work: only for --peer redlock-blocking");
+  if (a.mode == "arrive" && a.peer != "redlock-blocking")
+    usage("--mode arrive: only for --peer redlock-blocking");
   if (a.ports.empty() && a.node.empty()) usage("--ports or --node is required");
   if (a.peer.starts_with("floor") && (a.fencing != 0 || !a.tls.empty()))
     usage("--peer floor: supports neither --fencing nor --tls");
@@ -101,6 +104,7 @@ Arguments parse_arguments(int argc, char** argv) {
   line.number("--line", a.line);
   line.number("--strict", a.strict);
   line.number("--work", a.work_us, 0, kMax);
+  line.number("--wait", a.wait_ms, 0, kMax);
   line.number("--observe", a.observe);
   if (const auto error = line.parse({argv + 1, argv + argc})) usage(*error);
   check(a);

@@ -15,7 +15,7 @@
 namespace redlock::bench {
 
 struct Arguments {
-  // What to run: batch, times, lat, fault, serve, tput, contend, share, hold, wait, idle.
+  // What to run: batch, times, lat, fault, serve, tput, contend, share, arrive, hold, wait, idle.
   std::string mode = "lat";
   // The client to measure. `redlock-async`: AsyncClient with callbacks. `redlock-coroutine`: AsyncClient with
   // co_await. `redlock-blocking`: LockManager, with one thread per worker. `floor`: the minimal client.
@@ -40,6 +40,7 @@ struct Arguments {
   int line = 1;     // 0: retry at intervals instead of using the wait queue
   int strict = 0;   // 1: ClientOptions::strict_order
   int work_us = 0;  // redlock-blocking with several workers: how long each holder sleeps
+  int wait_ms = 0;  // mode arrive: how long each request waits for the lock
   int observe = 0;  // mode idle, 1: each client has an observer
 };
 
@@ -51,7 +52,7 @@ void print_ready();
 void print_result(const Arguments& arguments, const Samples& samples, const Meter& meter);
 // For the mode `batch`: prints median acquire and release, CPU time per pair, and the number of pairs.
 void print_batch(const Samples& samples, double cpu_us_per_pair);
-// For the modes `times` and `share`: prints the duration of each acquire and release as one line of JSON.
+// For the modes `times`, `share` and `arrive`: prints the duration of each call as one line of JSON.
 void print_times(const Samples& samples, double wall_us, double cpu_us);
 // For the mode `fault`: prints the times of one pair. `status` is ok, or fail if the lock was not acquired.
 void print_operation(int i, const char* status, double acquire_us, double release_us,

@@ -5,9 +5,15 @@
 #include <cstdio>
 #include <cstdlib>
 #include <iostream>
+#include <iterator>
+#include <latch>
 #include <limits>
+#include <mutex>
+#include <sstream>
 #include <string>
+#include <thread>
 #include <utility>
+#include <vector>
 
 #include "loop_peer.h"
 #include "manager_worker.h"
@@ -77,6 +83,54 @@ int run_times(WorkerThreads& threads, LockManager& manager, const Arguments& a) 
   return 0;
 }
 
+// Starts a request at each of the times, and returns when all are done. Only holders get a thread, because
+// thousands of requests may be waiting.
+Samples offer(LockManager& manager, const Arguments& a, const std::vector<double>& arrivals) {
+  const auto options = acquire_options(a, std::chrono::milliseconds{a.wait_ms});
+  Samples samples;
+  std::mutex mutex;  // for samples and holders
+  std::vector<std::jthread> holders;
+  std::latch answered(std::ssize(arrivals));
+  const auto work = [&](Lease lease, double arrived, double granted) {
+    std::this_thread::sleep_for(std::chrono::microseconds{a.work_us});
+    const Hold hold{granted, micros_now()};
+    lease.release();
+    const std::scoped_lock guard(mutex);
+    samples.acquire.push_back(granted - arrived);
+    samples.holds.push_back(hold);
+    ++samples.done;
+  };
+  for (const double arrived : arrivals) {
+    std::this_thread::sleep_for(std::chrono::duration<double, std::micro>(arrived - micros_now()));
+    const auto call = manager.acquire_async(a.prefix, options, [&, arrived](expected<Lease, Error> lease) {
+      const std::scoped_lock guard(mutex);
+      if (lease) {
+        holders.emplace_back(work, std::move(*lease), arrived, micros_now());
+      } else {
+        lease.error().code == ErrorCode::contended ? ++samples.failed : ++samples.errors;
+      }
+      answered.count_down();
+    });
+    if (!call) give_up(call.error());
+  }
+  answered.wait();
+  for (auto& holder : holders) holder.join();
+  const std::scoped_lock guard(mutex);  // the last callback may not have unlocked it yet
+  return samples;
+}
+
+int run_arrivals(LockManager& manager, const Arguments& a) {
+  for (std::string line; std::getline(std::cin, line);) {
+    std::istringstream numbers(line);
+    std::vector<double> times(std::istream_iterator<double>{numbers}, {});
+    if (!times.empty()) times.pop_back();  // the end of the batch, for clients that build up a backlog
+    const Meter meter;
+    const auto samples = offer(manager, a, times);
+    print_times(samples, meter.wall_us(), meter.cpu_us());
+  }
+  return 0;
+}
+
 }  // namespace
 
 int run_blocking_peer(const Arguments& a) {
@@ -90,6 +144,7 @@ int run_blocking_peer(const Arguments& a) {
   print_ready();
   if (a.mode == "batch") return run_batches(manager, a);
   if (a.mode == "times" || a.mode == "share") return run_times(threads, manager, a);
+  if (a.mode == "arrive") return run_arrivals(manager, a);
   if (a.mode == "serve") return run_server(manager, a);
   std::string line;
   if (!std::getline(std::cin, line)) return 3;

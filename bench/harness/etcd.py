@@ -29,6 +29,13 @@ def built_driver(place: Path) -> Path:
     return place / "etcd-driver"
 
 
+def driver_if_installed(run: Any) -> Path | None:
+    if not is_installed():
+        run.say("without etcd; 'scripts/setup etcd' installs it")
+        return None
+    return built_driver(run.programs["bench_redlock"].parent / "etcd")
+
+
 def version() -> str:
     return "etcd " + str(output(["etcd", "--version"])).split()[2]
 
@@ -68,9 +75,7 @@ class Etcd:
 
 def clusters(run: Any) -> dict[str, tuple[Peer, Etcd]]:
     """Starts one cluster with fsync and one without, and returns each with its client. Empty if etcd is not installed."""
-    if not is_installed():
-        run.say("without etcd; 'scripts/setup etcd' installs it")
+    if not (driver := driver_if_installed(run)):
         return {}
-    driver = built_driver(run.programs["bench_redlock"].parent / "etcd")
     started = ("etcd", "etcd, with fsync", Etcd(syncs=True)), ("etcd-unsynced", "etcd, no fsync (unsafe)", Etcd(syncs=False))
     return {name: (Peer(name, title, [driver], node=cluster.url), cluster) for name, title, cluster in started}

@@ -25,6 +25,8 @@ SETS = {
                  "The dashed line is a bound of the same run: a release's own round trip to a majority.", tables.handover),
     "contention": ("Contention", "Processes, each with workers, take one lock again and again and give it back at once. The curves "
                    "say what share of the waits was over within a time.", tables.contention),
+    "overload": ("Overload", "Requests for one lock arrive at random, whether or not earlier ones are done. A grant is useful if it "
+                 "comes within the request's deadline. The dashed line is this library's throughput without deadlines.", tables.overload),
     "holding": ("Holding", "Many leases of one client, kept alive by its watchdog.", tables.holding),
     "waiting": ("Waiting", "Calls of one client that wait for a lock that another process holds and keeps.", tables.waiting),
     "choosing": ("Redis and databases", "Each client is a process with a lock of its own. × compares a lock with the bare "

@@ -1,6 +1,7 @@
 """The numbers of the drawings as tables, for readers who need exact values or cannot see the drawings."""
 
 import html
+from typing import Any
 
 NARROW = "\u202f"
 
@@ -115,6 +116,15 @@ def contention(result):
                             "most / least", "overlaps"], rows,
                            f"{case['processes']} process{'es' if case['processes'] > 1 else ''} × {case['workers']} "
                            f"worker{'s' if case['workers'] > 1 else ''}"))
+    return "".join(parts)
+
+
+def overload(result: dict[str, Any]) -> str:
+    parts = []
+    for point in result["points"]:
+        rows = [[m["title"], count(m["per_s"]), count(m["late_per_s"]), *spread(m["acquire_us"])] for m in point["members"]]
+        parts.append(table(["", "useful grants/s", "late grants/s", "wait p50", "p95", "p99"], rows,
+                           f"{count(point['offered_per_s'])} requests/s, {point['multiple']:g} × the capacity"))
     return "".join(parts)
 
 

@@ -13,8 +13,8 @@ from xml.etree import ElementTree
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 # pylint: disable=wrong-import-position
-from harness import clients, figures, hot, main  # noqa: E402
-from harness.chart import chart  # noqa: E402
+from harness import clients, figures, hot, main, overload  # noqa: E402
+from harness.chart import chart, curves  # noqa: E402
 from harness.table import table, waits  # noqa: E402
 
 
@@ -109,6 +109,39 @@ class HotLock(unittest.TestCase):
     def test_holders_in_two_processes_fail_the_run(self):
         with self.assertRaisesRegex(hot.Failed, "some lock"):
             self.compete([[1, 3]], [[2, 4]])
+
+
+class Overload(unittest.TestCase):
+    def test_arrivals_have_the_rate_and_exponential_gaps(self) -> None:
+        times = overload.arrivals(1000, [0, 2, 6], seed=1)
+        self.assertEqual((sum(at < 2 for at in times), len(times), times), (2000, 6000, sorted(times)))
+        longer_than_mean = sum(b - a > 1e-3 for a, b in zip(times, times[1:]))
+        self.assertAlmostEqual(longer_than_mean / len(times), 0.368, delta=0.02)  # 1/e
+        self.assertNotEqual(times, overload.arrivals(1000, [0, 2, 6], seed=2))
+
+    def test_only_timely_grants_in_the_measured_interval_are_useful(self) -> None:
+        answers = [{"held_us": [[0.9e6, 1e6], [1e6, 1.1e6], [3e6, 3.1e6]], "acquire_us": [1, 1, 1]},
+                   {"held_us": [[2e6, 2.1e6], [2.5e6, 2.6e6]], "acquire_us": [510_000, 510_001]}]
+        found = overload.useful("x", answers, 1e6, 2)
+        self.assertEqual((found["per_s"], found["late_per_s"]), (1, 0.5))
+
+    def test_client_without_grants_is_a_result(self) -> None:
+        found = overload.useful("x", [{"held_us": [], "acquire_us": []}], 0, 1)
+        self.assertEqual(found, {"per_s": 0, "late_per_s": 0, "acquire_us": None})
+
+    def test_overlap_fails_the_run_even_outside_the_measured_interval(self) -> None:
+        with self.assertRaisesRegex(hot.Failed, "some lock"):
+            overload.useful("some lock", [{"held_us": [hold], "acquire_us": [1]} for hold in ([1, 3], [2, 4])], 1e6, 1)
+
+    def test_chart_has_a_logarithmic_load_and_separate_labels(self) -> None:
+        points = [{"multiple": load / 100, "offered_per_s": load,
+                   "members": [{"name": name, "title": "a < b", "ours": False, "per_s": per_s} for name in ("etcd", "redlocknet")]}
+                  for load, per_s in ((10, 10), (100, 20), (1000, 0))]
+        svg = ElementTree.fromstring(curves(points, 100, ""))
+        (x0, y0), (x1, y1), (x2, y2) = (map(float, dot.split(",")) for dot in svg.find("{*}polyline").get("points").split())
+        self.assertEqual((x2 - x1, y2 - y1), (x1 - x0, 2 * (y2 - y0)))
+        first, second = (float(label.get("y")) for label in svg.findall("{*}text") if label.text == "a < b: 0")
+        self.assertGreaterEqual(abs(first - second), float(svg.get("font-size")))
 
 
 def row(title, acquire, **more):

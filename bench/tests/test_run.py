@@ -80,6 +80,10 @@ class Run(unittest.TestCase):
             self.assertNotIn("stuck", member)
             self.assertEqual((member["overlaps"], min(member["shares"]) > 0), (0, True), member)
             self.assertGreaterEqual(member["requests"], 10 / workers, member)  # five to acquire, five to release, per cohort
+        self.assertTrue(os.path.exists(os.path.join(self.out, "overload.svg")))
+        points = sets["overload"]["points"]
+        self.assertEqual([(point["multiple"], point["members"][0]["name"]) for point in points], [(0.5, "blocking"), (2, "blocking")])
+        self.assertGreater(sum(point["members"][0]["per_s"] for point in points), 0, points)
         held = sets["holding"]["cases"][0]
         self.assertEqual((held["leases"], held["lost"]), (100, 0))
         self.assertGreater(held["extensions"], 100)

@@ -1,5 +1,6 @@
-// RedLock.net behind the line protocol of bench/README.md, in the modes `times` and `share`. `--retry` sets the mean delay
-// between its attempts.
+// RedLock.net behind the line protocol of bench/README.md, in the modes `times`, `share` and `arrive`. `--retry` sets the mean
+// delay between its attempts.
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
 using RedLockNet.SERedis;
@@ -9,7 +10,7 @@ using StackExchange.Redis;
 var options = new Dictionary<string, string>
 {
     ["workers"] = "1", ["prefix"] = "k", ["ttl"] = "10000", ["warm"] = "50", ["ports"] = "", ["node"] = "",
-    ["mode"] = "times", ["work"] = "0", ["retry"] = "0", ["local"] = "0",
+    ["mode"] = "times", ["work"] = "0", ["wait"] = "0", ["retry"] = "0", ["local"] = "0",
 };
 for (var i = 0; i + 1 < args.Length; i += 2)
 {
@@ -29,11 +30,20 @@ var shares = options["mode"] == "share";
 using var mutex = options["local"] == "0" ? null : new SemaphoreSlim(1);
 var work = TimeSpan.FromMicroseconds(double.Parse(options["work"]));
 var ttl = TimeSpan.FromMilliseconds(double.Parse(options["ttl"]));
+// A waiting call has no default for the pause after each series of three attempts; 10 ms is the minimum.
+var pause = TimeSpan.FromMilliseconds(10);
 
 await RunAsync($"{options["prefix"]}warm{Environment.ProcessId}", 1, (i, _) => i < int.Parse(options["warm"]));
 Console.WriteLine("READY");
 while (Console.ReadLine() is { } line)
 {
+    if (options["mode"] == "arrive")
+    {
+        // On its own thread, so that sleeping between arrivals does not block the thread pool.
+        var times = line.Split(' ').Select(double.Parse).ToArray();
+        Console.WriteLine(await Task.Factory.StartNew(() => Offer(times), TaskCreationOptions.LongRunning));
+        continue;
+    }
     var number = int.Parse(line);
     Console.WriteLine(await RunAsync(options["prefix"], int.Parse(options["workers"]), (i, ms) => (shares ? ms : i) < number));
 }
@@ -46,9 +56,8 @@ async Task<Pair?> PairAsync(string name)
 {
     var asked = Now();
     await (mutex?.WaitAsync() ?? Task.CompletedTask);
-    // A waiting call has no default for the pause after each series of three attempts; 10 ms is the minimum.
     var taken = await (shares
-        ? factory.CreateLockAsync(name, ttl, TimeSpan.FromMinutes(1), TimeSpan.FromMilliseconds(10))
+        ? factory.CreateLockAsync(name, ttl, TimeSpan.FromMinutes(1), pause)
         : factory.CreateLockAsync(name, ttl));
     var granted = Now();
     if (!taken.IsAcquired)
@@ -64,6 +73,35 @@ async Task<Pair?> PairAsync(string name)
     await taken.DisposeAsync();
     mutex?.Release();
     return new Pair(asked, granted, releasing, Now());
+}
+
+// Starts a request at each time but the last, and then returns the grants so far.
+string Offer(double[] times)
+{
+    var wait = TimeSpan.FromMilliseconds(double.Parse(options["wait"]));
+    var grants = new ConcurrentQueue<(double Wait, double[] Held)>();
+    async Task RequestAsync(double arrived)
+    {
+        // The library checks `wait` only after every third attempt, but the token ends any delay.
+        using var deadline = new CancellationTokenSource(wait);
+        await using var taken = await factory.CreateLockAsync(options["prefix"], ttl, wait, pause, deadline.Token);
+        var granted = Now();
+        if (taken.IsAcquired)
+        {
+            Thread.Sleep(work);
+            grants.Enqueue((granted - arrived, [granted, Now()]));
+        }
+    }
+    for (var i = 0; i < times.Length; i++)
+    {
+        Thread.Sleep((int)Math.Max(0, Math.Ceiling((times[i] - Now()) / 1000)));
+        if (i < times.Length - 1)
+        {
+            _ = RequestAsync(times[i]);
+        }
+    }
+    var found = grants.ToArray();
+    return JsonSerializer.Serialize(new { acquire_us = found.Select(one => one.Wait), held_us = found.Select(one => one.Held) });
 }
 
 // Each worker goes on while `more` accepts the number of its pairs and the elapsed milliseconds.

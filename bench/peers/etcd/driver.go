@@ -1,5 +1,5 @@
-// Measures the lock of etcd's own client for bench/run, in the modes "times" and "share" of bench/README.md. Leases are
-// reused, as in a program that runs for long.
+// Measures the lock of etcd's own client for bench/run, in the modes "times", "share" and "arrive" of bench/README.md.
+// Leases are reused, as in a program that runs for long.
 package main
 
 import (
@@ -11,6 +11,7 @@ import (
 	"log"
 	"os"
 	"strconv"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -18,6 +19,7 @@ import (
 
 	"go.etcd.io/etcd/clientv3"
 	"go.etcd.io/etcd/clientv3/concurrency"
+	"go.etcd.io/etcd/pkg/logutil"
 )
 
 type batch struct {
@@ -111,21 +113,94 @@ func newSession(client *clientv3.Client) *concurrency.Session {
 	return session
 }
 
+// Each waiting request needs a lease of its own, and borrows it from this pool.
+func newPool(client *clientv3.Client, name string, size int) chan *concurrency.Mutex {
+	pool := make(chan *concurrency.Mutex, size)
+	var created sync.WaitGroup
+	created.Add(size)
+	for i := 0; i < size; i++ {
+		go func() {
+			defer created.Done()
+			pool <- concurrency.NewMutex(newSession(client), name)
+		}()
+	}
+	created.Wait()
+	return pool
+}
+
+// Starts a request at each time but the last, and then returns the grants so far.
+func offer(pool chan *concurrency.Mutex, times []string, work, wait time.Duration) batch {
+	result := batch{Acquire: []float64{}, Held: [][2]float64{}}
+	var results sync.Mutex
+	request := func(arrived float64) {
+		ctx, cancel := context.WithTimeout(context.Background(), wait)
+		defer cancel()
+		var lock *concurrency.Mutex
+		select {
+		case lock = <-pool:
+		case <-ctx.Done():
+			return
+		}
+		if lock.Lock(ctx) == nil {
+			granted := micros()
+			time.Sleep(work)
+			results.Lock()
+			result.Acquire = append(result.Acquire, granted-arrived)
+			result.Held = append(result.Held, [2]float64{granted, micros()})
+			results.Unlock()
+		}
+		// A Lock that times out in its first transaction can leave its key behind, which would block everyone else.
+		// Unlock sets the key to "\x00" when it succeeds.
+		for lock.Key() != "\x00" && lock.Unlock(context.Background()) != nil {
+			time.Sleep(wait)
+		}
+		pool <- lock
+	}
+	for i, text := range times {
+		at, err := strconv.ParseFloat(text, 64)
+		check(err)
+		time.Sleep(time.Duration(at-micros()) * time.Microsecond)
+		if i < len(times)-1 {
+			go request(at)
+		}
+	}
+	results.Lock()
+	defer results.Unlock()
+	return result
+}
+
+func serveArrivals(pool chan *concurrency.Mutex, work, wait time.Duration) {
+	fmt.Println("READY")
+	lines := bufio.NewScanner(os.Stdin)
+	lines.Buffer(nil, 1<<30)
+	for lines.Scan() {
+		check(json.NewEncoder(os.Stdout).Encode(offer(pool, strings.Fields(lines.Text()), work, wait)))
+	}
+}
+
 func main() {
-	mode := flag.String("mode", "times", "times or share")
-	workers := flag.Int("workers", 1, "goroutines")
+	mode := flag.String("mode", "times", "times, share or arrive")
+	workers := flag.Int("workers", 1, "goroutines; in the mode arrive, leases")
 	node := flag.String("node", "", "the URL of a member")
 	prefix := flag.String("prefix", "", "of the lock's name")
 	warm := flag.Int("warm", 0, "pairs before the first batch")
 	work := flag.Int("work", 0, "microseconds for which each holder sleeps")
+	wait := flag.Int("wait", 0, "milliseconds for which each request waits, in the mode arrive")
 	local := flag.Int("local", 0, "1: in the mode share, workers first wait for a local mutex")
 	flag.Parse()
 	shares := *mode == "share"
-	if (*mode != "times" && !shares) || *workers < 1 || *node == "" {
-		log.Fatal("usage: driver --node URL --prefix NAME [--mode times|share] [--workers N] [--warm N] [--work US] [--local 1]")
+	if (*mode != "times" && *mode != "arrive" && !shares) || *workers < 1 || *node == "" {
+		log.Fatal("usage: driver --node URL --prefix NAME [--mode times|share|arrive] [--workers N] [--warm N] " +
+			"[--work US] [--wait MS] [--local 1]")
 	}
-	client, err := clientv3.New(clientv3.Config{Endpoints: []string{*node}, DialTimeout: 10 * time.Second})
+	logging := logutil.DefaultZapLoggerConfig
+	check(logging.Level.UnmarshalText([]byte("error"))) // every request that times out would log a warning
+	client, err := clientv3.New(clientv3.Config{Endpoints: []string{*node}, DialTimeout: 10 * time.Second, LogConfig: &logging})
 	check(err)
+	if *mode == "arrive" {
+		serveArrivals(newPool(client, *prefix, *workers), time.Duration(*work)*time.Microsecond, time.Duration(*wait)*time.Millisecond)
+		return
+	}
 	session := newSession(client)
 	locks := make([]locker, *workers)
 	common := behindMutex{make(chan struct{}, 1), concurrency.NewMutex(session, *prefix)}

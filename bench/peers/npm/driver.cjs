@@ -1,5 +1,5 @@
-// Lock clients from npm, behind the line protocol of bench/README.md. It has the modes times, share and serve, and
-// `check`, which only loads the client. There is one ioredis client per node. The packages use their default settings,
+// Lock clients from npm, behind the line protocol of bench/README.md. It has the modes times, share, arrive, serve
+// and `check`, which only loads the client. There is one ioredis client per node. The packages use their default settings,
 // except that they retry without limit where the benchmark waits for a lock. `--retry` sets the mean delay of `redlock`.
 'use strict';
 
@@ -8,14 +8,16 @@ const readline = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
 
 const options = { mode: 'times', peer: 'redlock4', ports: '', node: '', workers: 1, warm: 50, ttl: 10000, prefix: 'k',
-  work: 0, retry: 0, local: 0 };
+  work: 0, wait: 0, retry: 0, local: 0 };
 for (let at = 2; at + 1 < process.argv.length; at += 2) {
   const name = process.argv[at].slice(2);
   if (!(name in options)) fail(`--${name}: unknown`);
   options[name] = typeof options[name] === 'number' ? Number(process.argv[at + 1]) : process.argv[at + 1];
 }
-const waits = options.mode === 'share' || options.mode === 'serve';
-const retries = { retryCount: -1, ...(options.retry ? { retryDelay: options.retry, retryJitter: options.retry } : {}) };
+const waits = ['share', 'arrive', 'serve'].includes(options.mode);
+// `redlock` has no timeout, so `--wait` becomes the number of retries that fit in it. The default mean delay is 200 ms.
+const retryCount = options.wait ? Math.floor(options.wait / (options.retry || 200)) : -1;
+const retries = { retryCount, ...(options.retry ? { retryDelay: options.retry, retryJitter: options.retry } : {}) };
 
 function fail(why) {
   process.stderr.write(`npm driver: ${why}\n`);
@@ -121,6 +123,24 @@ async function crowd(client, more) {
   return { ...found, wall_us: now() - began, cpu_us: used.user + used.system };
 }
 
+// Starts a request at each time but the last, and then returns the grants so far.
+async function offer(client, times) {
+  const found = { acquire_us: [], held_us: [] };
+  const request = async (arrived) => {
+    const lock = await client.acquire(options.prefix);
+    const granted = now();
+    await sleep(options.work / 1e3);
+    found.acquire_us.push(granted - arrived);
+    found.held_us.push([granted, now()]);
+    await client.release(lock);
+  };
+  for (const [i, at] of times.entries()) {
+    while (at > now()) await sleep((at - now()) / 1e3);
+    if (i < times.length - 1) request(at).catch(() => {}); // a refused request is not a grant
+  }
+  return found;
+}
+
 async function serve(client, lines) {
   let held;
   for await (const line of lines) {
@@ -149,6 +169,10 @@ async function main() {
   say('READY');
   if (options.mode === 'serve') return serve(client, lines);
   for await (const line of lines) {
+    if (options.mode === 'arrive') {
+      say(JSON.stringify(await offer(client, line.split(' ').map(Number))));
+      continue;
+    }
     const number = Number(line);
     const more = options.mode === 'share' ? (_, us) => us < number * 1e3 : (i) => i < number;
     const found = await crowd(client, more);

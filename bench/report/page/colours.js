@@ -11,7 +11,7 @@ function colour(member) {
 // hollow dots.
 const SHAPES = {callbacks: d3.symbolCircle, coroutine: d3.symbolSquare, blocking: d3.symbolTriangle, unguarded: d3.symbolDiamond,
   fenced: d3.symbolStar, floor: d3.symbolCross, "npm-redlock": d3.symbolCircle,
-  "npm-redlock-5": d3.symbolSquare, "npm-universal": d3.symbolTriangle};
+  "npm-redlock-5": d3.symbolSquare, "npm-universal": d3.symbolTriangle, redlocknet: d3.symbolSquare, etcd: d3.symbolDiamond};
 
 function dot(selection, member, size) {
   const own = member.bound ? "var(--bound)" : colour(member), hollow = member.name.startsWith("npm-");

@@ -1,6 +1,7 @@
 // Defines the drawings of each set.
 
-const DRAWINGS = {latency: drawLatency, throughput: drawThroughput, handover: drawHandover, contention: drawContention, core: drawCore};
+const DRAWINGS = {latency: drawLatency, throughput: drawThroughput, handover: drawHandover, contention: drawContention,
+  overload: drawOverload, core: drawCore};
 
 const plain = {write: grouped};
 
@@ -87,6 +88,14 @@ function drawContention(place, {cases}) {
   for (const one of cases) {
     distributions(place, `Waits, ${counted(one.processes, "process", "processes")} × ${counted(one.workers, "worker", "workers")}`, "share of waits that were over", one.members);
   }
+}
+
+function drawOverload(place, {points, capacity_per_s}) {
+  const offered = points.map(point => point.offered_per_s);
+  drawLines(place, {title: "Useful grants per second", x: {label: "requests/s", log: true, ticks: offered, ...plain},
+    y: {zero: true, ...plain},
+    series: [...seriesOf(points, point => point.offered_per_s, one => one.per_s),
+      {member: {name: "bound", title: "capacity", bound: true}, points: offered.map(load => [load, capacity_per_s])}]});
 }
 
 function drawCore(place, {benchmarks}) {

@@ -54,12 +54,12 @@ class Drawn(InDirectory):
         results = recorded()
         self.open(results)
         sets = results["sets"]
-        for name in ("latency", "throughput", "handover", "contention", "core"):
+        for name in ("latency", "throughput", "handover", "contention", "overload", "core"):
             self.assertGreater(len(self.all(f"#{name} .chart svg")), 0, name)
         ranges = sum(not member["bound"] for group in sets["latency"]["groups"] if group["nodes"] == 5 for member in group["members"])
         self.assertEqual(len(self.all("#latency .range")), ranges)
         self.assertEqual(len(self.all("#core .range")), len(sets["core"]["benchmarks"]))
-        for name in ("latency", "throughput", "handover"):
+        for name in ("latency", "throughput", "handover", "overload"):
             self.assertGreater(len(self.all(f"#{name} .bound[d], #{name} line.bound")), 0, name)
         self.assertEqual(self.js(OUTSIDE), [])
 
