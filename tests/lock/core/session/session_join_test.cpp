@@ -38,6 +38,34 @@ TEST(SessionJoin, TheFirstHeartbeatDescribesTheCall) {
   EXPECT_FALSE(call.heartbeat().take_free) << "the attempt has shown that there is a holder";
 }
 
+TEST(SessionJoin, TakesFreeKeysUnlessTheLockIsKnownToBeHeld) {  // L5
+  for (const bool is_held : {false, true}) {
+    WaitingCall call;
+    call.step({.kind = EventKind::begin, .contended = true, .is_held = is_held});
+    call.attempt();
+    EXPECT_EQ(call.heartbeat().take_free, !is_held);
+  }
+}
+
+TEST(SessionJoin, TheNextCallerUsesTheQueueUnlessTheNodesHaveDeniedIt) {
+  WaitingCall call;
+  call.join();
+  call.session.serve(with_queue());
+  EXPECT_TRUE(call.session.setup().queue);
+  call.answer({test::failed(Cause::permission), test::failed(Cause::permission)});
+  call.session.serve(with_queue());
+  EXPECT_FALSE(call.session.setup().queue);
+}
+
+TEST(SessionJoin, ASingleAttemptOutlastsAnEarlyWakeButDoesNotJoinAgain) {
+  WaitingCall call({.nodes = 3, .ttl = 10s, .mode = CallMode::attempt, .queue = true});
+  call.step({.kind = EventKind::begin, .contended = true});
+  call.attempt();
+  EXPECT_EQ(call.wake_at(999ms), kNothing);
+  EXPECT_EQ(call.step({.kind = EventKind::invalidate}),
+            (Lines{"clean hand_over token=1 touched={0,1,2} broken={}", "failed contended"}));
+}
+
 TEST(SessionJoin, ReportsTheVotesOfTheAttemptUntilItHasJoined) {
   WaitingCall call;
   call.begin();

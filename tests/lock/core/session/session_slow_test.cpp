@@ -51,6 +51,31 @@ TEST(SessionSlow, WithoutAQueueOnlyTheThirdNodeCanDecide) {
   EXPECT_EQ(call.deadline(), test::kEnd);
 }
 
+TEST(SessionSlow, AMajorityThatHasYetToStoreTheFencingTokenIsNoSplit) {
+  test::WaitingCall call({.nodes = 3, .ttl = 10s, .queue = true, .fenced = true, .max_ttl = 30s});
+  call.begin();
+  call.attempt();
+  call.answer({test::counted(70), test::counted(90)});
+  EXPECT_EQ(call.session.raise_round(), Round{2});
+  EXPECT_EQ(call.deadline(), 9898ms);
+}
+
+TEST(SessionSlow, TheAttemptAfterASplitOneGetsItsFullTime) {
+  SplitCall call(CallMode::wait);
+  call.wake_at(6ms);
+  call.attempt();
+  call.answer({test::failed(Cause::permission), test::failed(Cause::permission)});
+  call.wake_at(1s);
+  call.attempt();
+  EXPECT_EQ(call.deadline(), 1s + 9898ms);
+}
+
+TEST(SessionSlow, ATryWaitsForEightRoundTripsIfAllNodesAreSlow) {
+  SplitCall call(CallMode::try_lock, 200ms);
+  call.reply(2, held());
+  EXPECT_EQ(call.time_of_failure(), 200ms + 8 * 200ms);
+}
+
 TEST(SessionSlow, ATryWaitsForTheSlowNodeAndThenForEightOfItsRoundTrips) {
   SplitCall call(CallMode::try_lock);
   call.wake_at(6ms);
@@ -81,6 +106,20 @@ TEST(SessionSlow, ATryWhoseKeysMayHaveMisledAnotherLooksTwiceAtAHolder) {  // L1
   call.attempt();
   const std::vector<Reply> replies(2, test::queued(4s, 5));
   EXPECT_EQ(call.answer(replies), Lines{});
+  call.wake_at(call.deadline());
+  EXPECT_EQ(call.answer(replies).back(), "failed contended");
+}
+
+TEST(SessionSlow, ATryLooksTwiceAtAHolderEachTimeItJoinsAgain) {  // L13
+  SplitCall call(CallMode::try_lock);
+  call.reply(2, held());
+  call.attempt();
+  const std::vector<Reply> replies(2, test::queued(4s, 5));
+  for (int times = 0; times < 2; ++times) {
+    call.step({.kind = EventKind::invalidate});
+    call.attempt();
+    ASSERT_EQ(call.answer(replies), Lines{});
+  }
   call.wake_at(call.deadline());
   EXPECT_EQ(call.answer(replies).back(), "failed contended");
 }
@@ -120,6 +159,13 @@ TEST(QueueSlow, ANodeFarBehindTheMajorityDelaysNoProbe) {
     waiter.hand_over(0, Round{3}, 100ms);
     EXPECT_EQ(waiter.due(100ms), 100ms + probe);
   }
+}
+
+TEST(QueueSlow, ASlowMajorityDelaysTheProbe) {
+  test::WaitDriver waiter(3);
+  waiter.all(Round{3}, test::queued(4s, 5), 30ms, 2);
+  waiter.hand_over(0, Round{3}, 100ms);
+  EXPECT_EQ(waiter.due(100ms), 100ms + 4 * 30ms);
 }
 
 TEST(QueueSlow, ALongTtlDoesNotProlongTheWaitForNodes) {

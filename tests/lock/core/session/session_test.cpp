@@ -184,6 +184,27 @@ TEST(Session, ALeaseThatIsAlreadyOverIsNotGranted) {
             (Lines{"clean remove token=1 touched={0,1,2} broken={}", "failed too_slow"}));
 }
 
+TEST(Session, ATryHasADeadlineOnlyWhileItAsksForTheLock) {
+  Acquisition call({.nodes = 1, .ttl = 10s, .mode = CallMode::try_lock});
+  Actions out;
+  EXPECT_EQ(call.deadline(at(0us)), std::nullopt);
+  call.step({.kind = EventKind::begin}, at(0us), out);
+  EXPECT_EQ(call.deadline(at(0us)), at(30s));
+  call.step({.kind = EventKind::attempt, .token = test::token(1)}, at(0us), out);
+  call.step({.kind = EventKind::reply, .round = Round{1}, .reply = test::granted()}, at(1ms), out);
+  ASSERT_EQ(call.state(), Acquisition::State::won);
+  EXPECT_EQ(call.deadline(at(1ms)), std::nullopt);
+}
+
+TEST(Session, AFailedTryDoesNotFailAgainAndHasNothingToExtend) {
+  SessionDriver call({.nodes = 1, .ttl = 10s, .mode = CallMode::try_lock});
+  call.begin();
+  call.attempt();
+  EXPECT_EQ(call.reply(0, test::held()), Lines{"failed contended"});
+  EXPECT_EQ(call.wake_at(1h), kNothing);
+  EXPECT_EQ(call.extend(10s), Lines{"extend_failed lost"});
+}
+
 TEST(Session, EarlyWakesAreHarmless) {
   SessionDriver call(three());
   call.begin();

@@ -54,6 +54,13 @@ TEST_F(VoteObstacles, ARefusalThatDoesNotCountIsNoContention) {  // S7
   EXPECT_EQ(votes.time_left(), 0ms);
 }
 
+TEST_F(VoteObstacles, LateNodesAreAwaitedIfTheyMayCompleteAMajorityOfAnswers) {  // L10
+  EXPECT_TRUE(of({timed_out(), granted(), granted(), failed(), failed()}).awaits_late_nodes());
+  EXPECT_TRUE(of({timed_out(), granted(), held(), failed(), failed()}).awaits_late_nodes());
+  EXPECT_FALSE(of({timed_out(), granted(), failed(), failed(), failed()}).awaits_late_nodes());
+  EXPECT_FALSE(of({granted(), held(), failed(), failed()}).awaits_late_nodes());
+}
+
 TEST_F(VoteObstacles, AGrantHasNoCause) {
   Votes votes = of({});
   votes.record(kA, failed(), true, at(0s));
