@@ -7,6 +7,7 @@ PLACES = {"redlock": "src/cli/redlock", "chaos_proxy": "chaos/chaos_proxy", "cha
           "chaos_judge": "chaos/judge/chaos_judge", "clock_shim": "tests/support/libclock_shim.so",
           "clock_rate_shim": "chaos/libclock_rate_shim.so",
           "chaos_worker_no_drift": "chaos/worker/chaos_worker_no_drift",
+          "chaos_worker_collapsing": "chaos/worker/chaos_worker_collapsing",
           "chaos_worker_q_minus_1": "chaos/worker/chaos_worker_q_minus_1"}
 
 

@@ -20,6 +20,7 @@ from .operations.restarts import RESTART_SCENARIOS
 from .operations.rollout import ROLLOUT_SCENARIOS
 from .operations.scenarios import ISOLATION_SCENARIOS
 from .operations.settling_agents import SETTLING_AGENT_SCENARIOS
+from .overload import OVERLOADED, PAUSE_S, check_overload
 from .sentinels import SENTINEL_SCENARIOS
 from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS
 from .settings import Settings
@@ -97,6 +98,7 @@ class Series:
     cohorts: list = field(default_factory=list)  # options that let workers pass leases, which the series must then prove
     # The index of the worker that competes with the cohorts. Only this one uses the old version, the adapter or agents.
     single_waiter: int | None = None
+    overload: str = ""  # what the clients must do under overload: progress or collapse
 
 
 ALL = [
@@ -105,6 +107,11 @@ ALL = [
     Series("cohorts-short", "hot locks that pass between threads, fenced, three faults", "clean",
            ["all-empty", "partition-client", "client-stopped"], **IN_COHORTS),
     Series("single-waiter", "one thread competes with the cohorts of three processes", "clean", **BEHIND_COHORTS),
+    Series("overload", "far more requests than one lock can serve, each with a short wait, fenced, six faults", "clean",
+           ["all-empty", "stop-majority", "delay", "partition-majority", "client-killed", "client-stopped"],
+           overload="progress", **OVERLOADED),
+    Series("broken-overload", "a client that gives up its place in the queue whenever a call times out", "clean", ["delay"],
+           rounds=2, worker="chaos_worker_collapsing", overload="collapse", **OVERLOADED),
     Series("sentinel", "guarded and fenced, every node a master behind Sentinels", "clean", list(SENTINEL_SCENARIOS),
            sentinels=True),
     Series("sites", "a master with three replicas on two sites, and min-replicas-to-write 2", "clean", list(SITE_SCENARIOS),
@@ -228,7 +235,7 @@ class Runner:
         try:
             await c.ready()
             await self.wait_grants(directory)
-            await asyncio.sleep(c.settings.before_s)
+            await asyncio.sleep(PAUSE_S if series.overload else c.settings.before_s)
             await self.scenarios(series, only, until_us, directory)
         finally:
             c.use_nodes(nodes)
@@ -254,6 +261,8 @@ class Runner:
             checked = checks(history, verdict) if series.alike else judged(verdict)
             verdict["missed"] = [f"{check.title}: {check.seen}" for check in checked if not check.holds]
             verdict["table"] = table(history, checked) + complaints(directory)
+        if series.overload:
+            verdict |= check_overload(directory, verdict, series.overload == "collapse")
         if series.gapless:
             verdict |= check_gaps(directory)
         return verdict
@@ -292,7 +301,7 @@ class Runner:
                 await body(c)
                 await c.ready()
                 c.events.write("scenario", scenario=name, title=title, what="end")
-                await asyncio.sleep(c.settings.after_s)
+                await asyncio.sleep(PAUSE_S if series.overload else c.settings.after_s)
                 c.workers.look()
                 self.terminal.end(c.problems[before:])
             turn += 1

@@ -13,14 +13,14 @@ add_custom_target(chaos_programs DEPENDS redlock_program chaos_proxy chaos_worke
 set(mutants no)
 if(TARGET chaos_worker_no_drift)
   set(mutants yes)
-  add_dependencies(chaos_programs chaos_worker_no_drift chaos_worker_q_minus_1)
+  add_dependencies(chaos_programs chaos_worker_no_drift chaos_worker_q_minus_1 chaos_worker_collapsing)
 endif()
 
 redlock_python_test(chaos_worker GROUP tools LABELS threads FILE ../worker/test_worker.py NEEDS chaos_programs
   ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>" "CHAOS_WORKER=$<TARGET_FILE:chaos_worker>"
   "CHAOS_JUDGE=$<TARGET_FILE:chaos_judge>" CHAOS_MUTANTS=${mutants})
 if(NOT REDLOCK_SANITIZE)
-  foreach(name harness child cleanup side_by_side cohorts)
+  foreach(name harness child cleanup side_by_side cohorts overload)
     redlock_python_test(chaos_${name} GROUP tools FILE test_${name}.py NEEDS chaos_programs ${build})
   endforeach()
   redlock_python_test(chaos_cohort_run GROUP tools FILE test_cohort_run.py NEEDS chaos_programs

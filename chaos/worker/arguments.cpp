@@ -103,6 +103,8 @@ Arguments parse_arguments(int argc, char** argv) {
   app.add_option("--seed", work.seed, "Of the choices that the sections make");
   app.add_option("--hold-max", duration(work.hold_max), "Of most sections (50ms)");
   app.add_option("--wait-max", duration(work.wait_max), "Longest wait for a lock (5s)");
+  app.add_option("--rate", work.rate, "Requests per second, independent of completions")
+      ->check(CLI::Range(1.0, 1e6));
   add_percentages(app, work);
   app.add_option("--register", register_url(a.registers), "Server of the registers, redis://HOST:PORT");
   app.add_option("--register-port", port, "The same, on 127.0.0.1")->check(CLI::Range(1, 65535));

@@ -66,6 +66,7 @@ Plan Chooser::next() {
   const Us ttl = us(workload_.ttl);
   const Us hold_max = us(workload_.hold_max);
   plan.wait = milliseconds{between(us(workload_.wait_max) / 5, us(workload_.wait_max)) / 1000};
+  if (workload_.rate > 0) plan.wait = workload_.wait_max;
   if (chance(workload_.own_percent)) {
     plan.name = own_name_;
     plan.hold = between(0, hold_max / 20);
@@ -114,6 +115,10 @@ milliseconds Chooser::pause() {
   return milliseconds{between(1, 10)};
 }
 
+Us Chooser::arrival_gap() {
+  return static_cast<Us>(std::exponential_distribution<double>(workload_.rate)(random_) * 1e6);
+}
+
 struct Worker::Section {
   Who who;
   std::unique_ptr<Held> held;
@@ -139,9 +144,18 @@ Worker::Worker(Locks& locks, EventLog& log, const Workload& workload,
 // fencing token. So chaos_judge finds it even if it overlaps no other section.
 void Worker::run(const std::stop_token& stop) {
   while (!stop.stop_requested()) {
+    if (workload_.rate > 0) await_arrival(stop);
     const Plan plan = chooser_.next();
     if (const auto former = section(plan, stop)) section(plan, stop, former);
   }
+}
+
+// The idle threads of the process take turns to wait for the next arrival. So arrivals do not depend on
+// completions, as long as one thread is idle.
+void Worker::await_arrival(const std::stop_token& stop) {
+  static std::mutex turn;
+  const std::lock_guard lock(turn);
+  if (!stop.stop_requested()) sleep_us(chooser_.arrival_gap());
 }
 
 std::optional<Detached> Worker::section(const Plan& plan, const std::stop_token& stop,

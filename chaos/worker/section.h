@@ -22,6 +22,9 @@ struct Workload {
   milliseconds ttl{2000};
   milliseconds hold_max{50};
   milliseconds wait_max{5000};
+  // Requests per second, which arrive at random times and wait for wait_max. With 0, each thread makes its
+  // next request when its last section is over.
+  double rate = 0;
   bool fencing = true;
   std::uint64_t seed = 1;
   // The percentage of sections of each kind. Long sections last for about the ttl, so that the watchdog
@@ -58,6 +61,7 @@ class Chooser {
   Chooser(const Workload& workload, std::string thread, std::uint64_t salt);
   Plan next();
   [[nodiscard]] milliseconds pause();  // Returns how long to wait after a failed call, to avoid a busy loop.
+  [[nodiscard]] Us arrival_gap();
 
  private:
   void choose_for_cohorts(Plan& plan);
@@ -78,6 +82,7 @@ class Worker {
 
  private:
   struct Section;
+  void await_arrival(const std::stop_token& stop);
   // Adopts `former` if there is one, instead of acquiring the lock. Returns the released lease if the plan is
   // to reuse its token.
   std::optional<Detached> section(const Plan& plan, const std::stop_token& stop,
