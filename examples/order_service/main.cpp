@@ -63,7 +63,7 @@ int serve(const shop::Options& options, shop::Connections& database) {
   if (!locks) throw std::invalid_argument(locks.error().message());
 
   shop::Switches switches(database, options.with, options.demo);
-  shop::Shop shop(*locks, database, switches, options.pause);
+  shop::Shop shop(*locks, database, switches, options.pause, options.wait);
   shop::Server server;
   const auto for_admin = lock_options(nullptr);
   shop::add_routes(server, {shop, database, switches, *nodes, metrics, for_admin});

@@ -39,15 +39,12 @@ void take_away(Safeguards& with, const std::string& names) {
 }  // namespace
 
 Options options(int argc, char** argv) {
-  const option known[] = {{"database", required_argument, nullptr, 'd'},
-                          {"listen", required_argument, nullptr, 'l'},
-                          {"without", required_argument, nullptr, 'w'},
-                          {"demo", no_argument, nullptr, 'D'},
-                          {"pause", required_argument, nullptr, 'P'},
-                          {"stock", required_argument, nullptr, 's'},
-                          {"help", no_argument, nullptr, 'h'},
-                          {"strict-order", no_argument, nullptr, 'S'},
-                          {nullptr, 0, nullptr, 0}};
+  const option known[] = {
+      {"database", required_argument, nullptr, 'd'}, {"listen", required_argument, nullptr, 'l'},
+      {"without", required_argument, nullptr, 'w'},  {"demo", no_argument, nullptr, 'D'},
+      {"pause", required_argument, nullptr, 'P'},    {"wait", required_argument, nullptr, 'W'},
+      {"stock", required_argument, nullptr, 's'},    {"help", no_argument, nullptr, 'h'},
+      {"strict-order", no_argument, nullptr, 'S'},   {nullptr, 0, nullptr, 0}};
   Options options;
   for (int found = 0; (found = getopt_long(argc, argv, "", known, nullptr)) != -1;) {
     switch (found) {
@@ -65,6 +62,9 @@ Options options(int argc, char** argv) {
         break;
       case 'P':
         options.pause = std::chrono::milliseconds(needed(optarg, 10000));
+        break;
+      case 'W':
+        options.wait = std::chrono::milliseconds(needed(optarg, 10000));
         break;
       case 's':
         options.stock = optarg;

@@ -19,6 +19,7 @@ usage: order_service --database URL [OPTION]...
   --without NAME,...  takes safeguards away, to show what they are for: lock, condition, fencing,
                       unique-key, transaction, commit-before-release, requestNo
   --pause MS          waits between reading the stock and selling, as a slow service does
+  --wait MS           how long an order may wait for the locks of its products; default: 2000
   --strict-order      serves all instances in the order of arrival, which is slower
   init                deletes all orders, fills the stock and ends
 
@@ -34,6 +35,7 @@ struct Options {
   Safeguards with;
   bool demo = false;
   std::chrono::milliseconds pause{0};
+  std::chrono::milliseconds wait{2000};
   bool strict_order = false;
   bool init = false;
   bool help = false;

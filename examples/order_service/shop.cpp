@@ -12,7 +12,6 @@ using namespace std::chrono_literals;
 
 constexpr auto kTtl = 5s;          // after a crash, a product is locked for this long
 constexpr auto kRequestWait = 1s;  // for the answer to the first click
-constexpr auto kStockWait = 2s;    // for a product; then the customer is asked to try again
 constexpr int kAttempts = 3;       // if the connection to the database breaks
 
 }  // namespace
@@ -47,7 +46,7 @@ Answer Shop::place_under_locks(const Order& order, const Safeguards& with) {
   std::vector<std::string> products;
   for (const Item& item : order.items) products.push_back("order:stock:" + item.product);
   if (with.lock)
-    stock = lock(products, {.wait = kStockWait, .fencing = true, .request_id = order.request_no},
+    stock = lock(products, {.wait = stock_wait_, .fencing = true, .request_id = order.request_no},
                  Refusal(429, "many customers want this; try again"));
   return sell_once(order, stock, with);
 }  // The locks are released here, after the commit.

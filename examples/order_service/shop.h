@@ -16,10 +16,11 @@ namespace shop {
 
 class Shop {
  public:
-  // All references must outlive the shop. See sell() in sale.h for `pause`.
+  // All references must outlive the shop. See sell() in sale.h for `pause`. An order waits at most
+  // `stock_wait` for its products; then the customer is asked to try again.
   Shop(redlock::LockManager& locks, Connections& database, Switches& switches,
-       std::chrono::milliseconds pause)
-      : locks_(locks), database_(database), switches_(switches), pause_(pause) {}
+       std::chrono::milliseconds pause, std::chrono::milliseconds stock_wait)
+      : locks_(locks), database_(database), switches_(switches), pause_(pause), stock_wait_(stock_wait) {}
 
   // Any thread may call this. Throws a Refusal if nothing was sold, and Interrupted if the database is away.
   Answer place(const Order& order);
@@ -35,6 +36,7 @@ class Shop {
   Connections& database_;
   Switches& switches_;
   const std::chrono::milliseconds pause_;
+  const std::chrono::milliseconds stock_wait_;
 };
 
 }  // namespace shop

@@ -58,5 +58,5 @@ def audit(database: Database, items: int, customers: Sequence[Customer]) -> Find
         "wrong balances": lines - balances,
         "wrong answers": sum(one.bought != (one.name in owners) for one in customers),
         "changed answers": sum(len(set(one.answers)) > 1 for one in customers),
-        "no answer": sum(not one.answers for one in customers),
+        "no answer": sum(not one.answered for one in customers),
     })

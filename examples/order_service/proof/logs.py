@@ -2,15 +2,14 @@
 import datetime
 import re
 from collections import Counter
-from collections.abc import Iterator
 from pathlib import Path
 
 SAVED = re.compile(r"safeguard (\S+) stopped request")
 
 
-def lines(log: Path) -> Iterator[str]:
-    with open(log, encoding="utf-8", errors="replace") as file:
-        yield from file
+def lines(log: Path) -> list[str]:
+    """Reads all at once: each read would wait for the interpreter lock again, behind hundreds of customers."""
+    return log.read_text(encoding="utf-8", errors="replace").splitlines(keepends=True)
 
 
 def caught(folder: Path) -> dict[str, int]:

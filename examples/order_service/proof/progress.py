@@ -10,7 +10,7 @@ QUIET_S = 5.0  # without a terminal: the time between two lines
 
 class Progress:
     def __init__(self, settings: Settings) -> None:
-        self._items, self._customers = settings.items, settings.customers
+        self._items = settings.items
         self._began = time.monotonic()
         self._shown = self._began
         self._live = sys.stderr.isatty()
@@ -19,8 +19,8 @@ class Progress:
         """Prints a line that stays."""
         print(f"{self._clear()}{time.monotonic() - self._began:5.1f} s  {what}", file=sys.stderr, flush=True)
 
-    def show(self, sold: int, answered: int) -> None:
-        text = f"{sold:4} sold, {answered} of {self._customers} customers answered"
+    def show(self, sold: int, answered: int, customers: int) -> None:
+        text = f"{sold:4} sold, {answered} of {customers} customers answered"
         if self._live:
             bar = "#" * min(WIDTH, WIDTH * sold // self._items)
             sys.stderr.write(f"{self._clear()}[{bar:.<{WIDTH}}]{text}"[:80])

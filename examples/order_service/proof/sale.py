@@ -1,6 +1,6 @@
 """One sale: the shop opens, customers come, faults happen, and in the end the books are checked."""
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from shared.processes import Failed
@@ -26,6 +26,7 @@ class Result:
     caught: dict[str, int]  # how often each safeguard prevented damage
     faults: list[str]
     missed: list[str]  # faults that had no effect
+    turned_away: int  # customers who were not served by their deadline
 
     @property
     def as_promised(self) -> bool:
@@ -43,7 +44,7 @@ def sell(programs: Programs, settings: Settings, folder: Path) -> Result:
             crowd.come()
             while crowd.busy:
                 sold = sum(one.bought for one in crowd.customers)
-                progress.show(sold, sum(bool(one.answers) for one in crowd.customers))
+                progress.show(sold, sum(one.answered for one in crowd.customers), len(crowd.customers))
                 if faults and (effect := faults.cause(sold)):
                     progress.say(effect)
                 time.sleep(0.05)
@@ -52,6 +53,8 @@ def sell(programs: Programs, settings: Settings, folder: Path) -> Result:
         finally:
             progress.end()
             crowd.leave()
+        settings = replace(settings, customers=len(crowd.customers))
         return Result(settings, audit(shop.database, settings.items, crowd.customers), seconds,
                       sum(one.clicks for one in crowd.customers), repeats, asked_later, prevented,
-                      faults.hit if faults else [], faults.missed if faults else [])
+                      faults.hit if faults else [], faults.missed if faults else [],
+                      sum(one.turned_away and not one.answers for one in crowd.customers))

@@ -6,6 +6,7 @@ DATABASES = ("sqlite", "postgresql", "mariadb")
 SAFEGUARDS = ("lock", "condition", "fencing", "unique-key", "transaction", "commit-before-release", "requestNo")
 FAULTS = ("nodes", "kill", "stop", "database")
 LOCKS = ("redis", "database")
+DEADLINE_MS = 300  # with a rate: how long an order may wait for its product
 
 
 @dataclass(frozen=True)
@@ -16,6 +17,7 @@ class Settings:
     customers: int = 1000
     items: int = 100
     pause_ms: int = 0  # how long a sale takes at least
+    rate: int = 0  # customers who arrive per second until all is sold; with 0, `customers` of them take turns
     seed: int = 1
     calm: bool = False  # customers click once, and wait for the answer
     locks: str = LOCKS[0]  # where they are

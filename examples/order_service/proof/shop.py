@@ -15,7 +15,7 @@ from .balancer import Balancer
 from .lock_table import LockTable
 from .nodes import Nodes
 from .programs import Programs
-from .settings import PRODUCT, Settings
+from .settings import DEADLINE_MS, PRODUCT, Settings
 
 INSTANCES = 2
 
@@ -58,6 +58,8 @@ class Shop:
             argv += ["--without", ",".join(settings.without)]
         if settings.pause_ms:
             argv += ["--pause", str(settings.pause_ms)]
+        if settings.rate:
+            argv += ["--wait", str(DEADLINE_MS)]
         if settings.strict_order:
             argv.append("--strict-order")
         if settings.demo:

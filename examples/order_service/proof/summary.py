@@ -3,6 +3,7 @@ from collections.abc import Mapping
 
 from .audit import DAMAGE
 from .sale import Result
+from .settings import DEADLINE_MS
 
 
 def row(what: str, wanted: int, found: int) -> str:
@@ -25,6 +26,9 @@ def table(result: Result) -> str:
     lines += ["", f"{settings.customers} customers; {result.clicks - settings.customers} clicked twice, "
                   f"and {result.asked_later} asked again after the sale.",
               f"The last one had an answer after {result.seconds:.1f} s."]
+    if settings.rate:
+        lines.append(f"About {settings.customers / result.seconds:.0f} arrived per second; "
+                     f"{result.turned_away} could not be served within {DEADLINE_MS} ms.")
     lines += counts("Requests that had to be sent again:", result.repeats)
     lines += counts("Mistakes that a safeguard prevented:", result.caught)
     if result.faults or result.missed:

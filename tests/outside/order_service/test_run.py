@@ -20,7 +20,7 @@ from unittest import mock
 RUN = Path(__file__).resolve().parents[3] / "examples" / "order_service" / "run"
 sys.path.insert(0, str(RUN.parent))
 from proof import arguments, main, safeguards  # noqa: E402  pylint: disable=C0413
-from proof.settings import DATABASES  # noqa: E402  pylint: disable=C0413
+from proof.settings import DATABASES, DEADLINE_MS  # noqa: E402  pylint: disable=C0413
 from shared import manual  # noqa: E402  pylint: disable=C0413
 
 PAGE = (RUN.parents[2] / "docs/use/order-service.md").read_text(encoding="utf-8")
@@ -62,7 +62,8 @@ class RunTest(unittest.TestCase):
 
     def sale(self, code: int, *words: str) -> dict[str, Any]:
         """Returns the result of one sale."""
-        with self.start("--json", "--customers", "150", "--items", "80", *words) as run:
+        crowd = () if "--rate" in words else ("--customers", "150")
+        with self.start("--json", *crowd, "--items", "80", *words) as run:
             out = run.communicate()[0]
         self.assertEqual(run.returncode, code, out)
         self.assertEqual(processes_of(self.directory), [])
@@ -89,6 +90,25 @@ class RunTest(unittest.TestCase):
             self.assertIn(" ".join(shown.split()), " ".join(output.split()))
         faults = with_faults.split("Faults meanwhile:\n")[1].split("\n\n")[0].splitlines()
         self.assertEqual(len(faults), 6, faults)
+
+    def test_sells_exactly_its_stock_to_customers_who_keep_arriving(self) -> None:
+        """Only the lock prevents overselling here."""
+        result = self.sale(0, "--rate", "200", "--items", "100", "--without", "condition")
+        self.assertEqual((result["findings"]["sold"], result["findings"]["left"]), (100, 0))
+        self.assertGreater(result["turned_away"], 100)
+        (logs,) = Path(self.directory).glob("order-service-*/sqlite-*")
+        text = "".join(log.read_text(encoding="utf-8") for log in logs.glob("instance-*.log"))
+        timed_out = [ms for ms in map(int, re.findall(r" 429 after (\d+) ms", text)) if DEADLINE_MS <= ms < 2000]
+        self.assertGreater(len(timed_out), 50)  # the lock refused these, not the limit on busy threads
+
+    def test_oversells_to_customers_who_keep_arriving_without_the_lock(self) -> None:
+        result = self.sale(1, "--rate", "200", *in_the_text("run --without"))
+        self.assertGreater(result["findings"]["damage"]["oversold"], 0)
+
+    def test_only_a_sale_without_faults_or_a_number_of_customers_has_a_rate_by_default(self) -> None:
+        for words, rate in (([], 200), (["--without", "lock"], 200), (["--faults", "--rate", "50"], 50), (["--faults"], 0),
+                            (["--customers", "10"], 0), (["safeguards"], 0), (["speed"], 0)):
+            self.assertEqual(arguments.settings(arguments.read(words)).rate, rate, words)
 
     def test_measures_the_speed_with_the_lock_and_without(self) -> None:
         words = [word.replace("NAME", "sqlite") for word in in_the_text("run speed")]
@@ -160,7 +180,8 @@ class RunTest(unittest.TestCase):
                 find.assert_not_called()
 
     def test_refuses_what_it_does_not_know(self) -> None:
-        for words in (["--without", "luck"], ["--database", "oracle"], ["--items", "-1"], ["speed", "--faults"]):
+        for words in (["--without", "luck"], ["--database", "oracle"], ["--items", "-1"], ["speed", "--faults"],
+                      ["speed", "--rate", "5"], ["--rate", "5", "--customers", "5"]):
             with self.start(*words) as run:
                 run.communicate()
             self.assertEqual(run.returncode, 64, words)
