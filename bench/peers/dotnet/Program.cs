@@ -39,9 +39,9 @@ while (Console.ReadLine() is { } line)
 {
     if (options["mode"] == "arrive")
     {
-        // On its own thread, so that sleeping between arrivals does not block the thread pool.
+        // On its own thread, so that a backlog in the thread pool delays neither the arrivals nor the reply.
         var times = line.Split(' ').Select(double.Parse).ToArray();
-        Console.WriteLine(await Task.Factory.StartNew(() => Offer(times), TaskCreationOptions.LongRunning));
+        await Task.Factory.StartNew(() => Console.WriteLine(Offer(times)), TaskCreationOptions.LongRunning);
         continue;
     }
     var number = int.Parse(line);
@@ -97,7 +97,8 @@ string Offer(double[] times)
         Thread.Sleep((int)Math.Max(0, Math.Ceiling((times[i] - Now()) / 1000)));
         if (i < times.Length - 1)
         {
-            _ = RequestAsync(times[i]);
+            var arrived = times[i];
+            _ = Task.Run(() => RequestAsync(arrived));
         }
     }
     var found = grants.ToArray();
