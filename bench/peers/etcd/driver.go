@@ -116,12 +116,15 @@ func newSession(client *clientv3.Client) *concurrency.Session {
 // Each waiting request needs a lease of its own, and borrows it from this pool.
 func newPool(client *clientv3.Client, name string, size int) chan *concurrency.Mutex {
 	pool := make(chan *concurrency.Mutex, size)
+	slots := make(chan struct{}, 128) // etcd refuses requests if thousands are pending
 	var created sync.WaitGroup
 	created.Add(size)
 	for i := 0; i < size; i++ {
+		slots <- struct{}{}
 		go func() {
 			defer created.Done()
 			pool <- concurrency.NewMutex(newSession(client), name)
+			<-slots
 		}()
 	}
 	created.Wait()
