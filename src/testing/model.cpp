@@ -160,7 +160,8 @@ std::optional<Error> Model::extend(SimulatedLease& granted, std::optional<Millis
   auto& lease = static_cast<Held&>(granted);
   if (managers_[lease.manager].closed) return error_of(ErrorCode::closed);
   const Millis own = lease.request.options.ttl;
-  const Micros timeout = core::wait_basis(std::max(ttl.value_or(own), own)) / 2;
+  const Millis wanted = ttl.value_or(own);
+  const Micros timeout = std::min(core::wait_basis(std::max(wanted, own)) / 2, wanted - core::drift(wanted));
   if (lease.live) stall(lease, std::min(timeout, lease.valid_until - now_), lock);
   if (!lease.live) return error_of(ErrorCode::lost);
   if (cut_off_) return error_of(*cut_off_);

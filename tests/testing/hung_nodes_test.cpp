@@ -72,6 +72,7 @@ TEST_F(HungNodes, AHolderWaitsForAFractionOfItsTtl) {
   auto endless = locks.acquire("b", {.ttl = 10h});
   world.hang();
   EXPECT_EQ(time_of([&] { EXPECT_EQ(lease->extend().error().code, ErrorCode::too_slow); }), 5s);
+  EXPECT_EQ(time_of([&] { EXPECT_FALSE(lease->extend(1s)); }), 988ms) << "later votes would be useless";
   EXPECT_EQ(time_of([&] { EXPECT_EQ(lease->release(), Released::unknown); }), 2500ms);
   EXPECT_EQ(time_of([&] { EXPECT_FALSE(endless->extend()); }), 15s);
   EXPECT_EQ(time_of([&] { endless->release(); }), 7500ms);

@@ -127,6 +127,91 @@ TEST_F(ClientDeadline, AfterAFullSilenceTriesFailAtOnceUntilTheNodesAnswer) {
   EXPECT_EQ(try_lock().answers, 0);
 }
 
+TEST_F(ClientDeadline, NodesMayHangRightAfterTheyHaveHandedTheLockOver) {
+  const Caller& waiter = call({.wait = 500ms, .watchdog = false});
+  join_queue();
+  hand_over();
+  majority_hangs();
+  EXPECT_TRUE(fails_after(450ms, waiter));
+  EXPECT_EQ(error_of(waiter), ErrorCode::too_slow);
+}
+
+TEST_F(ClientDeadline, NodesMayHangBeforeTheyStoreTheFencingTokenOfAHandOver) {
+  const Caller& early = call({.wait = 20ms, .fencing = true});
+  const Caller& waiter = call({.wait = 500ms, .fencing = true});
+  join_queue();
+  const core::EnterRequest entry = sent<core::EnterRequest>().back();
+  for (int i = 0; i < 2; ++i) {
+    const core::HandOverMessage message{entry.token, entry.heartbeat, 100 + i};
+    nodes->event([&](Client& client) { client.on_hand_over(core::node_at(i), "lock:x", message, nullptr); });
+  }
+  nodes->advance(50ms);
+  EXPECT_EQ(error_of(early), ErrorCode::contended) << "the nodes were not late yet";
+  ASSERT_TRUE(nodes->answer(core::node_at(0), kTimedOut));
+  EXPECT_TRUE(fails_after(450ms, waiter));
+  EXPECT_EQ(error_of(waiter), ErrorCode::too_slow);
+}
+
+TEST_F(ClientDeadline, TheSilenceCountsFromTheLastReplyOfTheNodes) {
+  call({.fencing = true});
+  for (int i = 0; i < 3; ++i) nodes->answer(core::node_at(i), kTimedOut);
+  nodes->advance(3s);
+  core::Reply granted = kGranted;
+  for (int i = 0; i < 3; ++i) {
+    granted.fencing = 100 + i;  // they differ, so a second round must raise the counters
+    nodes->answer(core::node_at(i), granted);
+  }
+  nodes->finish_iteration();
+  ASSERT_EQ(sent<core::RaiseRequest>().size(), 1U);
+  for (int i = 0; i < 3; ++i) nodes->answer(core::node_at(i), kTimedOut);
+  nodes->advance(999ms);
+  EXPECT_EQ(call({*LockName::make("y"), {.wait = 0ms, .try_timeout = 1s}}).answers, 0);
+}
+
+TEST_F(ClientDeadline, TriesThatEndBeforeTheNodeTimeoutAlsoLearnOfTheSilence) {
+  EXPECT_TRUE(fails_after(20ms, try_lock({.try_timeout = 20ms})));
+  EXPECT_TRUE(fails_after(20ms, try_lock({.try_timeout = 20ms}))) << "the nodes are not late yet";
+  majority_hangs();
+  EXPECT_EQ(error_of(try_lock({.try_timeout = 20ms})), ErrorCode::too_slow);
+  nodes->answer(core::node_at(0), kGranted);
+  EXPECT_EQ(try_lock({.try_timeout = 20ms}).answers, 0);
+}
+
+TEST_F(ClientDeadline, AHolderIsForgottenIfEachRequestIsWithdrawnUnanswered) {
+  const Caller& first = call({.wait = 100ms});
+  join_queue();
+  for (int i = 1; i <= 20; ++i) {
+    nodes->advance(10ms);
+    call({.ttl = 5s + i * 1ms, .wait = 100ms});
+  }
+  nodes->advance(100ms);
+  EXPECT_EQ(error_of(first), ErrorCode::contended);
+  EXPECT_EQ(error_of(*callers.at(4)), ErrorCode::contended);
+  EXPECT_EQ(error_of(*callers.at(5)), ErrorCode::too_slow) << "half its wait after the holder was last seen";
+  EXPECT_EQ(error_of(*callers.back()), ErrorCode::too_slow);
+}
+
+TEST_F(ClientDeadline, ACallForSeveralLocksTakesNoLocalWaiterForAHolder) {
+  call();
+  core::LockRequest request{*LockName::make("x"), {.wait = 30ms}};
+  request.all = {request.name, *LockName::make("y")};
+  const Caller& several = call(request);
+  EXPECT_TRUE(fails_after(30ms, several));
+  EXPECT_EQ(error_of(several), ErrorCode::too_slow);
+}
+
+TEST_F(ClientDeadline, ALimitedLeaseDoesNotCountFromTheStalledRequestOfAnotherCall) {
+  for (const AcquireOptions& limited : {AcquireOptions{.max_hold = 3s}, AcquireOptions{.watchdog = false}}) {
+    callers.clear();
+    make([](ClientConfig&) {});
+    call({.wait = 1s, .watchdog = limited.watchdog});
+    majority_hangs();
+    call(limited);
+    nodes->advance(950ms);
+    EXPECT_EQ(sent<core::AcquireRequest>().size(), 2U);
+  }
+}
+
 TEST_F(ClientDeadline, NodesThatCannotBeConnectedAreSilentUntilOneIsUp) {
   const Caller& first = try_lock({.try_timeout = 4ms});
   for (int i = 0; i < 2; ++i) {

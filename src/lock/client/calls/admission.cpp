@@ -18,8 +18,16 @@ namespace {
 constexpr core::Micros kMinTimeLeft{20000};
 constexpr int kRoundTripsLeft = 8;
 
-bool suits(const SessionSlot& request, const Call& call) {
+bool is_alike(const SessionSlot& request, const Call& call) {
   return core::asks_alike(request.session.setup(), call.setup) && request.token_prefix == call.token_prefix;
+}
+
+// Votes count from when they were requested. After a stall, too little would be left of a lease that cannot
+// be extended at will.
+bool suits(const SessionSlot& request, const Call& call) {
+  const auto obstacle = request.session.obstacle();
+  const bool is_stalled = obstacle && obstacle->is_stall;
+  return is_alike(request, call) && (!is_stalled || (call.setup.watchdog && !call.setup.max_hold));
 }
 
 core::Arrival earlier(core::Arrival one, core::Arrival other) {
@@ -255,10 +263,14 @@ Call* Admission::first_with_time(const LocalQueue& queue, bool only_parts_need_t
 }
 
 // The call for which the next request is made. After a withdrawal, the calls may all differ. Then each
-// request for the oldest one would be withdrawn in turn.
+// request for the oldest one would be withdrawn in turn. If only a stall caused it, calls keep their order.
 Call* Admission::next_call(const LocalQueue& queue) const {
   Call* waiter = first_with_time(queue, !queue.state.withdrawn);
   if (waiter == nullptr) waiter = queue.waiting.first();
+  if (waiter != nullptr && queue.state.obstacle && queue.state.obstacle->is_stall) {
+    Call* const oldest = first_with_time(queue, true);
+    if (oldest != nullptr && core::asks_alike(oldest->setup, waiter->setup)) waiter = oldest;
+  }
   Call* const tries = queue.tries.first();
   return tries != nullptr && (waiter == nullptr || tries->order < waiter->order) ? tries : waiter;
 }
@@ -299,11 +311,12 @@ void Admission::reassign(LocalQueue& queue) {
   SessionSlot& request = entry.value;
   Call* next = first_with_time(queue, true);
   const core::Arrival arrival = next != nullptr ? next->arrival : core::kNoArrival;
-  if (next != nullptr && !suits(request, *next)) next = first_with_time(queue, false);
+  if (next != nullptr && !is_alike(request, *next)) next = first_with_time(queue, false);
   if (next == nullptr && request.call == nullptr) next = queue.waiting.first();
   if (next != nullptr && suits(request, *next) && !sessions_.is_closed()) {
     sessions_.serve(entry, *next);
   } else if (request.call == nullptr) {
+    if (request.session.obstacle() == core::Obstacle{}) queue.state.contended_at = scheduler_.now();
     if (request.session.setup().mode == CallMode::wait) queue.state.withdrawn = request.session.arrival();
     return sessions_.step(entry, {.kind = EventKind::cancel});
   }

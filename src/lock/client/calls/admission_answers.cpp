@@ -64,9 +64,10 @@ void Admission::on_failed(SessionEntry& entry, ErrorCode why) {
     return schedule(*queue);
   }
   Error error = sessions_.error_of(&entry, why);
-  // The tries behind this call would get the same answer, unless they can wait longer for late nodes.
+  // The tries behind this call would get the same answer, unless it has only run out of time.
   const auto obstacle = slot.session.obstacle();
-  const bool is_final = why == ErrorCode::contended || (obstacle && !obstacle->is_stall);
+  const bool is_final =
+      why == ErrorCode::contended || (obstacle && !obstacle->is_stall && !slot.session.queued());
   for (Call* tries = queue != nullptr && is_final ? queue->tries.first() : nullptr; tries != nullptr;) {
     Call& other = *std::exchange(tries, tries->following);
     if (&other != &call && other.setup.sharing == call.setup.sharing) answer(other, unexpected<Error>(error));
@@ -92,11 +93,15 @@ void Admission::on_ended(SessionEntry& entry) {
 void Admission::expire(Call& call) {
   Error why = why_waiting(call);
   if (!call.deadline.ends_call(why.code != ErrorCode::contended, scheduler_.now())) return set_timer(call);
+  const core::Session* const request = call.session != nullptr ? &call.session->value.session : nullptr;
+  if (request != nullptr && why.code == ErrorCode::too_slow && !request->obstacle())
+    context_.silent.on_unanswered(request->votes(), [&] { return why; });
   fail(call, std::move(why));
 }
 
 // Whatever keeps the queue's request from its lock also keeps the calls behind it waiting. Until that request
-// knows better, they have waited for what kept the one before it.
+// knows better, they have waited for what kept the one before it. But on hung nodes, a series of requests may
+// each be withdrawn before it learns anything, so the news of a holder must not last.
 Error Admission::why_waiting(const Call& call) const {
   if (call.queue == nullptr) {
     const auto obstacle = call.session->value.session.obstacle();
@@ -105,9 +110,12 @@ Error Admission::why_waiting(const Call& call) const {
   if (call.queue->is_held()) return held_locally();
   const LocalQueue::State& state = call.queue->state;
   ErrorCode why = state.obstacle ? state.obstacle->code : ErrorCode::too_slow;
-  if (state.obstacle && state.obstacle->is_stall && state.contended_at) {
+  if (state.obstacle && state.contended_at) {
     const core::Micros hiccup = std::min(call.deadline.timeout() / 2, kMaxHiccup);
-    if (!core::passed(*state.contended_at + hiccup, scheduler_.now())) why = ErrorCode::contended;
+    const bool is_recent = !core::passed(*state.contended_at + hiccup, scheduler_.now());
+    const bool is_confirmed = state.session != nullptr && state.session->value.session.obstacle();
+    if (is_recent && state.obstacle->is_stall) why = ErrorCode::contended;
+    if (!is_recent && !is_confirmed && why == ErrorCode::contended) why = ErrorCode::too_slow;
   }
   if (why == ErrorCode::contended && call.session == nullptr) return held_locally();
   return sessions_.error_of(call.session != nullptr ? call.session : state.session, why);

@@ -173,8 +173,10 @@ bool MultiCalls::is_cut_short(const Call& call, const Error& why, core::Instant 
   const auto is_late = [](const NodeReport& node) { return node.vote == Vote::unknown; };
   const bool nodes_are_late =
       std::ranges::count_if(why.nodes, is_late) > context_.nodes - core::quorum_of(context_.nodes);
-  return why.code == ErrorCode::too_slow && !nodes_are_late && call.error.code == ErrorCode::contended &&
-         call.deadline.has_passed(now);
+  // A refusal by the local queue shows no holder.
+  const bool has_waited =
+      call.error.code == ErrorCode::contended && (!call.error.nodes.empty() || call.had_part);
+  return why.code == ErrorCode::too_slow && !nodes_are_late && has_waited && call.deadline.has_passed(now);
 }
 
 void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {
@@ -195,7 +197,7 @@ void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {
   }
   if (name == 0) call.nodes = std::move(result->nodes);
   part->value.session = result->call;
-  part->value.held = true;
+  part->value.held = call.had_part = true;
   part->value.token = result->token;
   part->value.valid_until = result->valid_until;
   part->value.fencing = result->fencing;

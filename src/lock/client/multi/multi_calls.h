@@ -70,6 +70,7 @@ class MultiCalls {
     AcquireCallback done;
     LeaseEvents events;
     core::Deadline deadline;
+    bool had_part = false;  // one of its locks has been granted
     core::Instant began;
     std::uint64_t order = 0;
     core::Arrival arrival = core::kNoArrival;

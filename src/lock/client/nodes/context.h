@@ -23,7 +23,7 @@ struct Context {
   const Reporter reporter{host,
                           config.node_labels};  // makes errors and reports that contain the nodes' names
   SettlingNodes settling{};
-  SilentNodes silent{};
+  SilentNodes silent{scheduler};
 };
 
 // The nodes that must not get this request, because it would set an attempt's key while they settle.

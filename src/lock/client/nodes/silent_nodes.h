@@ -6,8 +6,10 @@
 // asking.
 #pragma once
 
+#include <array>
 #include <optional>
 
+#include "lock/client/loop/scheduler.h"
 #include "lock/core/vote/votes.h"
 #include "redlock/error.h"
 
@@ -15,8 +17,10 @@ namespace redlock::client {
 
 class SilentNodes {
  public:
+  explicit SilentNodes(const Scheduler& scheduler) : scheduler_(scheduler) {}
+
   void on_reply(core::Node node, const core::Reply& reply) {
-    if (reply.final() && overdue_.empty()) return;
+    if (reply.final() && overdue_.empty() && !outage_) return;
     if (reply.never_sent()) return;
     overdue_.set(node, !reply.final());
     if (reply.final()) on_heard(node);
@@ -30,20 +34,19 @@ class SilentNodes {
   // Call this while a request waits for late nodes. `describe` returns the error that it would end with.
   template <class Describe>
   void on_stall(const core::Votes& votes, Describe&& describe) {
-    if (outage_ || !votes.awaits_late_nodes()) return;
-    const core::NodeSet failed = votes.late() | votes.with(Cause::not_connected);
-    const core::NodeSet silent = (failed & overdue_) | (failed - connected_);
-    const int tolerated = votes.tally().nodes() - votes.tally().quorum();
-    if (silent.count() <= tolerated) return;
-    outage_ = {silent, tolerated, votes.t0(), describe()};
-    outage_->why.detail = "the nodes have been silent for as long as a try waits";
+    if (votes.awaits_late_nodes()) suspect(silent_among(failed_in(votes)), votes, describe);
+  }
+  // Call this if a call gives up before its request has timed out. The nodes count as silent once it has.
+  template <class Describe>
+  void on_unanswered(const core::Votes& votes, Describe&& describe) {
+    suspect(silent_among(failed_in(votes)) | votes.tally().pending(), votes, describe);
   }
 
   [[nodiscard]] bool empty() const { return !outage_; }
   // Returns the error for a try that would wait for `timeout`, if the nodes have been silent for that long.
   [[nodiscard]] std::optional<Error> refusal(core::Micros timeout, core::Instant now) const {
-    return outage_ && core::passed(outage_->since + timeout, now) ? std::optional(outage_->why)
-                                                                  : std::nullopt;
+    if (!outage_ || silent_among(outage_->nodes).count() <= outage_->tolerated) return std::nullopt;
+    return core::passed(outage_->since + timeout, now) ? std::optional(outage_->why) : std::nullopt;
   }
 
  private:
@@ -54,12 +57,35 @@ class SilentNodes {
     Error why;
   };
 
+  static core::NodeSet failed_in(const core::Votes& votes) {
+    return votes.late() | votes.with(Cause::not_connected);
+  }
+  [[nodiscard]] core::NodeSet silent_among(core::NodeSet nodes) const {
+    return (nodes & overdue_) | (nodes - connected_);
+  }
+  template <class Describe>
+  void suspect(core::NodeSet silent, const core::Votes& votes, Describe& describe) {
+    const int tolerated = votes.tally().nodes() - votes.tally().quorum();
+    if (outage_ || silent.empty() || silent.count() <= tolerated) return;
+    core::Instant since = votes.t0();  // of the attempt, even if the nodes have answered its first round
+    const core::Instant now = scheduler_.now();
+    silent.each([&](core::Node node) { since = core::later(since, heard_at(node).value_or(since), now); });
+    outage_ = {silent, tolerated, since, describe()};
+    outage_->why.detail = "the nodes have been silent for as long as a try waits";
+  }
+  std::optional<core::Instant>& heard_at(core::Node node) {
+    return heard_at_.at(static_cast<std::size_t>(core::index(node)));
+  }
   void on_heard(core::Node node) {
+    heard_at(node) = scheduler_.now();
     if (!outage_) return;
     outage_->nodes.remove(node);
     if (outage_->nodes.count() <= outage_->tolerated) outage_.reset();
   }
 
+  const Scheduler& scheduler_;
+  // When each node last replied. It is not updated while all nodes are prompt.
+  std::array<std::optional<core::Instant>, core::kMaxNodes> heard_at_{};
   core::NodeSet connected_;
   core::NodeSet overdue_;  // a request has timed out, and no reply has come since
   std::optional<Outage> outage_;

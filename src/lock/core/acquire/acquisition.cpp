@@ -86,6 +86,9 @@ void Acquisition::on_reply(const Event& event, Instant now, Actions& out) {
       return after_attempt(now, out);
     case State::queued:
       claim_.wait->on_reply(event.node, event.round, event.reply, now, out);
+      // With a majority of the votes, we wait only for the nodes, as when they must store a fencing token.
+      if (!event.reply.final() && votes().alike().nodes.count() >= quorum_of(setup_.nodes))
+        obstacle_ = kNoAnswer;
       return after_queue(now, out);
     case State::confirming:
       running<Extend>().on_reply(event.node, event.round, event.reply, now);

@@ -36,7 +36,8 @@ void Acquisition::after_queue(Instant now, Actions& out) {
   const QueueWait& wait = *claim_.wait;
   claim_.last = wait.last_round();
   round_trip_ = wait.round_trip();
-  if (const auto seen = obstacle_in(wait.votes())) obstacle_ = seen;
+  const bool has_majority = wait.votes().alike().nodes.count() >= quorum_of(setup_.nodes);
+  if (const auto seen = obstacle_in(wait.votes()); seen && !has_majority) obstacle_ = seen;
   if (wait.votes().tally().verdict() == Verdict::lost) {
     const Votes& votes = wait.votes();
     const ErrorCode why = votes.reason();
@@ -101,6 +102,7 @@ void Acquisition::after_hand_over(Instant now, Actions& out) {
 
 void Acquisition::after_confirming(Instant now, Actions& out) {
   const Extend& round = running<Extend>();
+  if (const auto seen = obstacle_in(round.votes())) obstacle_ = seen;
   if (round.outcome() == Extend::Outcome::pending) return;
   const bool extended = round.outcome() == Extend::Outcome::extended;
   if (extended && win(round.valid_until(), round.t0() + Micros{setup_.ttl} / 3, round.t0(), now, out)) return;
