@@ -49,7 +49,9 @@ void Heartbeats::answered(Node node, const Reply& reply, Instant now) {
   if (!reply.final() || is_answered()) return;
   const bool is_vote = reply.counted && reply.kind != ReplyKind::unknown && reply.kind != ReplyKind::failed;
   (is_vote ? answered_ : failed_).add(node);
-  if (is_answered()) round_trip_ = took;
+  if (!is_answered()) return;
+  round_trip_ = took;
+  slowest_ = std::min(slowest_, took + kMinProbe);  // a stall that is over does not count
 }
 
 // There can be several reasons to send the next heartbeat; the earliest decides.

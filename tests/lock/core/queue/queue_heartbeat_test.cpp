@@ -73,6 +73,14 @@ TEST(QueueHeartbeat, AClientInAHurryWaitsFourTimesAsLongAsTheSlowestNodeTook) {
   EXPECT_EQ(driver.due(74ms), 72ms + 36ms) << "each heartbeat halves the weight of earlier replies";
 }
 
+TEST(QueueHeartbeat, AStallThatIsOverDelaysNoProbe) {  // L12
+  WaitDriver driver({.nodes = 3, .key_ttl = 4s, .soon = true});
+  driver.all(Round{3}, queued(30s, 5), 600ms, 3);
+  ASSERT_TRUE(driver.wake(600ms));
+  driver.all(Round{4}, queued(30s, 5), 601ms, 3);
+  EXPECT_EQ(driver.due(601ms), 600ms + 84ms);
+}
+
 TEST(QueueHeartbeat, OneWithoutAnAnswerIsRepeatedBeforeTheEntryOrAVoteExpires) {  // L5, L10
   EXPECT_EQ(WaitDriver({.nodes = 3, .key_ttl = 4s, .slow_key_ttl = 30s, .round_trip = 1s}).due(0us), 15s);
   WaitDriver brief(3, false, kNoArrival, 600ms);
