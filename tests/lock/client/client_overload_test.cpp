@@ -125,8 +125,7 @@ TEST_F(ClientOverload, ACallForSeveralLocksGetsOneOnlyWithTimeToCollectTheOthers
   join_queue();
   call(several("hurried", 119ms));
   call(several("served", 120ms));
-  EXPECT_THAT(sent<core::AcquireRequest>(), SizeIs(1))
-      << "no attempts while a name has waiters";
+  EXPECT_THAT(sent<core::AcquireRequest>(), SizeIs(1)) << "no attempts while a name has waiters";
   nodes->advance(100ms);
   hand_over();
   EXPECT_EQ(nodes->sent.back().key, "lock:served");
