@@ -74,7 +74,10 @@ std::string Script::await(const Pending& reply) {
 Script::Pending Script::acquire(int agent) {
   auto state = std::make_shared<std::string>();
   at(agent).process->post(world_.queue.now(), [=, this] {
-    const auto granted = [state](const auto& lease) { *state = lease ? "held" : "error"; };
+    const auto granted = [=, this](const auto& lease) {
+      *state = lease ? "held" : "error";
+      if (lease) at(agent).call = lease->call;
+    };
     const auto lost = [state](const Error& /*why*/) { *state = "lost"; };
     at(agent).call = at(agent)
                          .process->client()

@@ -16,6 +16,11 @@ Error held_locally() {
   return {ErrorCode::contended, "another caller in this process holds the lock or is waiting for it", {}, {}};
 }
 
+// Whether the nodes have answered a round of this request, or have timed out.
+bool has_heard(const core::Session& request) {
+  return request.obstacle() || request.votes().round() > core::Round{1};
+}
+
 bool is_joining(const Call& call) {
   return call.session != nullptr && call.queue != nullptr && call.queue->state.session != call.session;
 }
@@ -113,7 +118,7 @@ Error Admission::why_waiting(const Call& call) const {
   if (state.obstacle && state.contended_at) {
     const core::Micros hiccup = std::min(call.deadline.timeout() / 2, kMaxHiccup);
     const bool is_recent = !core::passed(*state.contended_at + hiccup, scheduler_.now());
-    const bool is_confirmed = state.session != nullptr && state.session->value.session.obstacle();
+    const bool is_confirmed = state.session != nullptr && has_heard(state.session->value.session);
     if (is_recent && state.obstacle->is_stall) why = ErrorCode::contended;
     if (!is_recent && !is_confirmed && why == ErrorCode::contended) why = ErrorCode::too_slow;
   }

@@ -33,6 +33,7 @@ void Caller::acquire() {
 
 void Caller::on_granted(const client::Granted& grant) {
   holds_ = true;
+  call_ = grant.call;
   held_.push_back({process_.truth(), process_.clocks().when(grant.valid_until)});
   process_.post(process_.truth() + plan_.hold, [this, nth = held_.size()] {
     if (!holds_ || held_.size() != nth) return;
