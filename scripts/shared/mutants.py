@@ -90,15 +90,25 @@ def write(sources: Sources, directory: Path) -> None:
             path.write_text(text, "utf-8")
 
 
+def combined(mutants: list[Mutant], sources: Sources) -> tuple[Sources, dict[str, str]]:
+    """Returns the sources with the bugs of all mutants that apply, and the reason for each that does not, by name."""
+    stale = {}
+    for number, mutant in enumerate(mutants, 1):
+        try:
+            sources = sources | mutant.changed(sources, f"::redlock::is_mutant({number})")
+        except Stale as why:
+            stale[mutant.name] = str(why)
+    return sources, stale
+
+
 def shared_copy(root: Path, layers: list[str]) -> Sources:
     """These directories of src with the bugs of all mutants that have a finder, the names of these, and their tests."""
     prefixes = tuple(f"src/{layer}/" for layer in layers)
-    sources = read_sources(root)
     mutants = [mutant for mutant in read_mutants(root) if mutant.finders()]
-    for number, mutant in enumerate(mutants, 1):
-        sources |= mutant.changed(sources, f"::redlock::is_mutant({number})")
+    sources, stale = combined(mutants, read_sources(root))
     sources = {path: text for path, text in sources.items() if path.startswith(prefixes)}
-    sources["mutant_names.inc"] = "".join(f'"{mutant.name}",\n' for mutant in mutants)
+    # A mutant that no longer applies has no name in the programs, so its tests fail at once.
+    sources["mutant_names.inc"] = "".join('"",\n' if mutant.name in stale else f'"{mutant.name}",\n' for mutant in mutants)
     sources["tests.cmake"] = "".join(
         f"redlock_must_find({program} {mutant.name} {options})\n"
         for mutant in mutants

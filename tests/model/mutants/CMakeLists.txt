@@ -9,6 +9,9 @@ file(GLOB tables CONFIGURE_DEPENDS *.toml)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${sources} ${tables} "${generator}")
 execute_process(COMMAND "${Python3_EXECUTABLE}" "${generator}" "${PROJECT_SOURCE_DIR}" "${copy}" ${layers}
   COMMAND_ERROR_IS_FATAL ANY)
+# The copy leaves out a mutant whose quoted text has changed, so that the build still works. This test reports it.
+redlock_command_test(mutants_apply GROUP quick ENVIRONMENT PYTHONDONTWRITEBYTECODE=1
+  COMMAND "${Python3_EXECUTABLE}" "${PROJECT_SOURCE_DIR}/scripts/mutants" --check)
 
 list(FILTER sources INCLUDE REGEX "\\.cpp$")
 string(REPLACE "${PROJECT_SOURCE_DIR}/src/" "${copy}/src/" sources "${sources}")
