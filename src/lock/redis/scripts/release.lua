@@ -45,7 +45,7 @@ if is_usual then
     local token = string.sub(stored, FIRST + TOKEN_FROM, FIRST + TOKEN_TO)
     ttl = math.min(ttl, expiry - time[1] * 1000 - math.floor(time[2] / 1000))
     if ttl >= 1 and not redis.pcall('SET', LOCK_KEY, token, 'PX', string.format('%d', ttl)).err then
-      local listeners = publish(waiter, token, heartbeat, 0, WHOLE_LOCK, nil, guard_check(guard, time))
+      local listeners, own_reply = publish(WAITER, waiter, token, heartbeat, 0, WHOLE_LOCK, nil, guard_check(guard, time))
       if type(listeners) == 'number' and listeners > 0 then
         write_queue(queue_key, string.sub(stored, ENTRIES_FROM))
         return own_reply or DONE
@@ -57,7 +57,7 @@ end
 --include lock/redis/scripts/parts/leave_queue.lua
 --include lock/redis/scripts/parts/shared_lock.lua
 local queue = {key = queue_key, stored = stored, records = stored}
-local shares, is_given
+local shares, is_given, own_reply
 if is_shared then
   local time = redis.call('TIME')
   local now = time[1] * 1000 + math.floor(time[2] / 1000)
@@ -78,7 +78,7 @@ if is_ours and HAND_OVER ~= NEVER or not owner and HAND_OVER == IF_OURS_OR_FREE 
   if not time.err then
     --include lock/redis/scripts/parts/hand_over.lua
     local now_us = time[1] * 1000000 + time[2]
-    owner, shares, is_given = hand_over(queue, owner, shares, WAITER, false, time, now_us, PROPOSAL, MAX_TTL)
+    owner, shares, is_given, own_reply = hand_over(queue, owner, shares, WAITER, false, time, now_us, PROPOSAL, MAX_TTL)
   end
 end
 store_queue(queue)

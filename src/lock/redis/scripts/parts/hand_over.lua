@@ -10,6 +10,19 @@ local SUBSCRIBE_TIME_US = 2000000
 -- The sender's clock may lag the counter. The waiter's cohort then still gets this many fencing tokens.
 local COHORT_STEP = 64
 
+-- Tells a waiter of its grant, as its entry's `message` asks. Returns the same as publish(). The guard's check is made only
+-- once, and kept in `guard`.
+local function deliver(sender, waiter, token, heartbeat, message, counter, share, skipped, guard, time)
+  if waiter == sender then return 1, {DONE, counter, share, skipped} end
+  if message == NO_MESSAGE then return 1 end
+  local check = ''
+  if message == MESSAGE_WITH_CHECK then
+    check = guard.check or guard_check(guard, time)
+    guard.check = check
+  end
+  return publish(sender, waiter, token, heartbeat, counter, share, skipped, check)
+end
+
 --   owner              the key's value, or false
 --   shares             those of other clients; nil or empty if there are none
 --   sender             our id
@@ -17,11 +30,11 @@ local COHORT_STEP = 64
 --   time, now_us       the reply to TIME, and the same as a number
 --   proposal, max_ttl  for the fencing token, as in count.lua
 --
--- Returns the new `owner` and `shares`, and whether anybody got something. If we did, also returns enter.lua's reply. The
--- caller must still store the queue.
+-- Returns the new `owner` and `shares`, and whether anybody got something. If we did, also returns the script's reply: that
+-- of enter.lua, or `own_reply` (message.lua). The caller must still store the queue.
 local function hand_over(queue, owner, shares, sender, sender_waits, time, now_us, proposal, max_ttl)
   local at, now = RECORD_SIZE, math.floor(now_us / 1000)
-  local guard, check, is_given, own_grant
+  local guard, is_given, own_reply
   while at < #queue.records or move_up(queue) do
     local entry = string.sub(queue.records, at + 1, at + RECORD_SIZE)
     local waiter, token, heartbeat, ttl, expiry, fenced, message = string.match(entry, RECORD_PATTERN)
@@ -64,20 +77,12 @@ local function hand_over(queue, owner, shares, sender, sender_waits, time, now_u
           counter, skipped = advance_counter(now_us, proposal, max_ttl, takes_range and COHORT_STEP or 1)
           if not takes_range then skipped = nil end
         end
-        local listeners = 1
-        if waiter ~= sender and message ~= NO_MESSAGE then
-          local attached = ''
-          if message == MESSAGE_WITH_CHECK then
-            check = check or guard_check(guard, time)
-            attached = check
-          end
-          listeners = publish(waiter, token, heartbeat, counter, share, skipped, attached)
-        end
+        local listeners, reply = deliver(sender, waiter, token, heartbeat, message, counter, share, skipped, guard, time)
 
         if type(listeners) == 'number' and listeners > 0 then
           -- The entry becomes the queue's first record, unless it would claim a fencing token that was not created.
           owner, shares, is_given = value, new_shares, true
-          if waiter == sender then own_grant = {DONE, counter, share, skipped} end
+          own_reply = own_reply or reply
           local records, first = queue.records, fenced == '1' and counter == 0 and EMPTY_QUEUE or entry
           queue.records = at == RECORD_SIZE and first == entry and string.sub(records, ENTRIES_FROM) or
             first .. string.sub(records, ENTRIES_FROM, at) .. string.sub(records, at + RECORD_SIZE + 1)
@@ -104,5 +109,5 @@ local function hand_over(queue, owner, shares, sender, sender_waits, time, now_u
       at = at + RECORD_SIZE
     end
   end
-  return owner, shares, is_given, own_grant
+  return owner, shares, is_given, own_reply
 end

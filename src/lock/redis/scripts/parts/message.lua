@@ -32,17 +32,16 @@ local function guard_check(guard, time)
   return keys .. '\r\n*2\r\n+' .. time[1] .. '\r\n+' .. time[2] .. '\r\n' .. head .. info .. tail
 end
 
--- A release may hand the lock to another call of our own client. With many I/O threads, Valkey 9.0 and 9.1 garble a message
--- to the connection that runs the script. So if WAITER is '+' and our id, our message goes into the reply instead:
--- {'own', the script's result, message}. A client has only one entry in a queue.
-local own_reply
-
 -- Sends the hand-over message (hand_over_message.h), followed by `check`. Returns the number of subscribers, or an error.
+--
+-- A release may hand the lock to another call of our own client. With many I/O threads, Valkey 9.0 and 9.1 garble a message
+-- to the connection that runs the script. So if `sender` is '+' and our id, our message is not published. It is returned as a
+-- second result, the script's `own_reply`: {'own', the script's result, message}. A client has only one entry in a queue.
 --
 -- The message is not replicated. Otherwise a replica would send it to its own subscribers, which the master does not count.
 -- If the master has no subscriber, it deletes the key again. A client that is subscribed at the replica would then believe
 -- that it got the lock.
-local function publish(waiter, token, heartbeat, counter, share, skipped, check)
+local function publish(sender, waiter, token, heartbeat, counter, share, skipped, check)
   local name = LOCK_NAME
   local fields, tail = '5', ''
   if skipped then
@@ -53,10 +52,7 @@ local function publish(waiter, token, heartbeat, counter, share, skipped, check)
   local digits = counter == 0 and SIXTEEN_ZEROS or string.format('%016.0f', counter)
   local message = '*' .. fields .. '\r\n$8\r\nredlock1\r\n$32\r\n' .. token .. '\r\n$10\r\n' .. heartbeat .. '\r\n$16\r\n' ..
     digits .. string.format('\r\n$%d\r\n', #name) .. name .. '\r\n' .. tail .. check
-  if WAITER == '+' .. waiter then
-    own_reply = {'own', DONE, message}
-    return 1
-  end
+  if sender == '+' .. waiter then return 1, {'own', DONE, message} end
   local muted = pcall(redis.set_repl, redis.REPL_NONE)
   local listeners = redis.pcall(PUBLISH_COMMAND, QUEUE_PREFIX .. waiter, message)
   if muted then redis.set_repl(redis.REPL_ALL) end
