@@ -106,6 +106,9 @@ ALL = [
     Series("cohorts", "hot locks that pass between the threads of a process, fenced, every fault", "clean", **IN_COHORTS),
     Series("cohorts-short", "hot locks that pass between threads, fenced, three faults", "clean",
            ["all-empty", "partition-client", "client-stopped"], **IN_COHORTS),
+    Series("adoption", "detached leases are delivered to two clients, fenced, five faults", "clean",
+           ["all-empty", "flushall", "partition-client", "client-stopped", "client-killed"],
+           worker_options=["--redeliver-percent", "50", "--api", "blocking"]),
     Series("single-waiter", "one thread competes with the cohorts of three processes", "clean", **BEHIND_COHORTS),
     Series("overload", "far more requests than one lock can serve, each with a short wait, fenced, six faults", "clean",
            ["all-empty", "stop-majority", "delay", "partition-majority", "client-killed", "client-stopped"],
@@ -263,6 +266,8 @@ class Runner:
             verdict["table"] = table(history, checked) + complaints(directory)
         if series.overload:
             verdict |= check_overload(directory, verdict, series.overload == "collapse")
+        if "--redeliver-percent" in series.worker_options:
+            verdict["missed"] = [] if verdict["fails"].get("lost") else ["no second adopter was refused"]
         if series.gapless:
             verdict |= check_gaps(directory)
         return verdict

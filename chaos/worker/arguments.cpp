@@ -70,6 +70,8 @@ void add_percentages(CLI::App& app, Workload& work) {
       "Sections that never look at their token, so the lease may pass on");
   add("--reuse-percent", work.reuse_percent,
       "Of the other sections, those that use their token after the release");
+  add("--redeliver-percent", work.redeliver_percent,
+      "Leases that are detached, and adopted twice; needs --api blocking");
   add("--impatient-percent", work.impatient_percent,
       "Sections that cancel their call or time out within 200 ms");
 }

@@ -1,6 +1,7 @@
 // Lets the threads of chaos_worker use LockManager.
 #include <atomic>
 #include <cstdio>
+#include <mutex>
 #include <utility>
 
 #include "locks.h"
@@ -25,6 +26,7 @@ class LibraryHeld final : public Held {
   }
 
   void watch(std::function<void()> lost) override { on_loss_.emplace(lease_.lost(), std::move(lost)); }
+  std::optional<Detached> detach() override { return lease_.detach(); }
   bool extend() override { return lease_.extend().has_value(); }
   std::string release() override { return std::string(to_string(lease_.release())); }
 
@@ -35,7 +37,8 @@ class LibraryHeld final : public Held {
 
 class LibraryLocks final : public Locks {
  public:
-  explicit LibraryLocks(LockManager manager) : manager_(std::move(manager)) {}
+  LibraryLocks(LockManager manager, ClientOptions options)
+      : manager_(std::move(manager)), options_(std::move(options)) {}
 
   expected<std::unique_ptr<Held>, std::string> acquire(const Wanted& wanted) override {
     AcquireOptions options;
@@ -54,6 +57,10 @@ class LibraryLocks final : public Locks {
     }
     return std::make_unique<LibraryHeld>(std::move(*lease));
   }
+  Locks& rival() override {
+    std::call_once(has_rival_, [this] { rival_ = library_locks(options_).value(); });
+    return *rival_;
+  }
   [[nodiscard]] std::string client() const override { return "redlock"; }
   [[nodiscard]] bool has_watchdog() const override { return true; }
   [[nodiscard]] bool can_extend() const override { return true; }
@@ -70,15 +77,18 @@ class LibraryLocks final : public Locks {
   }
 
   LockManager manager_;
+  ClientOptions options_;
+  std::once_flag has_rival_;
+  std::unique_ptr<Locks> rival_;
   std::atomic<int> told_ = 0;
 };
 
 }  // namespace
 
 expected<std::unique_ptr<Locks>, std::string> library_locks(ClientOptions options) {
-  auto manager = LockManager::create(std::move(options));
+  auto manager = LockManager::create(options);
   if (!manager) return unexpected<std::string>(manager.error().message());
-  return std::make_unique<LibraryLocks>(std::move(*manager));
+  return std::make_unique<LibraryLocks>(std::move(*manager), std::move(options));
 }
 
 }  // namespace redlock::chaos

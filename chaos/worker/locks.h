@@ -51,6 +51,7 @@ class Held {
   // Calls `lost` once, in any thread, when the client reports that the lease is lost. Does not call it after
   // release(). `lost` must not block.
   virtual void watch(std::function<void()> lost) = 0;
+  virtual std::optional<Detached> detach() { return std::nullopt; }  // only with LockManager
   virtual bool extend() = 0;
   virtual std::string release() = 0;  // returns released, already_gone or unknown
 };
@@ -63,6 +64,8 @@ class Locks {
   virtual ~Locks() = default;
   // On failure, returns the client's own name for the error, such as contended or no_quorum.
   virtual expected<std::unique_ptr<Held>, std::string> acquire(const Wanted& wanted) = 0;
+  // A second client with connections of its own, if this kind of client has one.
+  virtual Locks& rival() { return *this; }
   [[nodiscard]] virtual std::string client() const = 0;
   // Returns whether the client extends leases by itself. If not, the caller extends them.
   [[nodiscard]] virtual bool has_watchdog() const = 0;

@@ -94,6 +94,7 @@ Plan Chooser::next() {
     plan.hold = chance(30) ? between(0, hold_max) : between(0, hold_max / 20);
     plan.extend_by_hand = chance(3);
   }
+  plan.redeliver = workload_.redeliver_percent > 0 && chance(workload_.redeliver_percent);
   choose_for_cohorts(plan);
   return plan;
 }
@@ -146,8 +147,26 @@ void Worker::run(const std::stop_token& stop) {
   while (!stop.stop_requested()) {
     if (workload_.rate > 0) await_arrival(stop);
     const Plan plan = chooser_.next();
-    if (const auto former = section(plan, stop)) section(plan, stop, former);
+    if (plan.redeliver) {
+      deliver_twice(plan, stop);
+    } else if (const auto former = section(plan, stop)) {
+      section(plan, stop, former);
+    }
   }
+}
+
+// Only the two adoptions are sections. The second begins with the first, or halfway through it. If both
+// succeed, they repeat a fencing token.
+void Worker::deliver_twice(const Plan& plan, const std::stop_token& stop) {
+  const auto held =
+      locks_.acquire({plan.name, workload_.ttl, plan.wait, true, workload_.fencing, plan.sharing, stop});
+  const auto job = held ? (*held)->detach() : std::nullopt;
+  if (!job) return std::this_thread::sleep_for(chooser_.pause());
+  const std::jthread duplicate([&] {
+    sleep_us(job->token.low % 2 == 0 ? 0 : plan.hold / 2);
+    Worker(locks_.rival(), log_, workload_, std::nullopt, thread_, 0, ids_).section(plan, stop, job);
+  });
+  section(plan, stop, job);
 }
 
 // The idle threads of the process take turns to wait for the next arrival. So arrivals do not depend on

@@ -36,6 +36,7 @@ struct Workload {
   double share_percent = 0;      // take only a share of the lock: as a reader, or one of two permits
   double secret_percent = 0;     // never look at the token, so that the lease may pass to the next caller
   double reuse_percent = 0;      // of the other sections: use the token again after the release
+  double redeliver_percent = 0;  // detach the lease, and let two clients adopt it
   double impatient_percent = 0;  // cancel the call or time out soon, perhaps just as the lease arrives
 };
 
@@ -52,6 +53,7 @@ struct Plan {
   Sharing sharing = Sharing::none;
   bool secret = false;
   bool reuse = false;
+  bool redeliver = false;
   bool release_again = false;  // see Wanted
   std::optional<milliseconds> cancel_after;
 };
@@ -83,6 +85,7 @@ class Worker {
  private:
   struct Section;
   void await_arrival(const std::stop_token& stop);
+  void deliver_twice(const Plan& plan, const std::stop_token& stop);
   // Adopts `former` if there is one, instead of acquiring the lock. Returns the released lease if the plan is
   // to reuse its token.
   std::optional<Detached> section(const Plan& plan, const std::stop_token& stop,

@@ -111,7 +111,7 @@ class REDLOCK_API Lease {
 
   // Gives up the lease without releasing the lock. With a watchdog, the keys are extended to a full ttl from
   // now. Without one, they expire at the end of their current ttl. Until then, another process can adopt or
-  // release the lock.
+  // release the lock. If the lease was itself adopted, this waits for the nodes, up to the node timeout.
   //
   // Value: what the other process needs to adopt the lease (see lock_manager.h). For an empty lease, the
   // value is empty.

@@ -92,12 +92,12 @@ class REDLOCK_API LockManager {
   [[nodiscard]] expected<Lease, Error> acquire_permit(std::string_view name, int permits,
                                                       AcquireOptions options = {});
 
-  // Takes over a lease that another process detached. The manager extends the lease to options.ttl, with one
-  // request to each node. The lease is valid only once a majority has confirmed this extension, even if
+  // Takes over a lease that another process detached. The manager extends the lease to options.ttl, in two
+  // round trips. The lease is valid only once a majority has confirmed this extension, even if
   // Detached::validity has not passed yet. options.wait is ignored.
   //
   // Errors:
-  // - lost: the lease was over; the manager removes its remaining keys
+  // - lost: the lease was over, or another caller has adopted it and has not detached it again
   // - denied, too_slow, no_quorum, cancelled: the lease may still be valid. You may try again. The keys stay
   //   until they expire, and this attempt may have extended some of them.
   // - invalid, overloaded, closed, wrong_thread

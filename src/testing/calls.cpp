@@ -76,7 +76,7 @@ void Model::start(Held& call) {
   const bool once = !call.waits_for_holders();
   if (call.cancelled) return answer(call, error_of(ErrorCode::cancelled));
   auto& silent_since = managers_[call.manager].silent_since;
-  if (hangs_ && !silent_since && !call.request.adopted && !is_held_locally(call)) silent_since = now_;
+  if (hangs_ && !silent_since && !is_held_locally(call)) silent_since = now_;
   if (hangs_ && once) return start_on_hung_nodes(call);
   if (cut_off_ && (once || *cut_off_ == ErrorCode::denied)) return answer(call, error_of(*cut_off_));
   if (call.request.adopted) return answer(call, adopt(call));
@@ -95,8 +95,7 @@ void Model::start_on_hung_nodes(Held& call) {
   const Micros timeout =
       call.request.adopted ? core::wait_basis(options.ttl) / 2 : core::try_timeout(options);
   if (is_held_locally(call)) return answer(call, refusal(call, false));
-  if (!call.request.adopted && now_ - *managers_[call.manager].silent_since >= timeout)
-    return answer(call, error_of(*cut_off_));
+  if (now_ - *managers_[call.manager].silent_since >= timeout) return answer(call, error_of(*cut_off_));
   call.deadline = {instant(), timeout};
   waiters_.push_back(call.shared_from_this());
   changed_.notify_all();
@@ -164,9 +163,10 @@ std::optional<Error> Model::adopt(Held& call) {
   call.tokens = {call.request.adopted->token};
   call.fencing_token = call.request.adopted->fencing;
   const Key* key = find_key(call, 0);
-  if (key == nullptr) return error_of(ErrorCode::lost);
+  if (key == nullptr || adopted_.contains(key->owner)) return error_of(ErrorCode::lost);
   call.share = key->share;
   if (!begin_lease(call)) return error_of(ErrorCode::too_slow);
+  adopted_.insert(call.tokens.front());
   return std::nullopt;
 }
 

@@ -193,6 +193,7 @@ Released Model::release(SimulatedLease& granted, bool at_once, Micros timeout) {
 void Model::detach(SimulatedLease& granted) {
   const Lock lock = enter();
   auto& lease = static_cast<Held&>(granted);
+  if (lease.live) adopted_.erase(lease.tokens.front());
   if (lease.live && lease.request.options.watchdog && !cut_off_)
     for (std::size_t i = 0; i < lease.tokens.size(); ++i)
       if (Key* key = find_key(lease, i))

@@ -18,6 +18,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <thread>
 #include <utility>
@@ -180,6 +181,7 @@ class Model final : public Simulation, public std::enable_shared_from_this<Model
   std::uint64_t tokens_ = 0;
   std::deque<Manager> managers_;                  // by ManagerId
   std::map<std::string, std::vector<Key>> keys_;  // for each lock that is held, who holds it
+  std::set<Token> adopted_;                       // the leases that were adopted, and not detached again
   std::vector<HeldPtr> held_;                     // the leases that are `live`
   std::list<HeldPtr> waiters_;  // oldest first; a free lock goes to the first call that waits for it
 

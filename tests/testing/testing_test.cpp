@@ -41,6 +41,9 @@ std::string use_all(Manager& locks) {
   const auto first = fenced->fencing_token();
   auto carried = locks.adopt(fenced->detach());
   if (!carried || carried->fencing_token() != first) return "a fencing token was not adopted";
+  if (locks.adopt("f", carried->token())) return "adopted twice";
+  carried = locks.adopt(carried->detach());
+  if (!carried) return "not adopted after another detach";
   carried->release();
   if (locks.acquire("f", {.fencing = true})->fencing_token() <= first)
     return "a fencing token that does not grow";

@@ -62,14 +62,16 @@ expected<CallId, Error> Client::acquire(const core::LockRequest& request, Acquir
     done = observed_->watch(record, std::move(done));
     events = observed_->watch(record, std::move(events));
   }
-  auto call = request.all.empty() ? admission_.acquire(request, std::move(done), std::move(events))
-                                  : multi_.acquire(request, std::move(done), std::move(events));
+  auto call = request.adopted       ? adoptions_.adopt(request, std::move(done), std::move(events))
+              : request.all.empty() ? admission_.acquire(request, std::move(done), std::move(events))
+                                    : multi_.acquire(request, std::move(done), std::move(events));
   if (observed_ && !call) observed_->refused(record, call.error());
   return call;
 }
 
 void Client::cancel(CallId call) {
   if (MultiCalls::is_multi(call)) return multi_.cancel(call);
+  if (adoptions_.has(call)) return adoptions_.cancel(call);
   admission_.cancel(call);
 }
 
@@ -77,20 +79,24 @@ expected<void, Error> Client::extend(CallId lease, std::optional<core::Millis> t
   REDLOCK_ASSERT(!ttl || allows(*ttl));
   if (observed_) done = observed_->extending(lease, std::move(done));
   if (MultiCalls::is_multi(lease)) return multi_.extend(lease, ttl, std::move(done));
+  if (adoptions_.has(lease)) return adoptions_.extend(lease, ttl, std::move(done));
   return sessions_.extend(lease, ttl, std::move(done));
 }
 
 void Client::release(CallId lease, ReleaseCallback done, bool at_once, TokenIs token, ReleaseWait wait) {
   if (observed_) done = observed_->releasing(lease, std::move(done));
   if (MultiCalls::is_multi(lease)) return multi_.release(lease, std::move(done), at_once);
+  if (adoptions_.has(lease)) lease = adoptions_.end(lease);
   const SessionSlot* held = sessions_.held(lease);
   const core::Millis min_hold = held == nullptr ? core::Millis{0} : held->session.setup().min_hold;
   if (min_hold > core::Millis{0}) stay_in_use(min_hold);
   sessions_.release(lease, std::move(done), at_once, token, wait);
 }
 
-void Client::detach(CallId lease) {
+void Client::detach(CallId lease, ReleaseCallback done) {
   if (observed_) observed_->detached(lease);
+  if (adoptions_.has(lease)) return detach_one(adoptions_.detach(lease, std::move(done)));
+  if (done) sessions_.release({}, std::move(done), true);  // there is no adoption lock to wait for
   if (!MultiCalls::is_multi(lease)) return detach_one(lease);
   for (const CallId one : multi_.split(lease)) detach_one(one);
 }
@@ -138,6 +144,7 @@ void Client::close() {
   if (observed_) observed_->close();
   sessions_.close();
   admission_.close();
+  adoptions_.close();
   multi_.close();
   guard_.close();
   // A closed client no longer verifies the nodes. So deliver the votes that wait for a verification now, as

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "lock/client/calls/admission.h"
+#include "lock/client/calls/adoptions.h"
 #include "lock/client/calls/holder_notes.h"
 #include "lock/client/calls/releases.h"
 #include "lock/client/calls/sessions.h"
@@ -38,8 +39,8 @@ class Client {
   // Acquires a lock, or all of several locks or none (multi/multi_calls.h). `request` must be valid; see
   // core::make_request(). The client does not watch options.stop: the caller does, and calls cancel().
   //
-  // An adopted lease is taken over by extending its keys once on all nodes. It then works like any other, and
-  // keeps its fencing token. That call does not queue behind other callers of the same lock, because the
+  // A detached lease is adopted by one caller at a time (calls/adoptions.h). It then works like any other,
+  // and keeps its fencing token. That call does not queue behind other callers of the same lock, because the
   // lease already has the lock. Its callback may get these errors: lost, denied, too_slow, no_quorum,
   // cancelled.
   expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events);
@@ -54,7 +55,8 @@ class Client {
                ReleaseWait wait = ReleaseWait::result);
   // Forgets the lease but leaves its keys on the nodes, so that another process can adopt it. If the lease
   // has a watchdog, the keys are first extended to a full ttl. From this call on, no loss removes them.
-  void detach(CallId lease);
+  // `done` may be empty. It runs once the next process can adopt the lease, or the nodes are late.
+  void detach(CallId lease, ReleaseCallback done = nullptr);
   // Extends a lock once, for a caller that knows only the token. Does not restore keys that nodes have lost,
   // and does not create a lease. Errors: lost, denied, too_slow, no_quorum.
   void extend_by_token(LockName name, Token token, core::Millis ttl, TokenExtendCallback done);
@@ -155,6 +157,7 @@ class Client {
   HolderNotes notes_{context_.host, config_};  // tells other people who holds a lock
   Sessions sessions_{context_, releases_, notes_, admission_};  // drives requests and leases
   Admission admission_{context_, sessions_};                    // manages calls until they are answered
+  Adoptions adoptions_{context_, sessions_, admission_};        // manages adopted leases
   MultiCalls multi_{context_, sessions_,
                     admission_};           // manages calls for several locks, one session for each
   std::optional<ObservedCalls> observed_;  // reports calls and leases to the user's observer and log

@@ -260,6 +260,12 @@ CONTRACT(AnotherProcessCanTakeTheLeaseOver) {
   auto adopted = second.adopt(*detached);
   ASSERT_TRUE(adopted) << adopted.error().message();
   EXPECT_EQ(adopted->token(), detached->token);
+  auto third = site.manager();
+  const auto duplicate = third.adopt(*detached);  // S15
+  ASSERT_TRUE(!duplicate && duplicate.error().code == ErrorCode::lost);
+  ASSERT_TRUE(adopted->extend());
+  adopted = third.adopt(adopted->detach());
+  ASSERT_TRUE(adopted) << adopted.error().message();
   EXPECT_EQ(adopted->release(), Released::released);
 }
 

@@ -4,8 +4,10 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <future>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "tests/support/five_masters.h"
 #include "tests/support/timed.h"
@@ -62,6 +64,7 @@ TEST_F(AdoptTest, AnotherProcessAdoptsItFromText) {
     // The child ends with _exit, which runs no destructors. So nothing releases the lease.
     auto locks = manager();
     auto lease = locks.acquire("a", {.ttl = 10s});
+    if (lease) lease = locks.adopt(lease->detach());  // it must free the adoption lock before it exits
     const std::string text = lease ? lease->detach().to_string() : std::string();
     _exit(write(channel[1], text.data(), text.size()) == static_cast<ssize_t>(text.size()) ? 0 : 1);
   }
@@ -79,6 +82,27 @@ TEST_F(AdoptTest, AnotherProcessAdoptsItFromText) {
   ASSERT_TRUE(lease) << lease.error().message();
   EXPECT_GT(lease->valid_for(), 0ms);
   EXPECT_EQ(lease->release(), Released::released);
+}
+
+TEST_F(AdoptTest, ExactlyOneOfSimultaneousAdoptersWins) {  // S15
+  std::vector<LockManager> workers;
+  workers.reserve(3);
+  for (int i = 0; i < 3; ++i) workers.push_back(manager());
+  auto producer = manager();
+  std::vector<Detached> jobs = producer.acquire_all({"a", "b"}).value().detach();
+  jobs.push_back(producer.acquire_shared("read").value().detach());
+  jobs.push_back(producer.acquire_permit("permit", 2).value().detach());
+  for (const Detached& job : jobs) {
+    std::vector<std::future<expected<Lease, Error>>> calls(4);  // two of them share a manager
+    for (std::size_t i = 0; i < calls.size(); ++i)
+      calls[i] = std::async(std::launch::async, [&, i] { return workers[i % 3].adopt(job); });
+    std::vector<Lease> won;
+    for (auto& call : calls)
+      if (auto lease = call.get()) won.push_back(std::move(*lease));
+    ASSERT_EQ(won.size(), 1U) << job.name;
+    EXPECT_TRUE(won[0].extend());
+    EXPECT_EQ(won[0].release(), Released::released);
+  }
 }
 
 TEST_F(AdoptTest, AdoptingAReleasedOrForeignLockFailsAsLost) {

@@ -143,7 +143,7 @@ TEST_F(ClientWaitTest, AnAdoptedLeaseMayBeHandedToACallOfTheSameClient) {
   const Token token{7, 7};
   ASSERT_TRUE(nodes->client->acquire({.name = *LockName::make("x"), .adopted = {{token, {}}}}, granted, {}));
   nodes->finish_iteration();
-  each(kGranted);
+  for (int round = 0; round < 3; ++round) each(kGranted);
   nodes->client->release(adopted, {});
   nodes->finish_iteration();
   EXPECT_EQ(nodes->sent.back().hand_over(), core::HandOver::ours_or_free);

@@ -34,7 +34,8 @@ class TokenExtension : public ClientGuardTest {
   [[nodiscard]] std::vector<Sent> restoring() const {
     std::vector<Sent> found;
     for (const Sent& one : host.sent)
-      if (one.is<core::ExtendRequest>() && one.as<core::ExtendRequest>().heal) found.push_back(one);
+      if (one.key == "lock:x" && one.is<core::ExtendRequest>() && one.as<core::ExtendRequest>().heal)
+        found.push_back(one);
     return found;
   }
 };
@@ -106,6 +107,9 @@ TEST_F(TokenExtension, TheKeysOfAnAdoptedLeaseAreLeftToItsHolder) {  // L3
 
 TEST_F(TokenExtension, AnAdoptionRestoresKeysOnceEvenWithoutAWatchdog) {
   adopt();
+  for (const int node : {0, 1, 2}) answer(node, kGranted, reading(node));  // the adoption lock
+  host.finish_iteration();
+  confirm();
   confirm();
   answer(2, kNoKey, settling(2));
   host.advance(0ms);

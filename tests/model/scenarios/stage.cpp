@@ -61,8 +61,8 @@ std::string name_of(core::HandOver hand_over) {
 }
 
 std::string text_of(const client::test::Sent& sent) {
-  const std::string what = " " + sent.key.substr(std::string("lock:").size()) + " t" +
-                           std::to_string(core::token_of(sent.request).low);
+  const std::string what =
+      " " + sent.key.substr(sent.key.find(':') + 1) + " t" + std::to_string(core::token_of(sent.request).low);
   const auto fencing = [](core::Fencing value) {
     return value != core::kNoFencing ? " fencing " + std::to_string(value) : std::string();
   };

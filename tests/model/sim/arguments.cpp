@@ -18,7 +18,8 @@ constexpr std::string_view kUsage =
                                                        fails unless a seed has such a fault
        always: [--unguarded] [--turns] [--several | --ring | --slow | --contention | --overload]
                [--lists] [--agents | --libraries | --durable]
-               [--cluster | --isolation] [--restarts] [--cohorts] [--settle-percent N] [--apart-percent N]
+               [--cluster | --isolation] [--restarts] [--cohorts] [--adoptions]
+               [--settle-percent N] [--apart-percent N]
        to shorten a history: [--without A,B,...] [--only crash.0,cut.3,... | none] [--nodes N]
                [--processes N] [--actors N] [--names N] [--calls N] [--until MS]
 )";
@@ -57,7 +58,7 @@ constexpr Mode kModes[] = {
     {"--agents", &Arguments::agents},         {"--libraries", &Arguments::libraries},
     {"--cohorts", &Arguments::cohorts},       {"--slow", &Arguments::slow},
     {"--contention", &Arguments::contention}, {"--durable", &Arguments::durable},
-    {"--overload", &Arguments::overload},
+    {"--overload", &Arguments::overload},     {"--adoptions", &Arguments::adoptions},
 };
 
 void add_system_options(test::CommandLine& line, Arguments& args) {
@@ -104,6 +105,7 @@ Swarm Arguments::drawn(std::uint64_t seed) const {
   if (cluster) swarm.use_cluster(seed);
   if (restarts) swarm.use_restarts(seed);
   if (cohorts) swarm.use_cohorts(seed);
+  if (adoptions) swarm.detach_per_million = 500000;
   if (unguarded) swarm.guard = false;
   swarm.check_turns = turns;
   // An older client does not hand the lock to later waiters. With a short queue, that would happen all the

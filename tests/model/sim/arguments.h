@@ -36,6 +36,7 @@ struct Arguments {
   bool contention = false;  // many processes compete, and their progress is measured
   bool overload = false;    // requests arrive faster than they can be served
   bool restarts = false;
+  bool adoptions = false;
   bool cohorts = false;    // many callers of a process want the same lock
   bool cluster = false;    // the nodes are slots of a cluster
   bool lists = false;      // clients with different lists of nodes, and nodes that are replaced

@@ -20,7 +20,7 @@ struct Command {
     cancel,     // uses `lease`, which the acquire to be cancelled would get
     extend,     // uses `call` and `lease`
     release,    // uses `lease`, and `call` if a thread waits for the result
-    detach,     // uses `lease`
+    detach,     // likewise
     shut_down,  // ends the loop
   };
   Kind kind = Kind::acquire;

@@ -116,7 +116,16 @@ Released Lease::release_now() {
 Detached Lease::detach() {
   if (!state_) return {};
   Detached given{name(), token(), state_->keys.detach(valid_for()), fencing_token()};
-  end_lease(state_, Command::Kind::detach);
+  if (!state_->grant.is_adopted || !state_->core->in_own_process() || state_->core->on_loop_thread()) {
+    end_lease(state_, Command::Kind::detach);
+    return given;
+  }
+  // The process may exit next, and nobody could adopt the lease unless its adoption lock is freed first.
+  const auto state = std::exchange(state_, nullptr);
+  state->give_up();
+  Call call(Command::Kind::detach);
+  call.command.lease = state;
+  state->core->ask(call, {});
   return given;
 }
 

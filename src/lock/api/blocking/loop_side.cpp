@@ -173,7 +173,8 @@ void LoopSide::execute_one(Command& command) {
       break;
     case Command::Kind::detach:
       leases_.remove(*lease);
-      client_.detach(lease->call);
+      if (call == nullptr) return client_.detach(lease->call);
+      client_.detach(lease->call, [this, call](Released, const client::Reports&) { answer(*call); });
       break;
     case Command::Kind::shut_down:
       shut_down();

@@ -34,6 +34,8 @@ class Admission final : public Sessions::Listener {
   void set_token_prefix(CallId id, std::uint32_t prefix) {
     if (Call* call = find(id)) call->token_prefix = prefix;
   }
+  // Call this right after acquire(); see SessionSlot::is_adoption_lock.
+  void mark_adoption_lock(CallId id) { find(id)->is_adoption_lock = true; }
   // Returns the error if a call for this name cannot begin now, otherwise nothing.
   [[nodiscard]] std::optional<Error> refusal(const LockName& name) const;
 

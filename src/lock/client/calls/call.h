@@ -34,6 +34,7 @@ struct Call {
   bool is_held = false;                      // another client is known to have the lock
   bool is_admitted = false;                  // only if it does not wait: Admission::admit_tries() has seen it
   bool is_cancelled = false;       // by cancel(), which takes effect at the end of the loop iteration
+  bool is_adoption_lock = false;   // see SessionSlot
   std::uint32_t token_prefix = 0;  // see Client::set_token_prefix()
   std::string note;                // AcquireOptions::note
   std::string value;               // AcquireOptions::value
@@ -52,7 +53,7 @@ struct Call {
     deadline = {};
     part = {};
     arrival = core::kNoArrival;
-    is_held = is_admitted = is_cancelled = false;
+    is_held = is_admitted = is_cancelled = is_adoption_lock = false;
     token_prefix = 0;
     events = {};
     session = nullptr;

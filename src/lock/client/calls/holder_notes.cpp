@@ -9,7 +9,7 @@ void HolderNotes::on_attempt(SessionSlot& slot, core::Instant now) {
 }
 
 void HolderNotes::on_granted(SessionSlot& slot, core::Instant now) {
-  if (is_everywhere(slot)) return;
+  if (is_everywhere(slot) || slot.is_adoption_lock) return;
   if (!slot.value.empty() || early_ == config_.early_notes) return on_attempt(slot, now);
   ++early_;
   store(slot, now, core::holder_note_ttl(slot.session.setup().ttl));
@@ -36,7 +36,7 @@ void HolderNotes::remove(Token token) {
 }
 
 void HolderNotes::store(SessionSlot& slot, core::Instant now, core::Millis ttl) {
-  if (config_.holder.empty()) return;
+  if (config_.holder.empty() || slot.is_adoption_lock) return;
   slot.noted_at = now.boot;
   slot.noted_on = connected_;
   const core::Micros since = host_.wall() - (now.boot - slot.granted_at);

@@ -25,7 +25,7 @@ constexpr core::Micros kOutageOver{5000000};
 }  // namespace
 
 std::string LockLog::name_of(const SessionSlot& slot) const {
-  return "lock " + printable(std::string_view(slot.key).substr(config_.prefix.size()));
+  return "lock " + printable(std::string_view(slot.key).substr(slot.prefix(config_).size()));
 }
 
 void LockLog::trace(const SessionSlot& slot, const core::Action& action) const {
@@ -67,6 +67,7 @@ void LockLog::check_outage(const SessionSlot& slot, core::Instant now) {
 void LockLog::check_danger(const SessionSlot& slot, core::Instant now) {
   const core::Session& session = slot.session;
   if (session.phase() != Phase::held || !session.setup().watchdog) return;
+  if (slot.is_adoption_lock) return;  // the adopted lease warns under its own name
   const core::Extend& round = session.extension();
   if (!session.fails_to_extend()) return;
   const core::Micros left = core::remaining(session.valid_until(), now);

@@ -41,7 +41,10 @@ void Sessions::attempt(Entry& entry) {
 }
 
 void Sessions::run(Entry& entry, core::Instant now) {
-  for (const core::Action& action : actions_) {
+  for (core::Action& action : actions_) {
+    if (entry.value.is_adoption_lock)
+      if (auto* extend = std::get_if<core::ExtendRequest>(&action.request))
+        extend->ttl += core::max_key_lifetime(context_.config.max_ttl);
     if (log_.enabled()) log_.trace(entry.value, action);
     // attempt() overwrites actions_. This is safe, because want_attempt is always the last action. attempt()
     // may also end the session, so do not use `entry` afterwards.
@@ -105,6 +108,7 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
                                                                                now)] { lost(why); });
       break;
     case ActionKind::clean:
+      if (slot.removes_until && core::passed(*slot.removes_until, now)) break;
       if (slot.session.phase() != Phase::ended || slot.begin_removal()) remove_keys(entry, action);
       break;
     case ActionKind::want_attempt:

@@ -3,13 +3,16 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
 
 #include "lock/client/calls/call.h"
 #include "lock/client/interface/reports.h"
 #include "lock/client/interface/types.h"
 #include "lock/core/base/node.h"
 #include "lock/core/base/time.h"
+#include "lock/core/guard/guard_facts.h"
 #include "lock/core/session.h"
 
 namespace redlock::client {
@@ -22,6 +25,9 @@ struct SessionSlot {
   std::uint32_t tag_generation = 0;
   Messages messages;
   bool awaits_hand_over = false;  // the request waits in the nodes' queues
+  // See adoptions.h. Such a lock has no note, and is stored under core::kOwnKeys instead of the prefix. Its
+  // extensions ask for an additional max_ttl, so that it outlasts the keys of the adopted lease.
+  bool is_adoption_lock = false;
   std::uint32_t token_prefix = 0;
   Call* call = nullptr;         // whom the request serves; null once it has been answered
   LocalQueue* queue = nullptr;  // set while no other session of this client may ask for the lock
@@ -36,6 +42,7 @@ struct SessionSlot {
   // The holder has called detach(), so the keys must stay on the nodes. The slot is freed at the end of the
   // loop iteration.
   bool detached = false;
+  std::optional<core::Instant> removes_until;  // if the lease ends later, its keys are left to expire
   bool clock_failed = false;       // the lease was given up because this machine's clock fell behind
   core::Round failed_extension{};  // the last extension whose failure was reported; avoids a second report
 
@@ -46,6 +53,9 @@ struct SessionSlot {
   core::Micros noted_at{0};    // when the note was last stored, on the same clock; 0: never
   core::NodeSet noted_on{};    // the nodes to which it was sent
 
+  [[nodiscard]] std::string_view prefix(const ClientConfig& config) const {
+    return is_adoption_lock ? core::kOwnKeys : config.prefix;
+  }
   [[nodiscard]] bool holds() const { return session.phase() == core::Session::Phase::held; }
 
   // Call this when a lease ends, before removing its keys. Returns false if the keys must stay, because the
@@ -59,6 +69,7 @@ struct SessionSlot {
   void recycle() {
     messages.clear();
     awaits_hand_over = detached = clock_failed = false;
+    removes_until.reset();
     queue = nullptr;
     events = {};
     extended = nullptr;

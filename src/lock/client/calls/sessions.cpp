@@ -15,7 +15,8 @@ SessionEntry& Sessions::open(std::string_view name, Call& call, std::optional<co
   core::Session::Setup setup = call.setup;
   setup.mode = mode.value_or(setup.mode);
   slot.session = core::Session(setup);
-  slot.key.assign(context_.config.prefix).append(name);
+  slot.is_adoption_lock = call.is_adoption_lock;
+  slot.key.assign(slot.prefix(context_.config)).append(name);
   slot.tag_generation = entry.generation;
   slot.token_prefix = call.token_prefix;
   slot.note = call.note;

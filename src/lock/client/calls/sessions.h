@@ -58,7 +58,7 @@ class Sessions {
   [[nodiscard]] Error error_of(const SessionEntry* entry, ErrorCode why) const;
   [[nodiscard]] SessionEntry* find(CallId lease) { return slots_.find(lease.slot, lease.generation); }
   [[nodiscard]] std::string_view name_of(const SessionSlot& slot) const {
-    return std::string_view(slot.key).substr(context_.config.prefix.size());
+    return std::string_view(slot.key).substr(slot.prefix(context_.config).size());
   }
   // Returns what the nodes' clocks showed at the time `then`, or none if that is not known. A call that began
   // at `then` uses the result as its position in the nodes' wait queues.
@@ -86,7 +86,8 @@ class Sessions {
   void on_timer(std::uint32_t slot);
   // `reply` must come from NodeGuard::check_vote(), which marks votes that do not count.
   void on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text);
-  // The key that the request was about. Null if the session that sent it has ended.
+  // The key that the request was about. Null if the session that sent it has ended, or its key must not be
+  // trimmed.
   [[nodiscard]] const std::string* key_of(RequestTag tag);
   // Whether the session that sent the request holds its lock.
   [[nodiscard]] bool holds(RequestTag tag);

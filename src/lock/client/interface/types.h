@@ -43,6 +43,7 @@ struct Granted {
   Reports nodes;                             // the nodes' answers about the first lock
   std::vector<Token> all{};                  // for several locks, their tokens in the order of the names
   bool was_passed = false;                   // another caller of its cohort had the lease before
+  bool is_adopted = false;
 
   [[nodiscard]] std::span<const Token> tokens() const { return all.empty() ? std::span(&token, 1) : all; }
 };

@@ -33,6 +33,7 @@ void send(const Context& context, const core::Action& action, const std::string&
     extend->max_ttl = max_ttl;
     // Only the holder may cut its key. A client that merely knows the token may have too short a max_ttl.
     extend->trims_ttl = extend->heal && tag.machine != Machine::extension;
+    if (extend->ttl > max_ttl) extend->trims_ttl = false;  // an adoption lock
   } else if (auto* remove = std::get_if<core::RemoveRequest>(&request);
              remove != nullptr && remove->hand_over != core::HandOver::not_queued) {
     // The node may hand the lock to a waiting client that wants a fencing token. Propose the same token to

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "lock/client/calls/adoptions.h"
 #include "lock/client/multi/multi_calls.h"
 
 namespace redlock::client {
@@ -131,8 +132,9 @@ void ObservedCalls::granted(Entry& entry, CallId lease, std::span<const Token> t
 // ---- leases ----------------------------------------------------------------------------------------------
 
 ObservedCalls::RecordId& ObservedCalls::record_of(CallId lease) {
-  auto& records = by_lease_[MultiCalls::is_multi(lease) ? 1 : 0];
-  const std::size_t slot = lease.slot & ~MultiCalls::kMulti;
+  const bool is_adopted = (lease.slot & Adoptions::kAdoption) != 0;
+  auto& records = by_lease_[MultiCalls::is_multi(lease) ? 1 : is_adopted ? 2 : 0];
+  const std::size_t slot = lease.slot & ~(MultiCalls::kMulti | Adoptions::kAdoption);
   if (slot >= records.size()) records.resize(slot + 1);
   return records[slot];
 }

@@ -87,9 +87,9 @@ class ObservedCalls {
   const ClientConfig& config_;
   bool logs_;
   Slots<Record> records_;
-  // The records of leases, by the slot of their CallId. Leases of one lock and of several have their own
-  // slots.
-  std::array<std::vector<RecordId>, 2> by_lease_;
+  // The records of leases, by the slot of their CallId. Leases of one lock, leases of several and adopted
+  // leases have their own slots.
+  std::array<std::vector<RecordId>, 3> by_lease_;
   std::size_t locks_held_ = 0;
   std::size_t waiting_ = 0;
 };

@@ -65,13 +65,16 @@ void Observer::violation(std::string text) {
 void Observer::sent(Process& process, int node, client::RequestTag tag, const core::Request& request,
                     std::string_view key, Micros cap) {
   const auto at = process.truth();
-  const Token token = core::token_of(request);
+  const Token token = alias(process, core::token_of(request));
+  const bool is_adoption_lock = key.starts_with(core::kOwnKeys);
   const core::Millis ttl = ttl_of(request);
   world_.trace(at, process.name(), "sends to node", node, "kind", request.index(), key, "token", token.high,
                token.low, "ttl", ttl.count(), "round", static_cast<std::uint32_t>(tag.round), "slot",
                tag.slot, "cap", cap.count());
   auto& lease = leases_[token];
   if (lease.process == 0) lease.process = process.id() + 1;
+  if (is_adoption_lock) lease.abandoned = true;
+  if (core::is_cleanup(request)) lease.is_removed = true;
   // The minimum hold ends at `keep_end` if the node executes this request at once. If the node is late, the
   // key may remain until `kept_late`, which is no fault. The first request has the time that was left when
   // the holder released the lock. A process that stops in between sends it late.
@@ -161,22 +164,25 @@ void Observer::granted(Process& process, const std::string& name, const client::
   const auto at = process.truth();
   world_.trace(at, process.name(), "GRANTED", name, brief(grant.token), "until",
                verify::seconds(process.clocks().when(grant.valid_until)));
-  auto& lease = leases_[grant.token];
+  const Token token = alias(process, grant.token);
+  auto& lease = leases_[token];
+  lease.is_in_use = true;
   // An adopted lease has the token of the detached one. End the record of the detached lease here; claim()
   // begins a new one.
   if (!lease.adopted) lease.sharing = sharing;
   if (lease.adopted) {
-    history_.ended(at, lease.claim, verify::Ending::released);
+    history_.ended(at, leases_[grant.token].detached_claim, verify::Ending::released);
+    lease.sharing = leases_[grant.token].sharing;
     lease.claimed_until = Micros{0};
     lease.abandoned = false;
   }
   // A lease that another caller has passed on also gets a record of its own.
   if (std::exchange(lease.release_called, std::nullopt)) lease.claimed_until = Micros{0};
-  const auto source = promises_.granted(process.name(), id(grant.token), report(process, grant.valid_until),
-                                        Micros{min_validity});
+  const auto source =
+      promises_.granted(process.name(), id(token), report(process, grant.valid_until), Micros{min_validity});
   learn_end(process, lease, grant.valid_until, source);
   lease.name = name;
-  claim(process, grant.token, lease);
+  claim(process, token, lease);
   // An adopted lease keeps its fencing token, which was recorded at the first grant.
   if (grant.fencing == core::kNoFencing || lease.adopted) return;
   const auto fencing = static_cast<std::uint64_t>(grant.fencing);
@@ -201,6 +207,7 @@ void Observer::claim(Process& process, Token token, Lease& lease) {
 }
 
 void Observer::extended(Process& process, Token token, Instant end) {
+  token = alias(process, token);
   world_.trace(process.truth(), process.name(), "EXTENDED", brief(token), "until",
                verify::seconds(process.clocks().when(end)));
   const auto source = promises_.extended(process.name(), id(token), report(process, end));
@@ -210,11 +217,19 @@ void Observer::extended(Process& process, Token token, Instant end) {
   claim(process, token, lease);
 }
 
+// An adopter that resumes long after its lease has ended must leave the keys alone (S15).
+void Observer::excuse_late_adopter(const Process& process, Lease& lease) const {
+  if (lease.adopted && process.truth() > lease.true_end + Micros{world_.swarm.max_ttl} * 49 / 100)
+    lease.abandoned = true;
+}
+
 void Observer::release_called(Process& process, Token token) {
+  token = alias(process, token);
   world_.trace(process.truth(), process.name(), "RELEASES", brief(token));
   promises_.let_go(process.name(), id(token));
   history_.ended(process.truth(), leases_[token].claim, verify::Ending::released);
   leases_[token].release_called = process.truth();
+  excuse_late_adopter(process, leases_[token]);
 }
 
 // Nobody may get a released lock while a quorum of nodes keeps the same share of it for the minimum hold. So
@@ -238,24 +253,40 @@ void Observer::kept(const Process& process, int node, const Kept& what, Micros s
 }
 
 void Observer::lost(Process& process, Token token) {
+  token = alias(process, token);
   world_.trace(process.truth(), process.name(), "LOST", brief(token));
   ++world_.lost_leases;
+  excuse_late_adopter(process, leases_[token]);
   if (promises_.lost(process.name(), id(token), process.own_time()))
     history_.ended(process.truth(), leases_[token].claim, verify::Ending::lost);
 }
 
 // The record of the lease does not end here: the process may use a detached lease until its validity ends.
 void Observer::detached(Process& process, Token token) {
+  leases_[token].detached_claim = leases_[alias(process, token)].claim;
+  token = alias(process, token);
+  leases_[token].is_in_use = false;
   promises_.let_go(process.name(), id(token));
   history_.detached(leases_[token].claim, core::kSignalMargin);
   leases_[token].abandoned = true;
 }
 
-void Observer::adopts(Process&, Token token) {
-  promises_.adopts(id(token));
+Token Observer::alias(const Process& process, Token token) const {
+  const auto lease = leases_.find(token);
+  if (lease == leases_.end() || !lease->second.has_alias || lease->second.process == process.id() + 1)
+    return token;
+  return {token.high, token.low + static_cast<std::uint64_t>(process.id() + 1) * 1000000000};
+}
+
+bool Observer::adopts(Process& process, Token token) {
+  if (leases_[token].process != process.id() + 1) leases_[token].has_alias = true;
+  token = alias(process, token);
   auto& lease = leases_[token];
-  lease.adopted = true;
+  if (lease.is_in_use || lease.is_removed) return false;
+  promises_.adopts(id(token));
+  lease.adopted = lease.is_in_use = true;
   lease.clocks.clear();
+  return true;
 }
 
 void Observer::died(Process& process) {

@@ -70,7 +70,12 @@ class Observer {
   void lost(Process& process, Token token);
   void detached(Process& process, Token token);
   // A process adopts a detached lease. The new lease keeps the token of the detached one.
-  void adopts(Process& process, Token token);
+  // Returns false if the checkers could not tell this adoption from what the process already does with it.
+  [[nodiscard]] bool adopts(Process& process, Token token);
+  void adoption_failed(Process& process, Token token) { leases_[alias(process, token)].is_in_use = false; }
+  // The checkers follow one process for each token. So they know a lease that another process adopts by a
+  // token of its own. Functions without a `process` expect that one.
+  [[nodiscard]] Token alias(const Process& process, Token token) const;
   void died(Process& process);
   // Records a lease of a client that this observer does not follow.
   void held_by_outsider(const std::string& name, core::Micros from, core::Micros until) {
@@ -103,7 +108,11 @@ class Observer {
     int process = 0;
     // The holder died or detached the lease. Its keys may then remain on nodes until they expire.
     bool abandoned = false;
-    bool adopted = false;  // adopted after its holder had detached it
+    bool adopted = false;     // adopted after its holder had detached it
+    bool is_in_use = false;   // the process holds or adopts it
+    bool is_removed = false;  // the process has sent a removal
+    bool has_alias = false;
+    std::string detached_claim;  // the record of the holder that has detached it last
     std::string name;
     core::Sharing sharing = core::Sharing::exclusive;
     std::string claim;  // the name of its record in `history_`; empty before the grant
@@ -127,6 +136,7 @@ class Observer {
   [[nodiscard]] verify::Promises::Report report(const Process& process, core::Instant end) const;
   void learn_end(const Process& process, Lease& lease, core::Instant end,
                  const verify::Promises::Source& source);
+  void excuse_late_adopter(const Process& process, Lease& lease) const;
   void claim(Process& process, Token token, Lease& lease);
 
   World& world_;

@@ -110,7 +110,7 @@ void Process::unanswered(int node, Ask ask, const client::RequestTag& tag, const
 
 void Process::on_vote(int node, const Outstanding& o, const Answer& found) {
   const bool vote = core::is_vote(o.request);
-  const Token token = core::token_of(o.request);
+  const Token token = observer_.alias(*this, core::token_of(o.request));
   const auto* keep = std::get_if<core::KeepRequest>(&o.request);
   // A server that is not on the list of nodes keeps nobody out. Nor does a slot's new owner, while the old
   // one may vote.

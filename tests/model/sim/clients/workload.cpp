@@ -96,6 +96,14 @@ core::Sharing Workload::draw_sharing() {
 void Workload::acquire(std::size_t who) {
   const bool is_limited = !world_.swarm.only_tries(process_.id());
   if (winding_down_ || (is_limited && ++actors_[who].calls > world_.swarm.calls_per_actor)) return;
+  // The oldest version knows neither adoption locks nor shares.
+  if (World::Job& job = world_.job; is_limited && !process_.is_old() && job.deliveries > 0 && dice_.coin()) {
+    --job.deliveries;
+    actors_[who].name = job.name;
+    actors_[who].token = job.token;
+    actors_[who].fencing = job.fencing;
+    return adopt(who);
+  }
   const auto name = any_name();
   call(who, name, draw_options(), false, std::nullopt, draw_sharing());
   if (dice_.chance(world_.swarm.cancel_per_million))
@@ -132,7 +140,7 @@ void Workload::call(std::size_t who, const std::string& name, const AcquireOptio
   const Micros longest_try =
       world_.swarm.wait_queue ? std::min<Micros>(3 * options.ttl, Millis{30000}) : options.ttl;
   if (options.wait) bound = options.wait->count() > 0 ? Micros{*options.wait} : longest_try;
-  if (adopted) bound = Micros{options.ttl} + Micros{world_.swarm.connect_timeout};
+  if (adopted) bound = 2 * Micros{options.ttl} + Micros{world_.swarm.connect_timeout};
   const auto id = begin((adopted ? "adopt " : "acquire ") + name, bound);
   world_.trace(process_.truth(), process_.name(), adopted ? "ADOPTS" : "ACQUIRES", name, "ttl",
                options.ttl.count(), "wait", options.wait ? options.wait->count() : -1, "watchdog",
@@ -149,6 +157,7 @@ void Workload::call(std::size_t who, const std::string& name, const AcquireOptio
     }
     world_.trace(process_.truth(), process_.name(), "FAILED", actors_[who].name,
                  to_string(result.error().code));
+    if (adopted) observer_.adoption_failed(process_, *adopted);
     observer_.liveness().failed(actors_[who].watched, process_, result.error().code);
     think(who);
   };
@@ -204,6 +213,7 @@ void Workload::plan_hold(std::size_t who) {
     process_.client().detach(actor.call);
     in_call_ = false;
     actor.holds = false;
+    world_.job = {actor.name, actor.token, actor.fencing, 3};
     if (dice_.coin()) return later(dice_.skewed(Micros{actor.ttl}), who, &Workload::adopt);
     return think(who);
   }
@@ -217,8 +227,10 @@ void Workload::plan_hold(std::size_t who) {
 // Adopts a detached lease, perhaps only after it has expired.
 void Workload::adopt(std::size_t who) {
   const auto& actor = actors_[who];
-  observer_.adopts(process_, actor.token);
+  if (!observer_.adopts(process_, actor.token)) return think(who);
   call(who, std::string(actor.name), draw_options(), false, actor.token);
+  if (dice_.chance(world_.swarm.cancel_per_million))
+    later(dice_.skewed(Micros{30000}), who, &Workload::cancel);
 }
 
 void Workload::extend(std::size_t who) {

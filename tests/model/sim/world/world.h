@@ -50,6 +50,14 @@ struct World {
   std::uint64_t connections = 0;
   std::uint64_t server_ids = 0;
   int lost_leases = 0;
+  // The latest detached lease, which a job queue delivers to so many more callers of any process (S15).
+  struct Job {
+    std::string name;
+    Token token;
+    std::int64_t fencing = 0;
+    int deliveries = 0;
+  };
+  Job job{};
   std::optional<core::Micros> dropped_keys_at{};  // when a server last migrated or evicted keys
   core::Micros lag{0};  // slows down the whole network, in each direction; jitter takes up to a third off
   // Tokens that may still have a key or a queue entry on a node, although their clients have removed it. That
