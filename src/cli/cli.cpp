@@ -17,6 +17,7 @@
 #include "cli/parse/pasted_text.h"
 #include "cli/settings/config_file.h"
 #include "cli/system/standard_error.h"
+#include "lock/config/text/prefix.h"
 #include "lock/config/text/setting_name.h"
 #include "redlock/name.h"
 
@@ -113,8 +114,10 @@ int dispatch(Invocation& invocation, Output& output) {
   for (const std::string& line : invocation.warnings) output.note(line);
   if (invocation.verbosity > 0 && !invocation.config_file.empty())
     output.note("using configuration file " + printable(invocation.config_file));
+  if (options::prefix_looks_pasted(client.prefix))
+    output.note(*options::prefix_warning(client.prefix) + " (-q hides this warning)");
   if ((client.nodes.size() % 2 == 0 && !client.nodes.empty()) || !client.tls.verify) {
-    // An unusual prefix may be intentional, so only -v and doctor report it.
+    // Any other unusual prefix is probably intentional, so only -v and doctor report it.
     ClientOptions without_prefix = client;
     without_prefix.prefix.clear();
     for (const std::string& line : warnings(without_prefix)) output.note(line);

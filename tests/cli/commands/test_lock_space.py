@@ -1,4 +1,4 @@
-"""A database number or a pasted prefix that separates a client's locks from those of the others is reported, but only on request."""
+"""A database number or a pasted prefix that separates a client's locks from those of the others is reported."""
 
 import json
 import re
@@ -83,13 +83,21 @@ class LockSpace(support.OwnNodesTest):
         for prefix, shown in (("“lock:”", "typographic quotes"), ("\u00a0lock:", "<U+00A0>lock:"), ("lock:\u200b", "<U+200B>")):
             config.write_text(f"prefix = {prefix}\n", encoding="utf-8")
             for options in (("--prefix", prefix), ("--config", str(config))):
-                self.assert_warns(shown, *options)
+                (line,) = self.lock(*options)
+                self.assertIn(shown, line)
+                self.assertEqual(self.lock("-q", *options), [])
             self.assertIn("suspicious-prefix", self.findings("--prefix", prefix))
         self.assertNotIn("suspicious-prefix", self.findings())
 
-    def test_warning_about_an_even_node_count_leaves_out_the_prefix(self) -> None:
+    def test_joiners_are_reported_by_default_only_where_no_spelling_needs_them(self) -> None:
+        self.assert_warns("<U+200C>", "--prefix", "قفل\u200cها:")
+        self.assert_warns("<U+200D>", "--prefix", "❤\ufe0f\u200d🔥:")
+        for prefix in ("lock:\u200d", "\u200d\u200dlock:", "锁\u200b:"):
+            self.assertEqual(len(self.lock("--prefix", prefix)), 1)
+
+    def test_warning_about_an_even_node_count_does_not_repeat_the_prefix(self) -> None:
         nodes = ",".join(node.url() for node in self.cluster.nodes[:2])
-        (line,) = self.redlock("--prefix", "«lock:»", "--nodes", nodes, "status").stderr.splitlines()
+        _, line = self.redlock("--prefix", "«lock:»", "--nodes", nodes, "status").stderr.splitlines()
         self.assertIn("2 nodes", line)
 
 

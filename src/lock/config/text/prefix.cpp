@@ -12,6 +12,9 @@ namespace {
 constexpr std::array<std::string_view, 14> kTypographicQuotes = {"‘", "’", "‚", "‛", "“", "”",  "„",
                                                                  "‟", "«", "»", "‹", "›", "＂", "＇"};
 
+// The zero-width non-joiner and joiner, and the emoji variation selector.
+constexpr std::array<std::string_view, 3> kSpellingMarks = {"\u200c", "\u200d", "\ufe0f"};
+
 }  // namespace
 
 std::optional<std::string> prefix_problem(std::string_view prefix) {
@@ -23,6 +26,20 @@ std::optional<std::string> prefix_problem(std::string_view prefix) {
   return "the prefix '" + shown + "' contains " +
          (has_quotes ? "typographic quotes" : "invisible characters") +
          ", so this client does not share locks with clients whose prefix does not contain them";
+}
+
+bool prefix_looks_pasted(std::string_view prefix) {
+  std::string rest;
+  for (const char byte : prefix) {
+    rest += byte;
+    for (const std::string_view mark : kSpellingMarks) {
+      if (rest.size() <= mark.size() || !rest.ends_with(mark)) continue;
+      const std::size_t at = rest.size() - mark.size();
+      const bool follows_ascii = static_cast<unsigned char>(rest[at - 1]) < 0x80;
+      if (!follows_ascii) rest.resize(at);
+    }
+  }
+  return prefix_problem(rest).has_value();
 }
 
 std::optional<std::string> prefix_warning(std::string_view prefix) {

@@ -13,6 +13,9 @@ std::optional<std::string> prefix_problem(std::string_view prefix);
 inline constexpr std::string_view kPrefixRemedy =
     "retype the prefix without these characters, unless all clients already use this exact prefix";
 
+// Whether it has a problem other than the invisible characters that emoji and some scripts are spelled with.
+bool prefix_looks_pasted(std::string_view prefix);
+
 // The problem and its remedy in one line.
 std::optional<std::string> prefix_warning(std::string_view prefix);
 
