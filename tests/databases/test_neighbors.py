@@ -168,7 +168,7 @@ class InMariaDB(WithServer):
 
 
 class InSQLite(unittest.TestCase):
-    def test_three_slashes_are_refused_only_if_a_relative_path_may_be_on_a_volume(self) -> None:
+    def test_three_slashes_are_refused_if_a_relative_path_may_be_on_a_volume(self) -> None:
         directory = self.enterContext(tempfile.TemporaryDirectory())
         volume = self.enterContext(tempfile.TemporaryDirectory(dir="/dev/shm"))
         absolute = Path(directory, "app.db")
@@ -189,6 +189,17 @@ class InSQLite(unittest.TestCase):
             self.assertFalse(is_refused(f"{clear}{absolute}"))
         absolute.touch()
         self.assertFalse(is_refused(f"sqlite://{absolute}"))
+
+    def test_three_slashes_create_no_second_file_if_the_relative_path_has_the_locks(self) -> None:
+        directory = self.enterContext(tempfile.TemporaryDirectory())
+        absolute, relative = Path(directory, "app.db"), Path(directory + directory, "app.db")
+        relative.parent.mkdir(parents=True)
+        self.assertEqual(redlock(f"sqlite:{relative}", "init")[0], 0)
+        code, output = redlock(f"sqlite://{absolute}", "acquire", "--try", "job", cwd=directory)
+        self.assertEqual((code, absolute.exists()), (64, False))
+        self.assertIn(f"sqlite:{relative}", output)
+        self.assertEqual(redlock(f"sqlite:{absolute}", "init", cwd=directory)[0], 0)
+        self.assertEqual(redlock(f"sqlite://{absolute}", "run", "--try", "job", "--", "true", cwd=directory), (0, ""))
 
 
 if __name__ == "__main__":

@@ -90,7 +90,10 @@ ParseError ambiguous_file(std::string_view text, const NodeUrl& url) {
   const bool is_implausible = absolute.parent_path() == "/" || (!fs::exists(absolute.parent_path(), error) &&
                                                                 fs::exists(local.parent_path(), error));
   if (!is_implausible && !fs::exists(local, error)) return std::nullopt;
-  if (fs::exists(absolute.parent_path(), error) && !may_be_on_volume(local, absolute)) return std::nullopt;
+  // Do not open the file to look for locks: closing it would drop this process's POSIX locks on it.
+  const bool may_have_locks = fs::is_regular_file(local, error) && !fs::is_empty(local, error);
+  if (!may_have_locks && fs::exists(absolute.parent_path(), error) && !may_be_on_volume(local, absolute))
+    return std::nullopt;
   return "sqlite:/// is ambiguous, because SQLAlchemy reads the path as relative while most other libraries "
          "read it as absolute; use sqlite:" +
          printable(local.string()) + " or sqlite:" + printable(absolute.string());
