@@ -9,9 +9,11 @@ namespace {
 
 using namespace std::chrono_literals;
 
-asio::awaitable<void> work() {
+asio::awaitable<void> work(const redlock::Lease& lease) {
   asio::steady_timer timer(co_await asio::this_coro::executor, 50ms);
   co_await timer.async_wait(asio::use_awaitable);
+  // On a busy pool, the cancellation may still be queued although the lease has expired.
+  if (lease.valid_for() == 0ms) co_return;
   std::cout << "sold one\n";
 }
 

@@ -7,8 +7,8 @@ namespace OrderService.Locks;
 internal sealed partial class RedisLock(IDatabase server, string name, string value, TimeSpan expiry, ILogger log)
     : IDistributedLock
 {
-    private readonly CancellationTokenSource lost = new();
-    private Task renewal = Task.CompletedTask;
+    private readonly LossSignal lost = new();
+    private readonly PeriodicTimer timer = new(expiry / 3);
 
     public CancellationToken Lost => this.lost.Token;
 
@@ -19,15 +19,14 @@ internal sealed partial class RedisLock(IDatabase server, string name, string va
     public IDistributedLock Begin(long asked)
     {
         this.TrustFrom(asked);
-        this.renewal = this.RenewAsync();
+        _ = this.RenewAsync();
         return this;
     }
 
     // The work under the lock is done, so a release that fails must not fail the request. The lock then expires.
     public async ValueTask DisposeAsync()
     {
-        await this.lost.CancelAsync();
-        await this.renewal;
+        this.timer.Dispose();
         this.lost.Dispose();
         try
         {
@@ -39,34 +38,19 @@ internal sealed partial class RedisLock(IDatabase server, string name, string va
         }
     }
 
-    /// <summary>The expiry counts from when the command was sent. The work gets the last tenth of it to stop. A timer
-    /// cancels it, so that also happens while a renewal waits for its answer.</summary>
     private void TrustFrom(long asked)
     {
-        var left = (expiry * 0.9) - Stopwatch.GetElapsedTime(asked);
-        if (left > TimeSpan.Zero)
+        if (!this.lost.Trust(asked, expiry))
         {
-            this.lost.CancelAfter(left);
-        }
-        else
-        {
-            this.lost.Cancel();
+            this.lost.Fire();
         }
     }
 
     private async Task RenewAsync()
     {
-        using var timer = new PeriodicTimer(expiry / 3);
-        try
+        while (await this.timer.WaitForNextTickAsync() && !this.lost.IsOver)
         {
-            while (await timer.WaitForNextTickAsync(this.Lost))
-            {
-                await this.RenewOnceAsync();
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The lock is lost or released.
+            await this.RenewOnceAsync();
         }
     }
 
@@ -75,13 +59,13 @@ internal sealed partial class RedisLock(IDatabase server, string name, string va
         var asked = Stopwatch.GetTimestamp();
         try
         {
-            if (await server.LockExtendAsync(name, value, expiry).WaitAsync(this.Lost))
+            if (await server.LockExtendAsync(name, value, expiry))
             {
                 this.TrustFrom(asked);
             }
             else
             {
-                await this.lost.CancelAsync();
+                this.lost.Fire();
             }
         }
         catch (Exception error) when (error is RedisException or RedisTimeoutException)

@@ -19,6 +19,7 @@ import unittest
 import urllib.error
 import urllib.request
 from collections import Counter
+from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 
@@ -45,6 +46,15 @@ def setUpModule() -> None:
         options = ["--locked-mode", "--disable-build-servers", "--artifacts-path", directory]
         registry.install("NuGet", ["dotnet", "restore", EXAMPLE / "OrderService.csproj", *options])
     PROGRAM.extend(build(Path(unittest.enterModuleContext(tempfile.TemporaryDirectory()))))
+
+
+def build_with_lock_class(directory: Path, source: str) -> list[str | Path]:
+    project = directory / "project"
+    project.mkdir()
+    for name in ("OrderService.csproj", "packages.lock.json", "Locks/AgentLock.cs"):
+        shutil.copy(EXAMPLE / name, project)
+    (project / "Program.cs").write_text(source, encoding="utf-8")
+    return list(build(directory / "built", project / "OrderService.csproj"))
 
 
 class SaleTest(unittest.TestCase):
@@ -79,18 +89,50 @@ class ShopTest(support.OwnNodesTest):
 
 class ManualTest(ShopTest):
     def test_the_lock_class_works_alone_as_the_manual_shows(self) -> None:
-        project = Path(self.path("project"))
-        project.mkdir()
-        for name in ("OrderService.csproj", "packages.lock.json", "Locks/AgentLock.cs"):
-            shutil.copy(EXAMPLE / name, project)
         head = "using OrderService.Locks;\nusing StackExchange.Redis;\nvar cancel = CancellationToken.None;\n"
         sell = "static Task SellAsync(long fence, CancellationToken lost) => "
         sell += 'Console.Out.WriteAsync($"{fence} {lost.IsCancellationRequested}");'
         shown = manual.DOTNET_LOCK.block().code.replace("6380", str(self.port))
-        (project / "Program.cs").write_text(head + shown + sell, encoding="utf-8")
-        program = build(Path(self.path("built")), project / "OrderService.csproj")
+        program = build_with_lock_class(Path(self.directory), head + shown + sell)
         self.assertRegex(subprocess.run(program, capture_output=True, text=True, check=True).stdout, r"^[1-9]\d+ False$")
         self.assert_free("stock:teapot")
+
+
+class LockClassTimed(TimedTest, ShopTest):
+    scenes: list[str | Path]
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        source = Path(__file__).with_name("AgentLockScenes.cs").read_text("utf-8")
+        cls.scenes = build_with_lock_class(Path(cls.enterClassContext(tempfile.TemporaryDirectory())), source)
+
+    def play(self, scene: str, meanwhile: Callable[[], object] | None = None) -> str:
+        command = [*self.scenes, f"127.0.0.1:{self.port}", scene]
+        program = self.enterContext(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
+        self.addCleanup(program.kill)
+        if meanwhile:
+            self.assertEqual(program.stdout and program.stdout.readline(), "ready\n")
+            meanwhile()
+        return program.communicate("\n", support.LIMIT)[0].strip()
+
+    def acquire_as_rival(self) -> None:
+        self.expect(self.redlock("acquire", "--wait", "15s", "job"), 0)
+
+    def test_loss_is_signalled_despite_a_starved_pool_and_a_blocking_callback_of_another_lock(self) -> None:
+        self.assertEqual(self.play("starved", self.acquire_as_rival), "True")
+
+    def test_release_is_no_loss(self) -> None:
+        self.assertEqual(self.play("released"), "False")
+
+    def test_only_a_forgotten_handle_expires(self) -> None:
+        self.assertEqual(self.play("forgotten", self.acquire_as_rival), "True False")
+
+    def test_wait_bounds_the_call_if_the_agent_hangs_or_is_down(self) -> None:
+        self.addCleanup(self.agent.kill)
+        self.assertAlmostEqual(float(self.play("unanswered", lambda: self.agent.send_signal(signal.SIGSTOP))), 2, delta=1)
+        self.agent.kill()
+        self.assertAlmostEqual(float(self.play("unanswered", self.agent.wait)), 2, delta=1)
 
 
 class LockTest(ShopTest):
