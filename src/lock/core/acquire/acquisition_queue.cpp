@@ -89,7 +89,9 @@ void Acquisition::after_hand_over(Instant now, Actions& out) {
     // restart.
     constexpr Micros kShortSection{250000};
     const Micros delay = setup_.ttl > QueueWait::kEntryTtl ? std::min(left / 3, kShortSection) : left / 3;
-    if (!win(valid_until, now + delay, now, now, out)) claim_.wait->ask_soon(now);
+    // Slow nodes may need all the time that is left for the extension.
+    const bool is_urgent = left < Micros{std::min(setup_.ttl, QueueWait::kEntryTtl)} / 2;
+    if (!win(valid_until, is_urgent ? now : now + delay, now, now, out)) claim_.wait->ask_soon(now);
     return;
   }
   if (left <= kSignalMargin) return claim_.wait->ask_soon(now);

@@ -169,6 +169,18 @@ TEST(SessionQueue, TheFirstExtensionComesSoonAfterAHandOver) {
   EXPECT_EQ(lines, (Lines{"send {0,1,2} round=3 extend token=2 ttl=10000ms heal"}));
 }
 
+TEST(SessionQueue, AKeyThatArrivesWithLessThanHalfItsTtlIsExtendedAtOnce) {  // L9
+  for (const Micros left : {1500ms, 1499ms}) {
+    QueueDriver driver(setup(3s));
+    driver.refused();
+    driver.hand_over(0, 2, Round{2});
+    driver.now = 1ms + 3s - 32ms - left;
+    driver.hand_over(1, 2, Round{2});
+    ASSERT_EQ(driver.session.phase(), Phase::held);
+    EXPECT_EQ(driver.deadline(), driver.now + (left == 1500ms ? 500ms : 0ms));
+  }
+}
+
 TEST(SessionQueue, WithoutAWatchdogTheKeysAreExtendedToAFullTtlFirst) {
   Session::Setup alone = setup();
   alone.watchdog = false;
