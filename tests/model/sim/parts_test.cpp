@@ -8,6 +8,7 @@
 #include "tests/model/sim/nodes/redis_model.h"
 #include "tests/model/sim/world/clock.h"
 #include "tests/model/sim/world/event_queue.h"
+#include "tests/model/sim/world/exemptions.h"
 #include "tests/model/sim/world/random.h"
 #include "tests/model/sim/world/world.h"
 
@@ -300,6 +301,18 @@ TEST(RedisModel, CutsATtlLongerThanMaxTtl) {
   extend.trims_ttl = true;
   EXPECT_EQ(node.execute(10s, extend, "k").kind, ReplyKind::granted);
   EXPECT_EQ(node.keys(10s).at("k").expires, 1012ms);
+}
+
+TEST(Exemptions, EachLimitCanBeExceededInAShortRunButNotByOneSeed) {
+  for (int kind = 0; kind <= static_cast<int>(Exemption::split_votes); ++kind) {
+    Exemptions seed;
+    seed.count(static_cast<Exemption>(kind), 5, 5);
+    Exemptions run;
+    run.add_seed(seed);
+    EXPECT_FALSE(run.exceed_a_bound()) << run.report();
+    for (int more = 0; more < 20; ++more) run.add_seed(seed);
+    EXPECT_TRUE(run.exceed_a_bound()) << run.report();
+  }
 }
 
 }  // namespace

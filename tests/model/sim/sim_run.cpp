@@ -74,7 +74,7 @@ class Sweep {
       grants_ += outcome.grants;
       passes_ += outcome.passes;
       fenced_passes_ += outcome.fenced_passes;
-      exemptions_.add(outcome.exemptions);
+      exemptions_.add_seed(outcome.exemptions);
       max_overtaken_ = std::max(max_overtaken_, outcome.max_overtaken);
       if (is_wanted(args_, outcome)) found(seed, outcome);
       if (found_ > 0 && !args_.keep_going) return args_.expect.empty() ? 1 : 0;
@@ -137,7 +137,7 @@ class Sweep {
   std::uint64_t passes_ = 0;
   std::uint64_t fenced_passes_ = 0;
   std::uint64_t found_ = 0;
-  Exemptions exemptions_;
+  Exemptions exemptions_{args_.replay(args_.from, {})};
   std::size_t max_overtaken_ = 0;
 };
 

@@ -15,6 +15,8 @@ using Entry = AgentHistory::Entry;
 
 // How long agents may need after the settling to reconnect and to catch up.
 constexpr Micros kCatchingUp = 1s;
+// An agent retries its backlog every 250 ms.
+constexpr Micros kBacklogPass = 300ms;
 
 // By so much a key may outlive its lock.
 Micros margin_for(Micros ttl) {
@@ -82,20 +84,31 @@ class DurableKey {
     if (command.next != value_ && swarm_.value_type == 'h') return false;  // a new count is not repeated
     // Its agent may have sent a new value for an outdated version, and cannot tell whether it took effect.
     if (command.next != value_ && command.who != granted_.who) return false;
-    if (needs_agent_ && (is_other_agent || !entry.met.reached)) return false;
+    if (needs_agent_ && is_other_agent) return false;
     extension_ = &entry;
     has_new_value_ = has_new_value_ || command.next != value_;
     values_.insert(value_ = command.next);
     if (command.ttl < Micros{0}) return true;
     const Micros free_from = command.answered + command.ttl + margin_for(command.ttl);
-    // The agent may deliver an extension that the server has missed.
-    free_from_ = entry.met.reached ? free_from : std::max(free_from_, free_from);
+    const bool is_sure = entry.met.reached || returns_in_time(entry);
+    // Otherwise the lock may have either TTL.
+    free_from_ = is_sure ? free_from : std::max(free_from_, free_from);
+    kept_until_ = std::min(command.sent + command.ttl, is_sure ? Micros::max() : kept_until_);
+    if (!is_plain) delay_ = std::min<Micros>(command.ttl, swarm_.max_ttl);
     if (!entry.met.reached) return true;
     history_.exemptions.count(Exemption::too_few_copies, 0);
     has_few_copies_ = has_few_copies_ || !entry.met.reached_copies;
-    kept_until_ = command.sent + command.ttl;
-    if (!is_plain) delay_ = std::min<Micros>(command.ttl, swarm_.max_ttl);
     return true;
+  }
+
+  // Whether the nodes are back before the lock expires, for long enough that the agent can deliver this
+  // command.
+  [[nodiscard]] bool returns_in_time(const Entry& entry) const {
+    const auto back = std::ranges::find_if(truth_.samples(), [&](const GroundTruth::Sample& sample) {
+      return sample.at >= entry.command.answered + kBacklogPass &&
+             sample.up_for >= 2 * swarm_.reconnect_max + kBacklogPass;
+    });
+    return back != truth_.samples().end() && back->at < kept_until_ && !has_died(entry, back->at);
   }
 
   [[nodiscard]] bool is_held_in(const GroundTruth::Sample& sample) const {
@@ -131,10 +144,20 @@ class DurableKey {
   }
 
   // A repeated write never reduces a key's TTL. So a node that has missed a reduction may pass on the former
-  // TTL, but at most max_ttl. Slow rounds also raise the margin.
+  // TTL, but at most max_ttl.
   [[nodiscard]] bool may_have_former_ttl(const GroundTruth::Sample& sample) const {
-    return sample.at <
-           std::max(sample.at - sample.settled_for, free_from_) + swarm_.max_ttl + margin_for(swarm_.max_ttl);
+    Micros former_end{0};
+    for (const Entry& entry : history_.entries) {
+      const Command& command = entry.command;
+      if (command.name != granted_.name || command.sent > known_from_ ||
+          command.answer == Command::Answer::no)
+        continue;
+      const Micros end = command.answered + command.ttl + margin_for(command.ttl);
+      if (command.kind == Command::Kind::take && command.answer == Command::Answer::yes) former_end = end;
+      if (command.kind == Command::Kind::extend) former_end = std::max(former_end, end);
+    }
+    const Micros passed_on = std::max(sample.at - sample.settled_for, free_from_);
+    return sample.at < std::min(former_end, passed_on + swarm_.max_ttl + margin_for(swarm_.max_ttl));
   }
 
   std::optional<std::string> on_kept_after_release(const GroundTruth::Sample& sample) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "tests/model/sim/clients/process.h"
+#include "tests/model/sim/nodes/ground_truth.h"
 
 namespace redlock::sim {
 
@@ -27,7 +28,9 @@ void LivenessChecker::failed(Id id, const Process& process, ErrorCode why) {
 void LivenessChecker::granted(Id id, const Process& process, core::Instant valid_until) {
   Call& call = calls_[id];
   call.granted = process.truth();
-  call.is_short = process.clocks().when(valid_until) - process.truth() < Micros{call.options.ttl} / 2;
+  // A key that is handed over for 4 s is first extended after 250 ms.
+  const Micros delay = world_.swarm.wait_queue && call.options.ttl > 4s ? 250ms : 0ms;
+  call.is_short = process.clocks().when(valid_until) - process.truth() < delay + world_.swarm.lag_max;
 }
 
 void LivenessChecker::extended(Id id) {
@@ -102,9 +105,10 @@ bool LivenessChecker::is_excused(const Call& call, Exemptions& exemptions) const
   return took >= deadline - 1ms && (has_rival || std::min(deadline, usable) <= trip * trips + call.paused);
 }
 
-// The longest time in which the call waited although nobody held its lock. The two rounds for a fencing token
-// may take longer than min_validity allows. Such a call occupies the keys again and again, like a holder.
-Micros LivenessChecker::waited_in_vain(const Call& call) const {
+// The longest interval in which the call waited although nobody held its lock. The two rounds for a fencing
+// token may take longer than min_validity allows. Such a call occupies the keys again and again, like a
+// holder.
+std::pair<Micros, Micros> LivenessChecker::waited_in_vain(const Call& call) const {
   const Micros until = std::min({call.granted.value_or(call.ended), call.ended, world_.queue.now()});
   std::vector<std::pair<Micros, Micros>> held{{until, until}};
   for (const Call& other : calls_) {
@@ -114,16 +118,16 @@ Micros LivenessChecker::waited_in_vain(const Call& call) const {
       held.emplace_back(*from, std::min(other.ended, until));
   }
   std::ranges::sort(held);
-  Micros longest{0};
+  std::pair<Micros, Micros> longest{};
   Micros free_since = call.began;
   for (const auto& [from, to] : held) {
-    longest = std::max(longest, from - free_since);
+    if (from - free_since > longest.second - longest.first) longest = {free_since, from};
     free_since = std::max(free_since, to);
   }
   return longest;
 }
 
-std::vector<std::string> LivenessChecker::violations(Exemptions& exemptions) const {
+std::vector<std::string> LivenessChecker::violations(const GroundTruth& truth, Exemptions& exemptions) const {
   std::vector<std::string> found;
   if (!world_.swarm.is_slow()) return found;
   for (const Call& call : calls_) {
@@ -140,13 +144,11 @@ std::vector<std::string> LivenessChecker::violations(Exemptions& exemptions) con
       report(call.error == ErrorCode::contended ? "L13" : "L10",
              "failed with " + std::string(to_string(*call.error)));
     if (!world_.swarm.wait_queue) continue;  // callers that poll may split the votes any number of times
-    const Micros idle = waited_in_vain(call);
+    const auto [from, to] = waited_in_vain(call);
+    const Micros idle = to - from;
     const Micros limit = 8 * world_.swarm.lag_max + 3s;
-    const auto is_rival = [&](const Call& other) {
-      return other.name == call.name && other.who != call.who && other.began < call.ended &&
-             other.ended > call.began;
-    };
-    const bool was_split = idle > limit && idle <= limit * 3 / 2 && std::ranges::any_of(calls_, is_rival);
+    const bool was_split =
+        idle > limit && idle <= limit * 3 / 2 && truth.were_votes_split(call.name, from, to);
     exemptions.count(Exemption::split_votes, was_split ? 1 : 0);
     if (idle > limit && !was_split)
       report("L10", "waited for a free lock for " + verify::seconds(idle) + ", and ended");

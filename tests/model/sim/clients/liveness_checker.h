@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "lock/core/base/time.h"
@@ -16,6 +17,7 @@
 
 namespace redlock::sim {
 
+class GroundTruth;
 class Process;
 
 class LivenessChecker {
@@ -32,7 +34,7 @@ class LivenessChecker {
   // way.
   void replaced_connection(const Process& process);
 
-  [[nodiscard]] std::vector<std::string> violations(Exemptions& exemptions) const;
+  [[nodiscard]] std::vector<std::string> violations(const GroundTruth& truth, Exemptions& exemptions) const;
 
  private:
   struct Call {
@@ -46,7 +48,7 @@ class LivenessChecker {
     core::Micros ended = core::Micros::max();  // when the call failed or its lease ended
     std::optional<ErrorCode> error{};
     bool connected = false;  // meanwhile
-    bool is_short = false;   // the lease was granted with less than half of its TTL, and not extended since
+    bool is_short = false;   // the lease was granted for less than a round trip, and not extended since
     bool is_lost = false;
     int replacements = 0;  // of a connection, since the grant or the latest extension
   };
@@ -59,7 +61,7 @@ class LivenessChecker {
   [[nodiscard]] std::vector<const Call*> rivals_of(const Call& call) const;
   [[nodiscard]] Rivalry rivalry_of(const Call& call) const;
   [[nodiscard]] bool is_excused(const Call& call, Exemptions& exemptions) const;
-  [[nodiscard]] core::Micros waited_in_vain(const Call& call) const;
+  [[nodiscard]] std::pair<core::Micros, core::Micros> waited_in_vain(const Call& call) const;
 
   const World& world_;
   std::vector<Call> calls_;

@@ -24,6 +24,10 @@ bool works(Server& server) {
 GroundTruth::GroundTruth(World& world, const std::vector<std::unique_ptr<Server>>& servers,
                          const NodeChanges& changes)
     : world_(world), servers_(servers), changes_(changes) {
+  if (world.swarm.is_slow())
+    world.on_request = [this](int /*node*/, int /*process*/, const std::string& key) {
+      note_split_votes(key);
+    };
   if (!world.swarm.agents) return;
   world.on_request = [this](int node, int process, const std::string& key) {
     if (key != kPrefix) on_request(static_cast<std::size_t>(node), process, key);
@@ -114,6 +118,20 @@ GroundTruth::Circumstances GroundTruth::since(core::Micros sent, int process, co
   return met;
 }
 
+void GroundTruth::note_split_votes(const std::string& key) {
+  std::map<Token, int> keys;
+  for (std::size_t node = 0; node < servers_.size(); ++node)
+    if (const Token token = stored(node, key).token;
+        token != Token{} && ++keys[token] >= core::quorum_of(world_.swarm.nodes))
+      return;
+  if (keys.size() > 1) splits_.emplace(key, world_.queue.now());
+}
+
+bool GroundTruth::were_votes_split(const std::string& name, core::Micros from, core::Micros to) const {
+  const std::string key = std::string(kPrefix) + name;
+  return splits_.lower_bound({key, from}) != splits_.upper_bound({key, to});
+}
+
 // ---- samples
 
 std::optional<std::string> GroundTruth::holder_of(const std::string& key) const {
@@ -140,15 +158,16 @@ void GroundTruth::watch() {
 void GroundTruth::take_sample() {
   if (!is_watching_) return;
   int voters = 0;
-  bool are_up = true;
+  core::Micros up_for = core::Micros::max();
   for (const auto& server : servers_) {
     if (!changes_.is_member(server->index())) continue;
     voters += works(*server) ? 1 : 0;
-    are_up = are_up && server->state() == Server::State::up &&
-             server->ready_since() + 2 * kSampleInterval < world_.queue.now();
+    const bool is_up = server->state() == Server::State::up;
+    up_for = std::min(up_for, is_up ? world_.queue.now() - server->ready_since() : core::Micros{0});
   }
-  const bool was_settled = are_up && voters >= core::quorum_of(world_.swarm.nodes) && !samples_.empty();
-  Sample sample{world_.queue.now(),
+  const bool was_settled =
+      up_for > 2 * kSampleInterval && voters >= core::quorum_of(world_.swarm.nodes) && !samples_.empty();
+  Sample sample{world_.queue.now(), up_for,
                 was_settled ? samples_.back().settled_for + kSampleInterval : core::Micros{0}};
   for (const auto& [key, lock] : locks_)
     if (auto holder = holder_of(key)) sample.holders[key.substr(kPrefix.size())] = std::move(*holder);

@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "tests/model/sim/nodes/node_changes.h"
@@ -39,7 +40,8 @@ class GroundTruth {
   // What the nodes have stored, whether they are up or not.
   struct Sample {
     core::Micros at;
-    core::Micros settled_for;  // for how long all nodes have been up, and a majority has voted
+    core::Micros up_for;                           // for how long all nodes have been up
+    core::Micros settled_for;                      // and a majority has voted
     std::map<std::string, std::string> holders{};  // by name: the owner in the newest record on a majority
   };
 
@@ -50,6 +52,9 @@ class GroundTruth {
   void on_death(int process) { dead_.insert(process); }
   [[nodiscard]] Circumstances since(core::Micros sent, int process, const std::string& name);
   [[nodiscard]] const std::vector<DataLoss>& data_losses() const { return data_losses_; }
+  // Whether several tokens had keys of this lock at some time in between, and none a majority. Only for slow
+  // swarms.
+  [[nodiscard]] bool were_votes_split(const std::string& name, core::Micros from, core::Micros to) const;
   // Takes samples from now on.
   void watch();
   // Lets time pass until the nodes have settled for a while, but at most until `limit`. Takes no more samples
@@ -83,6 +88,7 @@ class GroundTruth {
   [[nodiscard]] int count_copies(const LockFacts& lock, const Copy& like, bool intact) const;
   [[nodiscard]] std::optional<std::string> holder_of(const std::string& key) const;
   void take_sample();
+  void note_split_votes(const std::string& key);
   void on_request(std::size_t node, int process, const std::string& key);
   void on_data_loss(std::size_t node);
   void note_data_loss(const std::string& key, const LockFacts& lock);
@@ -91,7 +97,8 @@ class GroundTruth {
   World& world_;
   const std::vector<std::unique_ptr<Server>>& servers_;
   const NodeChanges& changes_;
-  std::map<std::string, LockFacts> locks_;  // by key
+  std::map<std::string, LockFacts> locks_;                 // by key
+  std::set<std::pair<std::string, core::Micros>> splits_;  // keys and times
   std::set<int> dead_;
   std::vector<DataLoss> data_losses_;
   std::vector<Sample> samples_;

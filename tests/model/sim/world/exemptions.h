@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <utility>
 
 namespace redlock::sim {
 
@@ -31,18 +32,23 @@ enum class Exemption : std::uint8_t {
 
 class Exemptions {
  public:
+  Exemptions() = default;
+  // The limits depend on the modes in this command line.
+  explicit Exemptions(std::string options) : options_(std::move(options)) {}
+
   // Adds cases to which the rule applies, and how many of them were excused.
   void count(Exemption exemption, std::uint64_t excused, std::uint64_t cases = 1);
-  void add(const Exemptions& other);
+  void add_seed(const Exemptions& seed);
   // A line for each exemption with cases.
   [[nodiscard]] std::string report() const;
   [[nodiscard]] bool exceed_a_bound() const;
 
  private:
   static constexpr std::size_t kKinds = static_cast<std::size_t>(Exemption::split_votes) + 1;
-  [[nodiscard]] double percent(std::size_t kind) const;
-  [[nodiscard]] bool exceeds(std::size_t kind) const;
+  [[nodiscard]] std::uint64_t limit(std::size_t kind) const;
+  [[nodiscard]] bool exceeds(std::size_t kind) const { return excused_.at(kind) > limit(kind); }
 
+  std::string options_;
   std::array<std::uint64_t, kKinds> excused_{};
   std::array<std::uint64_t, kKinds> cases_{};
 };
