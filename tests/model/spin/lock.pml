@@ -1,4 +1,4 @@
-/* One lock on a fixed set of nodes: quorum, settling, renewal while nodes settle, readers and permits.
+/* One lock on a fixed set of nodes: quorum, settling, renewal while nodes settle, readers, permits and reservations.
  * The rule numbers refer to docs/internals/protocol.md.
  *
  *   spin -run -m1000000 lock.pml                            checks mutual exclusion, and prints "errors: 0"
@@ -20,6 +20,9 @@
 #endif
 #ifndef DIVERGENT
 #define DIVERGENT 1 /* this many nodes can assign a permit that differs from the one the majority assigns */
+#endif
+#ifndef RESERVING
+#define RESERVING 0 /* this many nodes reserve a permit that another client has */
 #endif
 #ifndef TTL
 #define TTL 2 /* in ticks; also max_ttl */
@@ -47,6 +50,8 @@ mtype = {
   CHECK_BEFORE_VOTE,   /* S7:  the check precedes the vote */
   READER_JOINS_WRITER, /* S10: a node grants read access despite an exclusive lock */
   COUNT_OTHER_PERMIT,  /* S10: a vote for permit 2 counts toward permit 1 */
+  RESERVATION_VOTES,   /* S10: a new reservation counts as a vote */
+  PROMOTE_EARLY,       /* S10: a reservation becomes a share although an earlier entry remains */
   RENEW_WITHOUT_VOTE,  /* S12: a settling node renews a vote that it never cast, or that has expired */
   RENEW_VALID_AT_SEND, /* S12: the earlier vote need only be valid when the request is sent */
   RENEW_OTHER_PERMIT   /* S12: a vote for permit 2 renews permit 1 */
@@ -59,6 +64,7 @@ mtype = { EXCLUSIVE, READ, PERMIT1, PERMIT2, HEALTHY, SETTLING }
 typedef Link {          /* between one client and one node */
   mtype share = NONE;   /* node:    the client's entry in the lock's key */
   byte key;             /*          the timer of that entry */
+  byte behind;          /*          one bit for each client that had the permit when this entry reserved it */
   mtype granted = NONE; /* network: the reply to the vote, which names a share */
   mtype checked = NONE; /*          the reply to the check: HEALTHY or SETTLING */
   byte vote;            /* client:  the timer of the node's latest vote */
@@ -74,7 +80,7 @@ Client client[CLIENTS];
 mtype wants[CLIENTS] = { WANTS };
 bool unmarked[NODES]; /* redlock:guard is missing */
 byte settling[NODES]; /* the timer of redlock:settling */
-hidden byte i, count; /* scratch variables; -bfs needs -Dhidden= because it does not support this keyword */
+hidden byte i, count, rivals; /* scratch variables; -bfs needs -Dhidden= because it does not support this keyword */
 
 #define link client[c].to[n]
 #define QUORUM (BUG == SMALL_QUORUM -> NODES / 2 : NODES / 2 + 1)
@@ -88,6 +94,7 @@ hidden byte i, count; /* scratch variables; -bfs needs -Dhidden= because it does
 /* Goals show that the model is not vacuous: spin must find a history that reaches each one. */
 #define GRANTED true
 #define RENEWED (link.checked == SETTLING && count == QUORUM)
+#define PROMOTED (link.behind != 0 && count == QUORUM)
 #define SHARED (HOLDS(0) && HOLDS(1))
 
 inline check_properties() {
@@ -113,7 +120,7 @@ inline begin_round() {
 inline release() {
   printf("client %d releases\n", c);
   for (n : 0 .. NODES - 1) {
-    link.share = NONE; link.key = 0;
+    link.share = NONE; link.key = 0; link.behind = 0;
     link.granted = NONE; link.checked = NONE;
     link.vote = 0; link.counted = false; link.valid_at_send = false
   }
@@ -131,14 +138,26 @@ active [CLIENTS] proctype Caller() {
 
 /* ---- Requests: the node votes, the guard checks the node, and both replies arrive */
 
-/* The entry expires at T0 + ttl, the earliest possible time. A refusal has the same effect as a lost request. */
+/* The entry expires at T0 + ttl, the earliest possible time. A refusal has the same effect as a lost request.
+ * Holders and waiters both reserve permits. Only earlier entries block a client that has one for the permit. */
 inline grant(s) {
-  count = 0;
+  rivals = 0;
   for (i : 0 .. CLIENTS - 1) {
-    count = count + (i != c && client[i].to[n].key > 0 && !COMPATIBLE(s, client[i].to[n].share))
+    rivals = rivals | (i != c && client[i].to[n].key > 0 && !COMPATIBLE(s, client[i].to[n].share)) << i
   }
   if
-  :: count == 0 || BUG == READER_JOINS_WRITER && s == READ ->
+  :: n < RESERVING && IS_PERMIT(s) && link.share != s ->
+       printf("node %d appends an entry for %e of client %d\n", n, s, c);
+       for (i : 0 .. CLIENTS - 1) { client[i].to[n].behind = client[i].to[n].behind & ~(1 << c) }
+       link.share = s; link.key = client[c].round; link.behind = rivals;
+       rivals = (BUG == RESERVATION_VOTES -> 0 : rivals)
+  :: n < RESERVING && IS_PERMIT(s) && link.share == s ->
+       link.key = client[c].round;
+       rivals = (BUG == PROMOTE_EARLY -> 0 : rivals & link.behind)
+  :: else
+  fi;
+  if
+  :: rivals == 0 || BUG == READER_JOINS_WRITER && s == READ ->
        link.share = s; link.key = client[c].round; link.granted = s;
        printf("node %d grants %e to client %d\n", n, link.share, c)
   :: else
@@ -195,7 +214,7 @@ active [FAULTY] proctype Node() {
   do
   :: d_step {
        printf("node %d loses its data\n", n);
-       for (i : 0 .. CLIENTS - 1) { client[i].to[n].share = NONE; client[i].to[n].key = 0 }
+       for (i : 0 .. CLIENTS - 1) { client[i].to[n].share = NONE; client[i].to[n].key = 0; client[i].to[n].behind = 0 }
        unmarked[n] = true; settling[n] = 0 }
   :: d_step { unmarked[n] ->
        printf("node %d is marked and starts settling\n", n);
@@ -216,7 +235,7 @@ active proctype Clock() {
          fi;
          for (n : 0 .. NODES - 1) {
            COUNT_DOWN(link.vote); COUNT_DOWN(link.key);
-           link.share = (link.key > 0 -> link.share : NONE)
+           link.share = (link.key > 0 -> link.share : NONE); link.behind = (link.key > 0 -> link.behind : 0)
          }
        }
        for (n : 0 .. NODES - 1) { COUNT_DOWN(settling[n]) }

@@ -40,6 +40,23 @@ SMALL = [
         "lock.pml", "NODES=1 CLIENTS=3 WANTS=READ,READ,EXCLUSIVE", 13_000, controls="READER_JOINS_WRITER", goals="SHARED"
     ),
     Configuration(
+        "lock.pml",
+        "WANTS=PERMIT1,PERMIT1 RESERVING=1 FAULTY=0",
+        24_000,
+        controls="RESERVATION_VOTES PROMOTE_EARLY",
+        goals="PROMOTED",
+    ),
+    Configuration(
+        "cohort.pml",
+        "",
+        17_000,
+        controls="PASS_REVEALED PASS_RENEWS LOWEST_RANGE BEYOND_RANGE RAISE_TO_FIRST",
+        goals="RANGE_USED_UP",
+    ),
+    Configuration(
+        "adopt.pml", "", 1_800, controls="NO_ADOPTION_LOCK LEASE_OUTLASTS_LOCK RELEASE_UNLOCKS SHORT_LOCK", goals="ADOPTED_AGAIN"
+    ),
+    Configuration(
         "replace.pml",
         "",
         70_000,
@@ -56,6 +73,9 @@ LARGE = [
     Configuration("lock.pml", "WANTS=PERMIT1,PERMIT1 DIVERGENT=2", 610_000),
     Configuration("lock.pml", "FAULTY=0 CLIENTS=3 WANTS=READ,READ,EXCLUSIVE", 470_000),
     Configuration("lock.pml", "NODES=2 CLIENTS=3 WANTS=READ,READ,EXCLUSIVE", 210_000),
+    Configuration("lock.pml", "WANTS=PERMIT1,PERMIT1 RESERVING=1", 4444),
+    Configuration("lock.pml", "WANTS=PERMIT1,PERMIT1 RESERVING=3 FAULTY=0", 5555),
+    Configuration("lock.pml", "NODES=1 CLIENTS=3 WANTS=PERMIT1,PERMIT1,PERMIT1 RESERVING=1", 6666),
     Configuration("replace.pml", "FAULTY=2", 610_000),
     Configuration("replace.pml", "TTL=3", 360_000),
     Configuration("replace.pml", "FAULTY=2 OUTDATED=0", 240_000),
@@ -93,12 +113,12 @@ class Small(Searches):
     def test_mutual_exclusion_holds(self) -> None:
         self.verify(SMALL, SMALL_SEARCH)
 
-    def test_each_control_leads_to_two_holders(self) -> None:
+    def test_each_control_leads_to_two_holders_or_a_stale_token(self) -> None:
         for each in SMALL:
             for bug in each.controls.split():
                 with self.subTest(bug):
                     output = spin(each.model, f"{each.parameters} BUG={bug}", SHORT_SEARCH)
-                    self.assertTrue(re.search(r"assertion violated .*\.lease>0", output), output)
+                    self.assertTrue(re.search(r"assertion violated .*(\.lease>0|first>latest)", output), output)
 
     def test_each_goal_is_reached(self) -> None:
         for each in SMALL:
