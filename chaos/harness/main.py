@@ -104,6 +104,8 @@ async def left_out(series, args, build, programs, adapters):
             raise Failed("--old DIR has to say where another version was built")
         if series.only_processes and not args.processes:
             raise Failed("it needs --processes, because containers restart too slowly")
+        if series.redis and not (args.processes and f"v={series.redis}." in await output(["redis-server", "--version"])):
+            raise Failed(f"it needs `scripts/servers redis-{series.redis} -- chaos/run --processes`")
         if series.old:
             programs["chaos_worker_old"] = find_old(args.old, "chaos_worker")
         if series.old_agents:

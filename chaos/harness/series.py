@@ -18,6 +18,7 @@ from .operations.leases import LEASE_SCENARIOS
 from .operations.replacement import REPLACEMENT_SCENARIOS
 from .operations.restarts import RESTART_SCENARIOS
 from .operations.rollout import ROLLOUT_SCENARIOS
+from .operations.rotation import ROTATION_SCENARIOS
 from .operations.scenarios import ISOLATION_SCENARIOS
 from .operations.settling_agents import SETTLING_AGENT_SCENARIOS
 from .overload import OVERLOADED, PAUSE_S, check_overload
@@ -29,6 +30,7 @@ from .sites.node import GRACE_S, Layout, ReplicatedNode
 from .sites.scenarios import SITE_SCENARIOS
 
 EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS, **SITE_SCENARIOS,
+                  **ROTATION_SCENARIOS,
                   **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS, **REPLACEMENT_SCENARIOS,
                   **COHORT_SCENARIOS, **LEASE_SCENARIOS, **SETTLING_AGENT_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
@@ -78,6 +80,7 @@ class Series:
     gapless: bool = False    # the first worker must get its free locks all the time
     layout: Layout | None = None  # the only node has replicas and Sentinels
     only_processes: bool = False  # the downtime of the nodes must be exact
+    redis: str = ""          # the nodes must be processes of this version, such as 8.0
     adapter: str = ""        # the directory in chaos/adapters of another client
     near: bool = False       # no network delay except that of the loopback interface
     sentinels: bool = False  # clients know only the Sentinels, not the masters
@@ -141,6 +144,8 @@ ALL = [
       for word, count, other in (("three", 3, "rollout-kept"), ("five", 5, "rollout-one-down"))),
     Series("replacement", "ten-minute locks outlive two of three nodes", "clean", ["replace-twice"],
            nodes=3, max_ttl_s=12.0, workers=[(1, 100)]),
+    Series("rotation", "rotation with a refused password on Redis 8", "clean", list(ROTATION_SCENARIOS),
+           nodes=3, redis="8.0", near=True, max_ttl_s=12.0, workers=[(1, 100)]),
     Series("agent-restarts", "extensions and releases through agents while most nodes settle", "clean",
            list(SETTLING_AGENT_SCENARIOS), nodes=3, max_ttl_s=12.0, workers=[(1, 100)]),
     Series("restarts", "default settings: holders keep their leases while all nodes restart empty, twenty times", "clean",
@@ -161,6 +166,8 @@ ALL = [
              "clean", ["held-planned-failover", other], layout=Layout(1, count, max_lag_s=10, down_after_s=30), **UNDER_HOLDERS)
       for name, count, what, other in (("one-replica", 1, "a restart", "held-master-restart"),
                                        ("two-replicas", 2, "a crash", "held-master-crash"))),
+    Series("leases-hostname", "leases survive a planned failover of a master that the Sentinels know by hostname", "clean",
+           ["held-planned-failover"], layout=Layout(1, 1, max_lag_s=10, down_after_s=30, by_name=True), **UNDER_HOLDERS),
     Series("leases-standby", "leases survive the promotion of a PostgreSQL standby", "clean", ["held-standby"],
            database="postgresql", **UNDER_HOLDERS),
     # The agent of 0.2.0 refuses a lock of max_ttl. After a slow answer it stops asking the nodes, so that faults of the

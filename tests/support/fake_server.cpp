@@ -211,6 +211,7 @@ std::string handshake_answer(int connection, const Arguments& arguments) {
   if (arguments[0] == "AUTH" || arguments[0] == "SELECT") return "+OK\r\n";
   if (arguments[0] == "INFO") return "$21\r\n# Server\r\nrun_id:fake\r\n";
   if (arguments[0] == "EVALSHA" && arguments[2] == "0") return "-NOSCRIPT No matching script.\r\n";
+  if (arguments[0] == "TIME") return kTimeReply;
   if (arguments[0] != "CLIENT") return {};
   if (arguments[1] == "ID") return ":" + std::to_string(100 + connection) + "\r\n";
   return arguments[1] == "KILL" ? ":1\r\n" : "+OK\r\n";

@@ -76,8 +76,10 @@ class FakeServer {
   std::thread thread_;
 };
 
-// The replies of a working server to the handshake: client id 100 + connection, run id "fake". Empty for any
-// other command.
+inline constexpr const char* kTimeReply = "*2\r\n$10\r\n1700000000\r\n$1\r\n0\r\n";
+
+// The replies of a working server to the handshake, including TIME: client id 100 + connection, run id
+// "fake". Empty for any other command.
 std::string handshake_answer(int connection, const Arguments& arguments);
 
 // Completes the handshake, and passes all other commands to `handler`.

@@ -27,6 +27,7 @@ class Layout:
     replicas: int = REPLICAS
     max_lag_s: int = 3
     down_after_s: int = 3
+    by_name: bool = False  # the Sentinels monitor the first master by its hostname
 
 
 class SiteServer(Server):
@@ -72,7 +73,7 @@ class ReplicatedNode:
         self.state = None
 
     async def start(self) -> "ReplicatedNode":
-        address = f"{HOST} {self.master.announced_port}"
+        address = f"{'localhost' if self.layout.by_name else HOST} {self.master.announced_port}"
         for server in self.group:
             server.settings += ['save ""', "repl-diskless-sync-delay 0"]
             server.settings += [
@@ -80,6 +81,8 @@ class ReplicatedNode:
                 f"min-replicas-max-lag {self.layout.max_lag_s}",
             ]
         for sentinel in self.sentinels:
+            if self.layout.by_name:
+                sentinel.settings += ["sentinel resolve-hostnames yes", "sentinel announce-hostnames yes"]
             sentinel.settings += [
                 f"sentinel monitor {MASTER_NAME} {address} {SENTINELS // 2 + 1}",
                 f"sentinel down-after-milliseconds {MASTER_NAME} {self.layout.down_after_s * 1000}",

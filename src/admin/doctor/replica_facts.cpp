@@ -13,8 +13,8 @@
 
 #include "admin/access/ask.h"
 #include "admin/doctor/doctor_facts.h"
+#include "lock/net/discovery/sentinel_query.h"
 #include "lock/net/redis/redis_node.h"
-#include "lock/net/redis/sentinel_query.h"
 #include "lock/os/clocks.h"
 #include "lock/redis/replication/replica_layout.h"
 #include "redlock/node_url.h"
@@ -72,7 +72,9 @@ void add_sentinel_replicas(const ClientOptions& options, OneShot& shot, std::siz
     return;
   }
   std::set<std::string> known;
-  for (const auto& [address, is_up] : answer.replicas) {
+  std::set<std::string> run_ids;  // a Sentinel may list one server under several addresses
+  for (const auto& [address, is_up, run_id] : answer.replicas) {
+    if (is_up && !run_id.empty() && !run_ids.insert(run_id).second) continue;
     known.insert(address.host + ':' + std::to_string(address.port));
     auto facts = is_up ? read_replica(options, shot.engine().urls()[index], address) : std::nullopt;
     if (!facts) {

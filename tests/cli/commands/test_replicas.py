@@ -168,6 +168,21 @@ class Doctor(ReplicaTest):
         self.assert_mentions(json.dumps(unbound), "3 replicas", "min-replicas-to-write 2", "SENTINEL RESET")
         self.assert_mentions(json.dumps(unknown), f"127.0.0.1:{self.replicas[0].port}")
 
+    def test_a_replica_with_two_addresses_counts_once(self) -> None:
+        self.attach(2)
+        self.configure("min-replicas-to-write", 1)
+        sentinel, url = self.sentinel(2)
+        self.replicas[0].command("CONFIG", "SET", "replica-announce-ip", "::ffff:127.0.0.1")
+        self.master.command("CLIENT", "KILL", "TYPE", "replica")
+        eventually(lambda: "::ffff:" in self.master.command("INFO", "replication"), "the replica has announced itself")
+        self.master.command("CLIENT", "KILL", "TYPE", "normal")  # a Sentinel that reconnects reads INFO again
+
+        def run_ids() -> list[str]:
+            return [fields[fields.index("runid") + 1] for fields in sentinel.command("SENTINEL", "REPLICAS", "locks")]
+
+        eventually(lambda: self.flags(sentinel) == ["slave"] * 3 and all(run_ids()), "the Sentinel lists both addresses")
+        self.assertEqual(self.findings(url), [])
+
     def test_a_chained_replica_counts(self) -> None:
         self.attach(2)
         self.attach(1, chained_to=self.replicas[0])

@@ -116,10 +116,29 @@ TEST_F(ProvidedCredentials, AreRenewedOnTheOpenConnectionEvenAfterARefusal) {
     return shared_->calls == 3 && !has_substr(server_.command({"CLIENT", "LIST"}), "user=locker");
   }));
   EXPECT_TRUE(manager->try_acquire("another"));
-  for (const char* fact : {"new credentials", "credentials provider", "WRONGPASS"})
-    EXPECT_TRUE(logged(fact)) << fact;
+  for (const char* fact : {"new credentials", "credentials provider"}) EXPECT_TRUE(logged(fact)) << fact;
   EXPECT_FALSE(logged("connection lost"));
   EXPECT_FALSE(logged("secret"));
+}
+
+TEST_F(ProvidedCredentials, ThatAreRefusedWithOrWithoutAReplyLeaveTheOldLoginWorking) {  // S16
+  FakeServer server([](int connection, const Arguments& arguments) -> Act {
+    if (arguments.back() == password(2)) return {};
+    if (arguments.back() == password(3)) return {.bytes = "-WRONGPASS\r\n"};
+    if (auto answer = handshake_answer(connection, arguments); !answer.empty()) return {.bytes = answer};
+    return {.bytes = arguments[0] != "SET" ? ":1\r\n" : arguments[1] == "lock:held" ? "$-1\r\n" : "+OK\r\n"};
+  });
+  auto made = options(as_it_is, {.refresh = 250ms});
+  made.nodes = {server.url()};
+  auto manager = LockManager::create(made);
+  ASSERT_TRUE(manager->try_acquire("free"));
+  for (const char* fact : {"new credentials", "WRONGPASS"}) {
+    ++shared_->generation;
+    ASSERT_TRUE(eventually([&] { return logged(fact); })) << fact;
+    EXPECT_FALSE(manager->try_acquire("held"));
+    EXPECT_TRUE(manager->try_acquire("free"));
+  }
+  EXPECT_FALSE(logged("connection lost") || logged("protocol error"));
 }
 
 TEST_F(ProvidedCredentials, AreRenewedWhenTheServerHasForgottenThem) {

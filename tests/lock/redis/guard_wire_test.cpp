@@ -109,29 +109,51 @@ TEST(GuardWire, ASecondReplicationIdIsNoPromotionIfNoMasterEverSentData) {
 }
 
 TEST(GuardWire, AFormerMasterIsRecognizedAsTheOnlyReplicaOfItsSuccessor) {
-  const auto demoted = [](const std::string& address, int replicas, int replica_port,
-                          const std::string& followed) {
+  const auto demoted = [](std::uint16_t port, int replicas, int replica_port, const std::string& followed) {
     FormerMaster masters;
     auto answers = healthy();
     core::Verification former = read_verification(answers.data()).value();
-    masters.complete(former, "10.0.0.1:1");
+    masters.complete(former, {"fd00::1", 1});
     EXPECT_FALSE(former.reading.demoted.known());
     answers[0].items[1] = bulk("1");
     answers[2].text = "role:master\r\nconnected_slaves:" + std::to_string(replicas) +
-                      "\r\nslave0:ip=10.0.0.1,port=" + std::to_string(replica_port) +
+                      "\r\nslave0:ip=fd00::1,port=" + std::to_string(replica_port) +
                       ",state=online,offset=1,lag=0\r\nmaster_replid:" + kRun +
                       "\r\nmaster_replid2:" + followed;
     core::Verification found = read_verification(answers.data()).value();
     found.server = {9, 9};
-    masters.complete(found, address);
+    masters.complete(found, {"fd00::1", port});
     return found.reading.demoted == former.server;
   };
-  EXPECT_TRUE(demoted("10.0.0.1:2", 1, 1, kReplid));
-  EXPECT_FALSE(demoted("10.0.0.1:2", 1, 3, kReplid)) << "another replica";
-  EXPECT_FALSE(demoted("10.0.0.1:2", 2, 1, kReplid)) << "more servers may form a second group";
-  EXPECT_FALSE(demoted("10.0.0.1:2", 1, 1, kRun)) << "there was a master in between";
-  EXPECT_FALSE(demoted("10.0.0.1:1", 1, 1, kReplid))
-      << "an address that two servers share identifies neither";
+  EXPECT_TRUE(demoted(2, 1, 1, kReplid));
+  EXPECT_FALSE(demoted(2, 1, 3, kReplid)) << "another replica";
+  EXPECT_FALSE(demoted(2, 2, 1, kReplid)) << "more servers may form a second group";
+  EXPECT_FALSE(demoted(2, 1, 1, kRun)) << "there was a master in between";
+  EXPECT_FALSE(demoted(1, 1, 1, kReplid)) << "an address that two servers share identifies neither";
+}
+
+TEST(GuardWire, AFormerMasterWithAnotherAddressIsRecognizedByItsIds) {
+  const auto demoted = [](core::ServerId server, const std::string& link, const std::string& follows,
+                          const std::string& only_replica = "10.0.0.1:1") {
+    FormerMaster masters;
+    core::Verification found = read_verification(healthy().data()).value();
+    found.only_replica = "10.0.0.1:1";
+    EXPECT_FALSE(masters.complete(found, {"redis-a", 1})) << "there is no former master to ask";
+    found.server = {9, 9};
+    found.promoted_from = kMark.history;
+    found.reading.history = parse_server_id(kRun);
+    EXPECT_TRUE(masters.complete(found, {"redis-b", 1}));
+    EXPECT_EQ(masters.address().host, "redis-a");
+    masters.on_answer(server, "master_link_status:" + link + "\r\nmaster_replid:" + follows);
+    found.only_replica = only_replica;
+    masters.complete(found, {"redis-b", 1});
+    return found.reading.demoted == kMark.server;
+  };
+  EXPECT_TRUE(demoted(kMark.server, "up", kRun));
+  EXPECT_FALSE(demoted({7, 7}, "up", kRun)) << "another server has its name";
+  EXPECT_FALSE(demoted(kMark.server, "up", kReplid)) << "it follows another master";
+  EXPECT_FALSE(demoted(kMark.server, "down", kRun)) << "the connected replica is another one";
+  EXPECT_FALSE(demoted(kMark.server, "up", kRun, "")) << "there are more replicas";
 }
 
 TEST(GuardWire, AMigratingSlotFailsTheCheckButReportsItsFacts) {  // C8

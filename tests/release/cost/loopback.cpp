@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include "lock/net/redis/barrier.h"
 #include "lock/net/uv_host.h"
 #include "lock/redis/guard_wire.h"
 #include "tests/release/cost/counters.h"
@@ -150,6 +151,8 @@ void Loopback::verify_now(core::Node node) {
 void Loopback::flush(Peer& peer) {
   if (peer.pipeline->out().empty()) return;
   peer.pipeline->sent(clock());
+  if (!guarded_ && peer.pipeline->out().ends_with(net::kBarrier))
+    peer.answers += "*2\r\n$10\r\n1700000000\r\n$6\r\n123456\r\n";
   peer.pipeline->out().clear();
   if (!guarded_ || !std::exchange(peer.asked_for_votes, false)) return;
   if (time_at_ != clock()) {

@@ -389,7 +389,7 @@ void Connection::close() {
   locator_.cancel();
   probe_.cancel();
   login_.close();
-  pipeline_.clear();
+  pipeline_.close();
   answers_.clear();
   up_event_due_ = false;
   uv_close(reinterpret_cast<uv_handle_t*>(&timer_), [](uv_handle_t* handle) noexcept {

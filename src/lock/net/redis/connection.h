@@ -26,11 +26,11 @@
 #include <string_view>
 #include <vector>
 
+#include "lock/net/discovery/handshake.h"
 #include "lock/net/link/failure.h"
 #include "lock/net/link/host_context.h"
 #include "lock/net/link/node_log.h"
 #include "lock/net/link/reconnect.h"
-#include "lock/net/redis/handshake.h"
 #include "lock/net/redis/login.h"
 #include "lock/net/redis/master_locator.h"
 #include "lock/net/redis/pipeline.h"
@@ -102,7 +102,13 @@ class Connection {
   void flush();
 
   [[nodiscard]] const NodeUrl& url() const { return url_; }
-  [[nodiscard]] std::string named_master() const { return locator_.named(); }
+  // The current server, as the URL, the Sentinels or a cluster name it.
+  [[nodiscard]] const NodeUrl& address() const { return locator_.address(); }
+  [[nodiscard]] const Identity& identity() const { return handshake_.identity(); }
+  // Null unless a provider gives them.
+  [[nodiscard]] Login credentials() const {
+    return login_.provider() ? login_.provider()->latest() : nullptr;
+  }
   // Commands for raw() must already have this tag on their keys.
   [[nodiscard]] const redis::Tag& tag() const { return pipeline_.tag(); }
   [[nodiscard]] bool is_up() const { return state_ == State::up; }

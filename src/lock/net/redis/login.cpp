@@ -52,9 +52,8 @@ void Authenticator::on_accepted() {
   if (provider_) provider_->accepted(sent_);
 }
 
-// AUTH is an ordinary command in the pipeline, so replies keep their order, but the backlog limit does not
-// apply to it. A subscribed connection may send it, since the client subscribes only in RESP3. If the server
-// refuses it, the previous login stays valid.
+// The backlog limit does not apply to AUTH. A subscribed connection may send it, since the client subscribes
+// only in RESP3. If the server refuses it, the previous login stays valid.
 void Authenticator::renew(Pipeline& pipeline, core::Micros timeout) {
   if (!provider_ || sent_ == provider_->latest()) return;
   sent_ = provider_->latest();
@@ -66,13 +65,13 @@ void Authenticator::renew(Pipeline& pipeline, core::Micros timeout) {
     redis::append_command(resp, {"AUTH", sent_->user, sent_->password});
   const auto answered = [this, login = sent_](const RawAnswer& answer) {
     if (answer.cause != Cause::none || !provider_) return;  // the server is slow, or the connection has ended
-    const redis::Value& reply = answer.values.front();
-    if (reply.type != redis::Value::Type::error) return provider_->accepted(login);
+    const redis::Value* reply = answer.values.empty() ? nullptr : &answer.values.front();
+    if (reply != nullptr && reply->type != redis::Value::Type::error) return provider_->accepted(login);
     provider_->refused(login);
-    provider_->warn("rejected the new credentials from " + shared_.credentials.options().name + ": " +
-                    text_without(reply.text, login->password));
+    provider_->warn("rejected the new credentials from " + shared_.credentials.options().name +
+                    (reply != nullptr ? ": " + text_without(reply->text, login->password) : ""));
   };
-  pipeline.push_raw(resp, 1, timeout, std::make_unique<RawCall>(RawCall{{}, answered}));
+  pipeline.push_auth(resp, timeout, answered);
   shared_.iteration_end->request();
 }
 

@@ -6,9 +6,9 @@
 #include <memory>
 #include <string>
 
+#include "lock/net/discovery/handshake.h"
 #include "lock/net/link/host_context.h"
 #include "lock/net/link/node_credentials.h"
-#include "lock/net/redis/handshake.h"
 #include "lock/net/redis/pipeline.h"
 #include "redlock/node_url.h"
 #include "redlock/result.h"

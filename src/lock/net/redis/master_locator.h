@@ -10,11 +10,11 @@
 #include <string>
 
 #include "lock/core/base/time.h"
+#include "lock/net/discovery/sentinel_query.h"
 #include "lock/net/link/failure.h"
 #include "lock/net/link/host_context.h"
 #include "lock/net/link/node_log.h"
 #include "lock/net/redis/pipeline.h"
-#include "lock/net/redis/sentinel_query.h"
 #include "redlock/node_url.h"
 
 namespace redlock::net {

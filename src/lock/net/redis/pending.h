@@ -21,6 +21,7 @@ struct RawCall {
   RawAnswer answer;
   std::function<void(RawAnswer)> done;  // empty after its last call
   LateAnswer late = LateAnswer::dropped;
+  bool is_auth = false;  // see Pipeline::push_auth()
 };
 
 struct Pending {
@@ -29,8 +30,10 @@ struct Pending {
     // The guard's check whether the node may have forgotten locks. The client appends it to each write that
     // asks for votes. The votes are held back until the node has answered the check.
     check,
-    raw,    // commands that the caller encoded itself, for instance for administration
-    silent  // the connection's own command; nobody waits for the reply
+    barrier,    // takes the place of the check if the guard is off (barrier.h)
+    separator,  // a barrier for which no vote waits
+    raw,        // commands that the caller encoded itself, for instance for administration
+    silent      // the connection's own command; nobody waits for the reply
   };
 
   Kind kind = Kind::request;
@@ -48,6 +51,7 @@ struct Pending {
   std::unique_ptr<RawCall> raw;
 
   [[nodiscard]] core::Micros deadline() const { return sent + timeout; }
+  [[nodiscard]] bool confirms_votes() const { return kind == Kind::check || kind == Kind::barrier; }
 };
 
 class PendingRing {

@@ -8,6 +8,7 @@
 #include "lock/core/base/assert.h"
 #include "lock/core/guard/guard.h"
 #include "lock/core/messages/needless.h"
+#include "lock/net/redis/barrier.h"
 #include "lock/os/clocks.h"
 #include "lock/redis/scripts.h"
 
@@ -34,11 +35,16 @@ bool Pipeline::has_room(const core::Request& request) const {
   return pending_.size() < (core::is_cleanup(request) ? 2 * kBacklog : kBacklog);
 }
 
+Pending& Pipeline::add_pending() {
+  if (is_lone_ && pending_.size() == 1) push_barrier(Pending::Kind::separator);
+  return pending_.push_back();
+}
+
 void Pipeline::push(const client::RequestTag& tag, const core::Request& request, std::string_view key,
                     Micros timeout_cap) {
   const core::RemoveRequest* release = core::batchable(request);
   if (release == nullptr || batch_.size() == core::kMaxBatch) end_batch();
-  Pending& pending = pending_.push_back();
+  Pending& pending = add_pending();
   pending.kind = Pending::Kind::request;
   pending.timed_out = false;
   pending.replies = redis::replies_expected(request);
@@ -102,7 +108,7 @@ void Pipeline::withdraw(const NodeLink::RequestFilter& remove) {
 void Pipeline::push_raw(std::string_view resp, int replies, Micros timeout, std::unique_ptr<RawCall> call) {
   REDLOCK_ASSERT(replies > 0);
   end_batch();
-  Pending& pending = pending_.push_back();
+  Pending& pending = add_pending();
   pending.kind = Pending::Kind::raw;
   pending.full_script = pending.timed_out = false;
   pending.replies = replies;
@@ -113,9 +119,19 @@ void Pipeline::push_raw(std::string_view resp, int replies, Micros timeout, std:
   out_ += resp;
 }
 
+void Pipeline::push_auth(std::string_view resp, Micros timeout, std::function<void(RawAnswer)> done) {
+  end_batch();
+  // Otherwise an earlier request without a reply could take the OK of AUTH, which would just seem refused.
+  if (!pending_.empty()) push_barrier(Pending::Kind::separator);
+  push_raw(resp, 2, timeout,
+           std::make_unique<RawCall>(RawCall{{}, std::move(done), LateAnswer::dropped, true}));
+  out_ += kBarrier;
+  push_barrier(Pending::Kind::separator);  // a repeated reply to the first would look like a refusal, too
+}
+
 void Pipeline::push_silent(std::string_view resp) {
   end_batch();
-  Pending& pending = pending_.push_back();
+  Pending& pending = add_pending();
   pending.kind = Pending::Kind::silent;
   pending.full_script = false;
   pending.timed_out = true;  // so that expire() ignores it: nobody waits for the reply
@@ -126,7 +142,7 @@ void Pipeline::push_silent(std::string_view resp) {
 }
 
 void Pipeline::note_vote(Micros timeout_cap) {
-  if (on_check_) vote_cap_ = std::min(vote_cap_.value_or(timeout_cap), timeout_cap);
+  vote_cap_ = std::min(vote_cap_.value_or(timeout_cap), timeout_cap);
 }
 
 void Pipeline::push_check() {
@@ -147,14 +163,33 @@ void Pipeline::push_check() {
   if (whole) verified_at_ = pending.asked;
 }
 
+void Pipeline::push_barrier(Pending::Kind kind, Micros timeout) {
+  Pending& pending = pending_.push_back();
+  pending.kind = kind;
+  pending.full_script = false;
+  pending.timed_out = kind == Pending::Kind::separator;
+  pending.replies = 1;
+  pending.sent = Micros{0};
+  pending.timeout = timeout;
+  ++unsent_;
+  out_ += kBarrier;
+}
+
+void Pipeline::follow_votes() {
+  if (on_check_) return push_check();
+  const Micros timeout = *std::exchange(vote_cap_, std::nullopt);
+  if (pending_.size() != 1) return push_barrier(Pending::Kind::barrier, timeout);
+  is_lone_ = true;
+}
+
 void Pipeline::sent(Micros now) {
   end_batch();
-  if (vote_cap_) push_check();
+  if (vote_cap_) follow_votes();
   for (std::size_t i = pending_.size() - unsent_; i < pending_.size(); ++i) {
     Pending& pending = pending_[i];
     if (pending.sent == Micros{0}) {
       pending.sent = now;
-      if (pending.kind == Pending::Kind::request || pending.kind == Pending::Kind::check)
+      if (pending.kind == Pending::Kind::request || pending.confirms_votes())
         pending.timeout = rtt_.timeout(min_timeout_, pending.timeout);
     }
     if (pending.timed_out) continue;
@@ -217,6 +252,7 @@ void Pipeline::sample(const Pending& answered, Micros now) {
 void Pipeline::pop() {
   pending_.pop_front();
   have_ = 0;
+  is_lone_ = false;
   if (timed_out_ > 0) --timed_out_;
 }
 
@@ -234,7 +270,7 @@ void Pipeline::expire(Micros now) {
     if (all_so_far) timed_out_ = i + 1;
     if (pending.timed_out || !due) continue;
     pending.timed_out = true;
-    if (pending.kind == Pending::Kind::check) {
+    if (pending.confirms_votes()) {
       expire_votes();
     } else if (pending.kind == Pending::Kind::raw) {
       const auto done = pending.raw->done;
@@ -248,7 +284,7 @@ void Pipeline::expire(Micros now) {
   }
 }
 
-// The node answered the requests for votes, but not the guard's check after them. Without the check the
+// The node answered the requests for votes, but not the check or barrier after them. Without it the
 // votes do not count, so they time out.
 void Pipeline::expire_votes() {
   for (std::size_t i = 0; i < votes_.size(); ++i) {
@@ -274,7 +310,7 @@ void Pipeline::fail_all(core::Reply when_sent, core::Reply when_not, std::option
   votes_.clear();
   for (std::size_t i = 0; i < pending_.size(); ++i) {
     Pending& pending = pending_[i];
-    if (pending.kind == Pending::Kind::silent || pending.kind == Pending::Kind::check) continue;
+    if (pending.kind != Pending::Kind::request && pending.kind != Pending::Kind::raw) continue;
     core::Reply reply = pending.sent == Micros{0} ? when_not : when_sent;
     if (i == 0 && front && pending.sent != Micros{0}) reply = *front;
     if (pending.kind == Pending::Kind::raw && !pending.raw->done) continue;
@@ -289,6 +325,7 @@ void Pipeline::clear() {
   vote_cap_.reset();
   ask_by(redis::Sections::apart);
   unsent_ = timed_out_ = have_ = 0;
+  is_lone_ = barrier_works_ = false;
   subscriber_ = core::kNobody;
   known_.clear();
   out_ = {};

@@ -5,6 +5,10 @@
 // A *vote* is a node's answer to a request for a lock or for its extension. It counts only if the guard's
 // *check* shows that the node has forgotten no lock. So each write that asks for votes ends with such a
 // check.
+//
+// The check also reveals shifted replies, because its own replies then have the wrong types. Without the
+// guard, a barrier (barrier.h) takes its place. A *lone* vote, which is the only request in flight, does not
+// wait for one: it can only be confused with a later request, so the barrier is sent if one follows in time.
 #pragma once
 
 #include <array>
@@ -80,6 +84,9 @@ class Pipeline {
   void push(const client::RequestTag& tag, const core::Request& request, std::string_view key,
             core::Micros timeout_cap);
   void push_raw(std::string_view resp, int replies, core::Micros timeout, std::unique_ptr<RawCall> call);
+  // Since Redis 7.2, a refused AUTH has no reply if the server has other output for this connection. That may
+  // be a published message, so an empty pipeline would not help. The answer then has no values.
+  void push_auth(std::string_view resp, core::Micros timeout, std::function<void(RawAnswer)> done);
   void push_silent(std::string_view resp);
 
   // Removes the requests for which `remove` returns true. Does nothing once anything was sent.
@@ -119,6 +126,11 @@ class Pipeline {
   void fail_all(core::Reply when_sent, core::Reply when_not, std::optional<core::Reply> front,
                 const std::string& text, std::vector<LocalAnswer>& answers);
   void clear();
+  // Also drops the rest of the votes that are being delivered, if a callback closes the connection for good.
+  void close() {
+    clear();
+    closed_ = true;
+  }
 
   // Sets whether this server can return several sections of INFO in one reply; the guard's checks need two.
   // Call it before the first request; clear() resets it.
@@ -141,14 +153,20 @@ class Pipeline {
     bool timed_out = false;
   };
 
+  Pending& add_pending();
   void note_vote(core::Micros timeout_cap);
   void encode(Pending& pending, std::string_view key);
   void end_batch();
   void push_check();
+  void push_barrier(Pending::Kind kind, core::Micros timeout = {});
+  void follow_votes();
   void finish_batch(core::Micros now);
   void finish_request(core::Micros now);
   void finish_request_with_message(core::Micros now);
   void finish_check();
+  void finish_barrier();
+  [[nodiscard]] bool passes_barrier(const redis::Value& reply);
+  void deliver_votes();
   [[nodiscard]] std::optional<core::Verification> read_check();
   void expire_votes();
   void finish_raw(core::Micros now);
@@ -182,8 +200,11 @@ class Pipeline {
   std::vector<Vote> votes_;               // votes whose reply has arrived, but not the reply to their check
   std::vector<Vote> counting_;            // the votes whose replies are being delivered
   std::vector<redis::Value> values_;      // the replies to the oldest request
-  std::vector<redis::Value> check_values_;  // the replies to the oldest check
+  std::vector<redis::Value> check_values_;  // the replies to the oldest check or barrier
   redis::CheckMemory check_memory_;
+  bool is_lone_ = false;        // the oldest request is a lone vote
+  bool barrier_works_ = false;  // the server has executed the latest one
+  bool closed_ = false;
   std::size_t have_ = 0;
   std::string problem_;
   std::optional<core::Micros> next_deadline_;

@@ -2,6 +2,7 @@
 #include <iterator>
 #include <utility>
 
+#include "lock/net/redis/barrier.h"
 #include "lock/net/redis/pipeline.h"
 #include "lock/os/clocks.h"
 #include "lock/redis/hand_over_message.h"
@@ -14,7 +15,7 @@ using core::Micros;
 // Returns where to store the next reply. A Value can reuse its memory only if the next reply has the same
 // type. Replies to the guard's check have other types than the rest, so they have Values of their own.
 redis::Value& Pipeline::slot() {
-  const bool is_check = !pending_.empty() && pending_.front().kind == Pending::Kind::check;
+  const bool is_check = !pending_.empty() && pending_.front().confirms_votes();
   auto& values = is_check ? check_values_ : values_;
   if (values.size() <= have_) values.resize(have_ + 1);
   return values[have_];
@@ -28,7 +29,10 @@ bool Pipeline::accept(Micros now) {
     return false;
   }
   Pending& front = pending_.front();
-  if (++have_ < static_cast<std::size_t>(front.replies)) return true;
+  if (++have_ < static_cast<std::size_t>(front.replies)) {
+    const bool is_auth = front.kind == Pending::Kind::raw && front.raw->is_auth;
+    if (!is_auth || !skips_auth(values_.front())) return true;
+  }
   problem_.clear();
   switch (front.kind) {
     case Pending::Kind::silent:
@@ -36,6 +40,12 @@ bool Pipeline::accept(Micros now) {
       break;
     case Pending::Kind::check:
       finish_check();
+      break;
+    case Pending::Kind::barrier:
+      finish_barrier();
+      break;
+    case Pending::Kind::separator:
+      if (passes_barrier(values_.front())) pop();
       break;
     case Pending::Kind::raw:
       finish_raw(now);
@@ -62,7 +72,7 @@ void Pipeline::finish_request(Micros now) {
   // A redirected extension may still renew a vote (C8).
   const bool may_count =
       answer.reply.kind != core::ReplyKind::failed || answer.reply.cause == Cause::no_owner;
-  const bool waits = on_check_ && core::is_vote(front.request) && may_count;
+  const bool waits = !is_lone_ && core::is_vote(front.request) && may_count;
   pop();
   if (waits) {
     votes_.push_back({tag, answer.reply, answer.text});
@@ -127,11 +137,34 @@ void Pipeline::finish_check() {
   counting_.swap(votes_);
   if (whole) on_verified_(*found);
   on_check_(reading);
-  for (const Vote& vote : counting_) on_reply_(vote.tag, vote.reply, vote.text);
+  deliver_votes();
+}
+
+void Pipeline::finish_barrier() {
+  if (!passes_barrier(check_values_.front())) return;
+  pop();
+  counting_.swap(votes_);
+  deliver_votes();
+}
+
+// Without the guard, a user need not be allowed to run TIME, so an error must do. But where TIME has just
+// worked, an error may well belong to another command, and confirms no vote.
+bool Pipeline::passes_barrier(const redis::Value& reply) {
+  const bool has_worked = std::exchange(barrier_works_, redis::read_time(reply).has_value());
+  const bool may_fail = !has_worked || votes_.empty();
+  if (barrier_works_ || (may_fail && reply.type == redis::Value::Type::error)) return true;
+  problem_ = "unexpected reply to TIME; the server may have omitted or repeated a reply";
+  return false;
+}
+
+void Pipeline::deliver_votes() {
+  for (const Vote& vote : counting_)
+    if (!closed_) on_reply_(vote.tag, vote.reply, vote.text);
   counting_.clear();
 }
 
 void Pipeline::finish_raw(Micros now) {
+  if (pending_.front().raw->is_auth && !passes_barrier(values_[--have_])) return;
   const std::unique_ptr<RawCall> call = std::move(pending_.front().raw);
   sample(pending_.front(), now);
   call->answer.elapsed = now - pending_.front().sent;

@@ -10,8 +10,8 @@
 
 #include "lock/client/nodes/silence.h"
 #include "lock/core/base/time.h"
+#include "lock/net/discovery/handshake.h"
 #include "lock/net/link/host_context.h"
-#include "lock/net/redis/handshake.h"
 #include "lock/net/redis/login.h"
 #include "lock/net/redis/pipeline.h"
 #include "lock/net/socket/stream.h"

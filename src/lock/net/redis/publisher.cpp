@@ -32,7 +32,7 @@ void Publisher::publish(std::string_view channel, std::string_view text) {
 }
 
 void Publisher::follow_main() {
-  if (connection_.named_master() != main_.named_master()) connection_.on_replica();
+  if (!connection_.identity().same_server(main_.identity())) connection_.on_replica();
 }
 
 }  // namespace redlock::net

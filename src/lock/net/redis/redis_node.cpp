@@ -87,7 +87,7 @@ core::Verification RedisNode::completed(core::Verification found) {
     replica_check_.on_verified(found);  // in a cluster, the other masters prevent split brain
   }
   if (connection_.url().transport == NodeUrl::Transport::sentinel)
-    former_master_.complete(found, connection_.named_master());
+    former_master_.complete(found, connection_);
   if (found.reading.failed == Cause::none) receipt_ = found.needed_receipt();
   if (receipt_) connection_.verified_at({});  // for requests that the connection has queued, or repeats
   return found;
@@ -233,6 +233,7 @@ bool RedisNode::idle() const {
 
 void RedisNode::check_timers() {
   connection_.check_timers();
+  former_master_.check_timers();
   if (publisher_) publisher_->connection().check_timers();
 }
 
@@ -252,6 +253,7 @@ void RedisNode::flush() {
 void RedisNode::close() {
   closed_ = true;
   connection_.close();
+  former_master_.close();
   if (publisher_) publisher_->connection().close();
 }
 

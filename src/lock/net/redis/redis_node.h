@@ -9,10 +9,10 @@
 
 #include "lock/net/link/node_link.h"
 #include "lock/net/redis/connection.h"
+#include "lock/net/redis/former_master_query.h"
 #include "lock/net/redis/publisher.h"
 #include "lock/net/redis/slot.h"
 #include "lock/net/redis/subscription.h"
-#include "lock/redis/replication/former_master.h"
 #include "lock/redis/replication/replica_check.h"
 #include "redlock/node_url.h"
 
@@ -77,7 +77,7 @@ class RedisNode final : public NodeLink {
   Subscription notices_;
   std::string notice_channel_;
   redis::ReplicaCheck replica_check_;
-  redis::FormerMaster former_master_;
+  FormerMasterQuery former_master_{shared_};
   Connection connection_;
   std::unique_ptr<Publisher> publisher_;  // null until the first notice, since many agents never send one
 };

@@ -4,6 +4,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <thread>
+
 #include "tests/support/redis_server.h"
 #include "tests/support/substrings.h"
 #include "tests/support/transport.h"
@@ -13,7 +15,7 @@ namespace {
 
 using core::ReplyKind;
 
-TEST(Connection, KeepsRequestsUntilItIsUpAndAnswersThemInOrder) {
+TEST(Connection, KeepsRequestsUntilItIsUpAndSendsThemInOrder) {
   RedisServer server(volatile_server());
   Transport transport(tcp_url(server.port()));
   transport.acquire("a", 1);
@@ -27,10 +29,7 @@ TEST(Connection, KeepsRequestsUntilItIsUpAndAnswersThemInOrder) {
   EXPECT_EQ(transport.replies_at_last_up, 0U);
   const std::vector<ReplyKind> expected{ReplyKind::granted, ReplyKind::held, ReplyKind::held,
                                         ReplyKind::granted, ReplyKind::granted};
-  for (std::uint32_t i = 0; i < 5; ++i) {
-    EXPECT_EQ(transport.replies[i].slot, i);
-    EXPECT_EQ(transport.replies[i].reply.kind, expected[i]) << i;
-  }
+  for (std::uint32_t i = 0; i < 5; ++i) EXPECT_EQ(transport.reply_to(i).reply.kind, expected[i]) << i;
   EXPECT_TRUE(transport.logged("connected"));
 }
 
@@ -76,8 +75,8 @@ TEST(Connection, LogsInWithPasswordAndUser) {
   by_user.acquire("other");
   by_user.connection->start();
   ASSERT_TRUE(by_user.run_for_replies(2));
-  EXPECT_EQ(by_user.replies[0].reply.kind, ReplyKind::granted);
-  EXPECT_EQ(by_user.replies[1].reply.cause, Cause::permission);
+  EXPECT_EQ(by_user.reply_to(0).reply.kind, ReplyKind::granted);
+  EXPECT_EQ(by_user.reply_to(1).reply.cause, Cause::permission);
 }
 
 TEST(Connection, RefusedCredentialsAreReportedWithTheServersMessageButNoPassword) {
@@ -360,6 +359,16 @@ TEST(Connection, RawCommandsKeepTheOrder) {
   transport.raw({"GET", "k"});
   ASSERT_TRUE(transport.run_until([&] { return transport.answers.size() == 3; }));
   EXPECT_EQ(transport.answers[2].cause, Cause::not_connected);
+}
+
+TEST(Connection, ADeadNodeDoesNotFloodTheLog) {
+  Transport transport(tcp_url(free_port()));
+  transport.connection->start();
+  ASSERT_TRUE(transport.run_until([&] { return !transport.log.empty(); }));
+  std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  transport.spin(200);
+  EXPECT_EQ(transport.log.size(), 1U);
+  EXPECT_TRUE(transport.logged("cannot connect: connection refused; retrying in "));
 }
 
 }  // namespace

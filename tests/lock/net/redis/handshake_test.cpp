@@ -1,6 +1,6 @@
 // The handshake is the first commands that a client sends on a connection. The tests check these commands,
 // and what each reply means for the node, without a server.
-#include "lock/net/redis/handshake.h"
+#include "lock/net/discovery/handshake.h"
 
 #include <gtest/gtest.h>
 

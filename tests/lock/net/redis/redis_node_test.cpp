@@ -22,7 +22,6 @@ TEST(RedisNode, TheNextVotesBringWhatAFailedVerificationDidNot) {
   FakeServer server(after_handshake([&](int, const Arguments& arguments) -> Act {
     if (confused || arguments[0] == "SET") return {.bytes = "+OK\r\n"};
     if (arguments[0] == "MGET") return {.bytes = "*2\r\n$-1\r\n$-1\r\n"};
-    if (arguments[0] == "TIME") return {.bytes = "*2\r\n$10\r\n1700000000\r\n$1\r\n0\r\n"};
     return {.bytes = "$-1\r\n"};
   }));
   uv_loop_t loop;

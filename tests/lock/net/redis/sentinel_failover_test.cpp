@@ -3,6 +3,7 @@
 // keep the locks.
 #include <gtest/gtest.h>
 
+#include <atomic>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -11,6 +12,7 @@
 #include "redlock/guard_admin.h"
 #include "redlock/lock_manager.h"
 #include "redlock/node_url.h"
+#include "tests/support/fake_server.h"
 #include "tests/support/five_masters.h"
 #include "tests/support/mentions.h"
 #include "tests/support/substrings.h"
@@ -130,6 +132,36 @@ TEST(SentinelFailover, APromotedReplicaVotesAfterSettling) {
   auto lease = locks->acquire("after", {.ttl = 2000ms, .wait = 30s});
   ASSERT_TRUE(lease) << lease.error().message();
   EXPECT_EQ(deployment.replica->command({"EXISTS", "lock:after"}), "1");
+}
+
+// The servers know each other by IP address. The lease would expire before the grace of 12 s.
+TEST(SentinelFailover, ALeaseSurvivesASwapOfServersThatAreNamedByHostname) {
+  RedisServers pair(2, volatile_server({"repl-diskless-sync-delay 0", "masterauth secret"}, "secret"));
+  const auto follow = [&](int replica, int master) {
+    pair[replica].command({"REPLICAOF", "127.0.0.1", number(pair[master].port())});
+    return eventually([&] {
+      return has_substr(pair[replica].command({"INFO", "replication"}), "link_status:up");
+    });
+  };
+  ASSERT_TRUE(follow(1, 0));
+  std::atomic<std::uint16_t> named = pair[0].port();
+  FakeServer sentinel([&](int, const Arguments&) -> Act {
+    const std::string port = number(named);
+    return {.bytes = "*2\r\n$9\r\nlocalhost\r\n$" + std::to_string(port.size()) + "\r\n" + port + "\r\n"};
+  });
+  const ClientOptions options{
+      .nodes = {"redis+sentinel://:secret@127.0.0.1:" + number(sentinel.port()) + "/mymaster"}};
+  ASSERT_TRUE(admin::init(options));
+  auto locks = LockManager::create(options);
+  auto lease = locks->acquire("stock", {.ttl = 11s, .wait = 30s});
+  ASSERT_TRUE(lease) << lease.error().message();
+  ASSERT_TRUE(eventually([&] { return pair[1].command({"EXISTS", "lock:stock"}) == "1"; }));
+
+  pair[1].command({"REPLICAOF", "NO", "ONE"});
+  named = pair[1].port();
+  ASSERT_TRUE(follow(0, 1));
+  EXPECT_TRUE(eventually([&] { return lease->extend() || lease->lost().stop_requested(); }));
+  EXPECT_FALSE(lease->lost().stop_requested());
 }
 
 }  // namespace

@@ -121,7 +121,8 @@ TEST(SilentConnection, IsKilledOnTheServerBeforeTheNextRequest) {
   EXPECT_TRUE(transport.logged("probably dropped it"));
   transport.acquire("after");
   ASSERT_TRUE(transport.spin_until([&] { return server.count("SET") == 2; }));
-  const auto said = server.commands();
+  auto said = server.commands();
+  std::erase(said, Arguments{"TIME"});
   EXPECT_EQ(said.at(said.size() - 2), (Arguments{"CLIENT", "KILL", "ID", "100"}));
 }
 

@@ -28,14 +28,15 @@ class ServerBatch : public QueueFixture {
     return wire_.command({"GET", pipeline_.tag().key(name)}).text;
   }
 
-  // Sends everything, repetitions too, and returns the number of commands.
+  // Sends everything, repetitions too, and returns the number of commands other than barriers.
   int flush() {
     int commands = 0;
     while (pipeline_.size() > 0) {
       pipeline_.sent(1us);
       wire_.exchange(std::exchange(pipeline_.out(), {}), 0);
-      for (; pipeline_.awaits_answers(); ++commands) {
+      while (pipeline_.awaits_answers()) {
         pipeline_.slot() = wire_.read();
+        if (!read_time(pipeline_.slot())) ++commands;
         EXPECT_TRUE(pipeline_.accept(2us)) << pipeline_.problem();
       }
     }

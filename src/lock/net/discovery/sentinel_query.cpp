@@ -1,6 +1,6 @@
 // Each query opens new connections to the Sentinels. Queries are rare, and a persistent connection would
 // have to be monitored.
-#include "lock/net/redis/sentinel_query.h"
+#include "lock/net/discovery/sentinel_query.h"
 
 #include <algorithm>
 #include <utility>

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "lock/core/base/time.h"
+#include "lock/net/discovery/sentinel_dialogue.h"
 #include "lock/net/link/host_context.h"
-#include "lock/net/redis/sentinel_dialogue.h"
 #include "redlock/node_url.h"
 
 namespace redlock::net {

@@ -20,6 +20,7 @@ namespace redlock::net {
 struct SentinelReplica {
   NodeUrl::Endpoint address;
   bool is_up = false;
+  std::string run_id;  // empty if the Sentinel has never reached it
 };
 
 struct SentinelAnswer {

@@ -1,11 +1,11 @@
 // The client will request locks at the address that the Sentinel names. So a reply without a valid address is
 // an error.
-#include "lock/net/redis/sentinel_dialogue.h"
+#include "lock/net/discovery/sentinel_dialogue.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "lock/net/redis/handshake.h"
+#include "lock/net/discovery/handshake.h"
 #include "lock/redis/info.h"
 #include "redlock/name.h"
 
@@ -118,6 +118,7 @@ void SentinelDialogue::on_replicas(const redis::Value& reply) {
       const std::string &name = entry.items[i].text, &text = entry.items[i + 1].text;
       if (name == "ip") replica.address.host = text;
       if (name == "port") replica.address.port = port_of(text);
+      if (name == "runid") replica.run_id = text;
       if (name == "flags") replica.is_up = text == "slave";  // without "s_down" or "disconnected"
     }
     if (!is_host(replica.address.host)) return fail(Cause::protocol, "returned a replica without an address");

@@ -3,7 +3,7 @@
 //
 // But the handshake ends with `refused` if a reply shows that locks cannot work on this server. Reasons are a
 // failed login, too many clients, a server without scripts, and a server of another kind than its URL says.
-#include "lock/net/redis/handshake.h"
+#include "lock/net/discovery/handshake.h"
 
 #include <algorithm>
 #include <cctype>
