@@ -53,9 +53,7 @@ expected<Extension, Error> extend(const ClientOptions& given, const LockName& na
           result =
               Extension{std::max(std::chrono::floor<core::Millis>(left), core::Millis{0}), std::move(nodes)};
         } else {
-          Error error = until.error();
-          if (error.nodes.empty()) error.nodes = std::move(nodes);
-          result = unexpected<Error>(std::move(error));
+          result = unexpected<Error>(until.error());
         }
       });
   shot->run_until([&] { return result.has_value(); });

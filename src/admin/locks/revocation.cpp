@@ -47,7 +47,7 @@ void Revocation::on_probed(Inspection seen) {
     // reports() counts a node as answered only if `broken` is set.
     for (auto& key : result.nodes) key.broken = key.found.state == KeyState::free || has_key(key.found);
     error = unanswered(reports());
-  } else if (any && !choose_owners(seen.verdict)) {
+  } else if (!choose_owners(seen.verdict)) {
     error = Error{ErrorCode::contended, kHolderChanged, reports(), {}};
   } else if (any) {
     result.result = BreakResult::broken;
@@ -90,9 +90,8 @@ void Revocation::require_quorum() {
   if (broken >= quorum()) return;
   auto nodes = reports();
   const auto foreign = static_cast<std::size_t>(std::ranges::count(nodes, Cause::held, &NodeReport::cause));
-  error = foreign == 0 || broken + foreign < quorum()
-              ? unanswered(std::move(nodes))
-              : Error{ErrorCode::contended, kHolderChanged, std::move(nodes), {}};
+  error = broken + foreign < quorum() ? unanswered(std::move(nodes))
+                                      : Error{ErrorCode::contended, kHolderChanged, std::move(nodes), {}};
 }
 
 // How long the owner of this key may still rely on the lock. Clients always set a key with an expiry. If the
