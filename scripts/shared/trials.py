@@ -101,7 +101,7 @@ def trace(test: Test) -> None:
 def batches(tests: list[Test]) -> Iterator[list[Test]]:
     """The fastest come first. Those of one program share a process, because its start takes longer than most tests."""
     batch: list[Test] = []
-    for test in sorted(tests, key=lambda test: test.seconds):
+    for test in sorted(tests, key=lambda test: (int(test.seconds), test.command, test.seconds)):
         if batch and not (test.case and test.command == batch[0].command and sum(each.seconds for each in batch) < 1):
             yield batch
             batch = []

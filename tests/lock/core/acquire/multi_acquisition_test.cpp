@@ -196,5 +196,76 @@ TEST_F(MultiAcquisitionTest, WaitingDoesNotHelpAgainstAWrongPassword) {
   EXPECT_EQ(take(), Lines{"fail denied"});
 }
 
+TEST_F(MultiAcquisitionTest, NodesThatFailAreAwaitedOnce) {
+  for (const ErrorCode why : {ErrorCode::no_quorum, ErrorCode::settling}) {
+    begin({.names = 2});
+    call.on_refused(0, why, at(1ms), actions);
+    EXPECT_EQ(take().back(), "wait 0");
+    call.on_refused(0, why, at(2ms), actions);
+    EXPECT_EQ(call.state(), MultiAcquisition::State::failed);
+  }
+}
+
+TEST_F(MultiAcquisitionTest, ASetbackEndsACallThatCannotWait) {
+  const auto finish = [this](const MultiAcquisition::Setup& setup) {
+    begin(setup);
+    call.on_granted(0, at(1ms), actions);
+    actions.clear();
+  };
+  for (const bool once : {true, false}) {
+    const MultiAcquisition::Setup setup{.names = 1, .once = once, .give_up_at = at(once ? 9s : 1s)};
+    finish(setup);
+    call.on_lost(0, at(1s), actions);
+    EXPECT_EQ(take(), Lines{"fail contended"});
+    finish(setup);
+    call.on_unfinished(ErrorCode::no_quorum, at(1s), actions);
+    EXPECT_EQ(take(), Lines{"fail no_quorum"});
+    finish(setup);
+    call.on_wake(at(9s), actions);
+    EXPECT_EQ(take(), Lines{once ? "fail too_slow" : "fail contended"});
+  }
+  finish({.names = 1});
+  call.on_unfinished(ErrorCode::denied, at(1s), actions);
+  EXPECT_EQ(take(), Lines{"fail denied"});
+  finish({.names = 1, .give_up_at = at(1s)});
+  call.on_finished(actions);
+  call.on_wake(at(1s), actions);
+  EXPECT_EQ(take(), Lines{"grant"});
+}
+
+TEST_F(MultiAcquisitionTest, TheDeadlineReportsTheLatestSetback) {
+  for (const bool is_lost : {false, true}) {
+    begin({.names = 1, .give_up_at = at(1s)});
+    call.on_refused(0, ErrorCode::no_quorum, at(1ms), actions);
+    call.on_granted(0, at(2ms), actions);
+    if (is_lost) {
+      call.on_lost(0, at(3ms), actions);
+      call.on_granted(0, at(4ms), actions);
+    }
+    call.on_wake(at(1s), actions);
+    EXPECT_EQ(take().back(), is_lost ? "fail contended" : "fail no_quorum");
+  }
+}
+
+TEST_F(MultiAcquisitionTest, EachIdleTimeoutHasFourRoundTripsAndNewJitter) {
+  begin({.names = 3, .jitter = 1024});
+  call.on_granted(0, at(10ms), actions);
+  call.on_refused(1, ErrorCode::contended, at(20ms), actions);
+  const auto deadlines_after_grant = [this](int name, Micros granted) {
+    call.on_granted(name, at(granted), actions);
+    std::vector<Micros::rep> times;
+    while (const auto due = call.deadline(at(granted))) {
+      times.push_back(elapsed(at(granted), *due).count());
+      call.on_wake(*due, actions);
+    }
+    return times;
+  };
+  EXPECT_EQ(deadlines_after_grant(1, 30ms), (std::vector<Micros::rep>{5000, 15'000, 35'000, 41'024}));
+  EXPECT_EQ(deadlines_after_grant(2, 80ms).back(), 40'008);
+  EXPECT_EQ(take().back(), "give up 2");
+  call.on_granted(0, at(130ms), actions);
+  EXPECT_EQ(take(), (Lines{"wait 1", "wait 2"})) << "it waits for each lock in turn";
+}
+
 }  // namespace
 }  // namespace redlock::core::test

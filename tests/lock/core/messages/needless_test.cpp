@@ -35,5 +35,11 @@ TEST(Needless, ARequestWithoutARemovalAfterItIsNeeded) {
   EXPECT_FALSE(needless({ExtendRequest{.token = {1, 1}}, kRemove})) << "the node may have this key";
 }
 
+TEST(Needless, EachKindOfRequestIsCancelledOnlyByItsOwnToken) {
+  EXPECT_TRUE(needless({kEnter, kRemove}));
+  EXPECT_TRUE(needless({JoinRequest{.token = {1, 1}}, kRemove}));
+  EXPECT_FALSE(needless({AcquireRequest{.token = {1, 2}}, kAcquire, kRemove}));
+}
+
 }  // namespace
 }  // namespace redlock::core

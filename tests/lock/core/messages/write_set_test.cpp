@@ -114,5 +114,16 @@ TEST(WriteSet, KeepsANodeThatGotMoreRequestsThanItCanCount) {
   EXPECT_TRUE(write_set.unanswered().has(kA));
 }
 
+TEST(WriteSet, AnUnsentRequestLeavesNothingUnlessAConnectionHasBroken) {
+  for (const bool has_broken : {false, true}) {
+    WriteSet write_set;
+    write_set.sent(NodeSet::first(1), 10s, at(0us));
+    if (has_broken) write_set.answered(kA, KeyRequest::enter, test::disconnected());
+    write_set.answered(kA, KeyRequest::enter, test::not_connected());
+    EXPECT_EQ(write_set.touched().has(kA), has_broken);
+    EXPECT_TRUE(write_set.unanswered().empty());
+  }
+}
+
 }  // namespace
 }  // namespace redlock::core
