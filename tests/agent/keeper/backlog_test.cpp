@@ -177,6 +177,17 @@ TEST_F(FailedCommand, AReleaseLeavesALockThatWasAcquiredAfterIt) {
   EXPECT_EQ(dropped, std::vector<std::string>{"n"});
 }
 
+TEST_F(FailedCommand, OneClockThatJumpsDoesNotMakeALaterLockLookOlderThanARelease) {
+  second.unreachable = kAll;
+  expect_no_quorum(second, Arguments{"DEL", "n"});
+  pass(100ms);
+  ASSERT_EQ(ask(first, {"SET", "n", "later", "NX"}), Reply::ok());
+  clock_ahead[1] = 10s;
+  second.unreachable = {};
+  pass(1s);
+  EXPECT_EQ(ask(second, {"GET", "n"}), Reply::bulk("later"));
+}
+
 TEST_F(FailedCommand, AReleaseOfStaleDataLeavesTheNodeThatKnowsBetter) {
   ASSERT_EQ(ask(first, {"SET", "n", "former", "NX", "EX", "20"}), Reply::ok());
   const auto snapshot = nodes;

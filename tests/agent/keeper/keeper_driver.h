@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstddef>
@@ -36,7 +37,8 @@ class KeeperDriver : public testing::Test {
     Agent(std::uint64_t id, const Configure& configure) : host(kNodes, 10, {}, core::Waiter{id}, configure) {
       host.tokens = id << 16U;
       keeper.emplace(
-          *host.client, [](const std::string& value) { return value; }, nullptr);
+          *host.client, [](const std::string& value) { return value; },
+          [this](const auto& /*name*/, Token token, auto /*why*/) { lost.push_back(token); });
     }
     Agent(const Agent&) = delete;
     Agent& operator=(const Agent&) = delete;
@@ -48,6 +50,7 @@ class KeeperDriver : public testing::Test {
 
     client::test::FakeHost host;
     std::optional<Keeper> keeper;
+    std::vector<Token> lost;
     NodeSet unreachable;
     Cause why_unreachable = Cause::not_connected;
     std::array<std::size_t, kNodes>
@@ -60,9 +63,11 @@ class KeeperDriver : public testing::Test {
     serve();
   }
   void pass(Millis time) {
-    for (; time > 0ms; time -= 1ms) {
-      for (Agent* agent : {&first, &second}) agent->host.advance(1ms);
+    for (Millis step = 1ms; time > 0ms;) {
+      for (Agent* agent : {&first, &second}) agent->host.advance(step);
       serve();
+      time -= step;
+      step = std::max(1ms, std::min({time, idle_time(first), idle_time(second)}));
     }
   }
 
@@ -102,8 +107,10 @@ class KeeperDriver : public testing::Test {
   Micros now() { return first.host.now().boot; }
 
   std::vector<sim::RedisModel> nodes{kNodes, sim::RedisModel({})};
+  std::array<Millis, kNodes> clock_ahead{};
   NodeSet hung;      // these execute their requests only once they are removed from this set
   NodeSet settling;  // these reply as the guard would report a settling node
+  std::function<void(const client::test::Sent&)> before_request;  // called when it reaches its node
   Agent first;
   Agent second;
 
@@ -114,6 +121,11 @@ class KeeperDriver : public testing::Test {
     run(agent, [&] { start([result](expected<Result, std::string> got) { *result = std::move(got); }); });
     for (Millis waited{0}; !*result && waited < 10s; waited += 1ms) pass(1ms);
     return result->value();
+  }
+
+  static Millis idle_time(Agent& agent) {
+    const auto wake = agent.host.wake_wanted();
+    return wake ? std::chrono::floor<Millis>(core::remaining(*wake, agent.host.now())) : Millis::max();
   }
 
   void serve() {
@@ -132,11 +144,13 @@ class KeeperDriver : public testing::Test {
     while (agent.host.sent.at(next).node != node) ++next;
     const client::test::Sent sent = agent.host.sent.at(next++);
     if (sent.key == kKey) ++requests_[&agent == &first ? 0 : 1];
+    if (before_request) before_request(sent);
     if (agent.unreachable.has(node))
       return agent.host.answer(node, {core::ReplyKind::unknown, agent.why_unreachable});
     const auto value = core::value_request(sent.request);
-    auto result = value ? nodes[index].execute_value(now(), *value, sent.key)
-                        : record::ValueResult{nodes[index].execute(now(), sent.request, sent.key)};
+    const Micros clock = now() + clock_ahead.at(index);
+    auto result = value ? nodes[index].execute_value(clock, *value, sent.key)
+                        : record::ValueResult{nodes[index].execute(clock, sent.request, sent.key)};
     if (settling.has(node) && !sent.is<core::RemoveRequest>()) {  // the guard does not check removals
       result.reply.counted = false;
       result.reply.cause = Cause::settling;

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "tests/agent/keeper/keeper_driver.h"
+#include "tests/lock/client/caller.h"
 
 namespace redlock::keeper {
 namespace {
@@ -71,6 +72,36 @@ TEST_F(KeeperRenewal, NoKeyIsSetWhileAMajorityVotes) {
   restart_empty(1);
   renew();
   EXPECT_EQ(keys_of(kLease), 0);
+  EXPECT_EQ(valid_until, std::nullopt);
+}
+
+TEST_F(KeeperRenewal, AWriteVotesOnlyForTheTtlThatItsKeyHas) {
+  core::Reply stored = client::test::kGranted;
+  stored.time_left = 500ms;
+  const Round write{.key = kKey,
+                    .request = {},
+                    .t0 = first.host.now(),
+                    .answers = std::vector<NodeAnswer>(kNodes, {stored})};
+  write.all().each([&](Node node) { renewal->on_written(write, node); });
+  nodes[0].data = {};
+  run(first, [&] { renewal->renew_minority(); });
+  EXPECT_EQ(keys_of(kLease), 2) << "only a settling node gets its key back";
+  pass(1s);
+  restart_empty(3);
+  renew();
+  EXPECT_EQ(keys_of(kLease), 0);
+}
+
+TEST_F(KeeperRenewal, ANodeThatLackedTheKeyInAnEarlierRoundMayVoteByNow) {
+  restart_empty(1);
+  renew();
+  settling = NodeSet::first(3) - settling;
+  renew();
+  EXPECT_EQ(keys_of(kLease), 2);
+}
+
+TEST_F(KeeperRenewal, RepliesAfterItsEndAreIgnored) {
+  run(first, [&] { std::exchange(renewal, nullptr)->begin(); });
   EXPECT_EQ(valid_until, std::nullopt);
 }
 

@@ -108,6 +108,7 @@ TEST(Verdicts, TakeCountsItsKeysThatAReadHasMadeFirm) {
                       {"k3 k3 ?", won},
                       {"g k4 ?", wait, split},
                       {"g o s", wait, split},
+                      {"g - -", wait, split},
                       {"g o o", held_by_another}});
   EXPECT_EQ(judge_take(round_of("g g g"), {9900ms, 0ms}, false), too_slow);
 }
@@ -120,6 +121,7 @@ TEST(Verdicts, PromiseLeadsOnlyWithAMajorityThatHasPromisedAndHasTheKey) {
                                         {"-p -p ?", wait, few_keys},
                                         {"kp -p kh", wait, outbid},
                                         {"kp kh ?", wait, outbid},
+                                        {"-h -h ?", outbid},
                                         {"kh kh ?", outbid}});
 }
 
@@ -203,6 +205,45 @@ TEST(Verdicts, DriftAlwaysErrsTowardsTheEarlierTime) {
   EXPECT_EQ(without_drift(-1000ms), -1010ms);
   for (const Millis ttl : {1ms, 98ms, 30'000ms, 86'400'000ms})
     EXPECT_GT(without_drift(ttl + drift_allowance(ttl)), ttl);
+}
+
+TEST(Verdicts, ARecordMayLackAChangeAfterSixteenOtherAgentsHaveWritten) {
+  const PendingChange change{.id = kOurChange, .number = 2};
+  const auto value = [](std::uint64_t changes, std::size_t agents) {
+    return Value{.changes = changes, .ids = std::vector<std::uint64_t>(agents)};
+  };
+  EXPECT_TRUE(change.may_be_forgotten_by(value(18, 16)));
+  EXPECT_FALSE(change.may_be_forgotten_by(value(17, 16)));
+  EXPECT_FALSE(change.may_be_forgotten_by(value(18, 15)));
+  EXPECT_FALSE(PendingChange{}.may_be_forgotten_by(value(18, 16)));
+}
+
+TEST(Verdicts, OnlyAReleaseThatWasSentAndIsOnRecordIsFinished) {
+  using enum FewKeysVerdict;
+  const PendingChange old{.releases = true, .id = kOurChange, .is_off_record = true};
+  EXPECT_EQ(judge_few_keys(round_of("-p -p ?"), {.releases = true}), ended_before);
+  EXPECT_EQ(judge_few_keys(round_of("-p -p ?"), old), ended_unknown);
+  EXPECT_EQ(judge_few_keys(round_of("-p4ct -p ?"), old), finish_release);
+  EXPECT_EQ(judge_release(round_of("- - -"), old, kSoon, true), ReleaseVerdict::accepted);
+  EXPECT_EQ(judge_release(round_of("- - ?"), {.interrupted = true}, kSoon, false), ReleaseVerdict::accepted);
+  EXPECT_EQ(judge_release(round_of("g - -"), {.releases = true}, {25ms, 25ms}, true),
+            ReleaseVerdict::accepted);
+}
+
+TEST(Verdicts, AShorterTtlIsDeniedIfTheLockHasEndedWithoutIt) {
+  for (const char* nodes : {"-p3 -p3 ?", "-p3a -p3a ?", "-p4c -p5xt kp3"})
+    EXPECT_EQ(judge_few_keys(round_of(nodes), {.id = kOurChange, .shortens = true}),
+              FewKeysVerdict::ended_before)
+        << nodes;
+}
+
+TEST(Verdicts, OnlyALongLockTakesItsEndFromItsRecord) {
+  Round round = round_of("k k3 ?");
+  round.answers[0].reply.time_left = -1ms;
+  round.answers[1].reply.time_left = 2s;
+  EXPECT_EQ(round.key_ttls(round.counted, {}), (std::vector<Millis>{2s, 0s}));
+  EXPECT_EQ(round.key_ttls(round.counted, {.rest = 1s}), (std::vector<Millis>{10s, -1s}));
+  EXPECT_TRUE(round.cut_short(round.counted, {}).empty());
 }
 
 }  // namespace

@@ -77,8 +77,7 @@ void Backlog::catch_up(const std::set<std::string>& names, std::function<void()>
   // What the nodes show afterwards may be the result of a later command.
   const auto seal = [this, names, last = entries_, then = std::move(then)] {
     for (const std::string& name : names)
-      if (const auto account = accounts_.find(name); account != accounts_.end())
-        account->second.sealed = std::max(account->second.sealed, last);
+      if (accounts_.contains(name)) accounts_.at(name).sealed = std::max(accounts_.at(name).sealed, last);
     then();
   };
   const std::shared_ptr<Wait> wait(new Wait{Nodes::Alarm(nodes_), seal});
@@ -152,7 +151,7 @@ void Backlog::run_entries(const std::string& name, std::size_t count,
     const bool is_new = !seen || !is_same(seen->state, peek->state) || seen->is_decided != peek->is_decided;
     if (is_new && entry.number > account.sealed)
       entry.earlier.insert(entry.earlier.end(), peek->sightings.begin(), peek->sightings.end());
-    if (is_new && runs >= kRunsInAPass) {
+    if (runs >= kRunsInAPass) {
       account.is_due = true;
       continue;
     }

@@ -54,7 +54,7 @@ void Debt::release(Nodes& nodes, Store& store, const Peek& peek, const Done& don
   tentative.is_tentative = true;
   tentative.change = peek.state.change;
   store.make(tentative, [done](const expected<Outcome, std::string>& outcome) {
-    done(outcome && outcome->made ? Result::released : Result::open);
+    done(outcome.value_or(Outcome{}).made ? Result::released : Result::open);
   });
 }
 
