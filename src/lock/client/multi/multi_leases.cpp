@@ -60,6 +60,8 @@ void MultiCalls::after_round(CallEntry& entry, std::optional<ErrorCode> failure)
   Call& call = entry.value;
   if (call.machine.state() != State::finishing) return;
   if (failure) {
+    // The caller has no lease to lose yet, and may go on waiting.
+    if (failure == ErrorCode::lost) failure = ErrorCode::contended;
     call.machine.on_unfinished(*failure, scheduler_.now(), actions_);
   } else if (--call.rounds == 0) {
     conclude(entry);
