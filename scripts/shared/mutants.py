@@ -24,6 +24,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 DIRECTORIES = ("src",)
+JUDGE = "src/lock/core/vote/judge.cpp"
 Sources = dict[str, str]  # texts by their paths below the root
 
 
@@ -107,6 +108,8 @@ def shared_copy(root: Path, layers: list[str]) -> Sources:
     mutants = [mutant for mutant in read_mutants(root) if mutant.finders()]
     sources, stale = combined(mutants, read_sources(root))
     sources = {path: text for path, text in sources.items() if path.startswith(prefixes)}
+    # The checkers must find each bug themselves, although the assertions of judge_vote() would stop many of them first.
+    sources[JUDGE] = sources[JUDGE].replace("assert_rules(reply,", "if (::redlock::is_mutant(0)) assert_rules(reply,")
     # A mutant that no longer applies has no name in the programs, so its tests fail at once.
     sources["mutant_names.inc"] = "".join('"",\n' if mutant.name in stale else f'"{mutant.name}",\n' for mutant in mutants)
     sources["tests.cmake"] = "".join(

@@ -230,10 +230,10 @@ void Client::on_reply(core::Node node, RequestTag tag, core::Reply reply, std::s
   // Hold the vote back until a majority of the nodes is verified and has reported the list of voting nodes.
   // That costs no time, since the client cannot win a lock earlier anyway. The vote was checked above, before
   // it waits, because a later check would not show whether the node had forgotten locks when it voted.
-  if (guard_.must_wait(checked))
+  if (NodeGuard::must_wait(checked))
     return early_votes_.push_back({node, tag, checked, guard_.lists_as_of(), {}});
   std::string why;
-  if (!checked.counted && text.empty()) text = why = guard_.why_uncounted(node, checked.cause);
+  if (checked.rejected() && text.empty()) text = why = guard_.why_uncounted(node, checked.cause);
   if (tag.machine == Machine::session) {
     if (const std::string* key = sessions_.key_of(tag)) guard_.trim(node, *key, checked);
     sessions_.on_reply(node, tag, checked, text);
@@ -311,8 +311,7 @@ void Client::deliver_early_votes(Discard discard) {
         early_votes_.push_back(std::move(vote));
         continue;
       }
-      vote.reply.counted = false;
-      vote.reply.cause = Cause::unverified;
+      vote.reply.reject(Cause::unverified);
     }
     on_reply(vote.node, vote.tag, vote.reply, vote.text);
   }

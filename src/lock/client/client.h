@@ -150,11 +150,10 @@ class Client {
   Context context_;
   Scheduler& scheduler_ = context_.scheduler;
   const ClientConfig& config_ = context_.config;
-  NodeGuard guard_{context_.host, scheduler_,
-                   config_};                   // decides whether votes count, and makes nodes settle
-  Releases releases_{context_};                // removes keys that are no longer needed
-  TokenExtensions extensions_{context_};       // extends locks for callers that know only the token
-  HolderNotes notes_{context_.host, config_};  // tells other people who holds a lock
+  NodeGuard guard_{context_.host, scheduler_, config_};  // has votes judged, and makes nodes settle
+  Releases releases_{context_};                          // removes keys that are no longer needed
+  TokenExtensions extensions_{context_};                 // extends locks for callers that know only the token
+  HolderNotes notes_{context_.host, config_};            // tells other people who holds a lock
   Sessions sessions_{context_, releases_, notes_, admission_};  // drives requests and leases
   Admission admission_{context_, sessions_};                    // manages calls until they are answered
   Adoptions adoptions_{context_, sessions_, admission_};        // manages adopted leases

@@ -28,12 +28,12 @@ void Client::on_guest_reply(core::Node node, RequestTag tag, core::Reply reply, 
     const core::Millis time_left = reply.time_left;
     reply = guard_.check_vote(node, reply);
     if (tag.round == Guest::kPeek) reply.time_left = time_left;
-    if (guard_.must_wait(reply))
+    if (NodeGuard::must_wait(reply))
       return early_votes_.push_back({node, tag, reply, guard_.lists_as_of(), std::string(text)});
   }
   std::string why;
   const bool keeps_text = tag.round == Guest::kPeek && reply.cause == Cause::settling;
-  if (!reply.counted && !keeps_text) text = why = guard_.why_uncounted(node, reply.cause);
+  if (reply.rejected() && !keeps_text) text = why = guard_.why_uncounted(node, reply.cause);
   guest_->on_reply(node, tag, reply, text);
   scheduler_.finish_event();
 }

@@ -19,6 +19,7 @@
 
 #include "agent/keeper/keeper.h"
 #include "tests/lock/client/fake_host.h"
+#include "tests/lock/core/judged.h"
 #include "tests/model/sim/nodes/redis_model.h"
 
 namespace redlock::keeper {
@@ -151,11 +152,8 @@ class KeeperDriver : public testing::Test {
     const Micros clock = now() + clock_ahead.at(index);
     auto result = value ? nodes[index].execute_value(clock, *value, sent.key)
                         : record::ValueResult{nodes[index].execute(clock, sent.request, sent.key)};
-    if (settling.has(node) && !sent.is<core::RemoveRequest>()) {  // the guard does not check removals
-      result.reply.counted = false;
-      result.reply.cause = Cause::settling;
-      result.reply.renews = true;
-    }
+    if (settling.has(node) && !sent.is<core::RemoveRequest>())  // the guard does not check removals
+      result.reply = core::test::renewable(result.reply);
     return agent.host.answer(node, result.reply, result.text);
   }
 

@@ -8,7 +8,6 @@
 #include <optional>
 
 #include "tests/agent/keeper/keeper_driver.h"
-#include "tests/lock/client/caller.h"
 
 namespace redlock::keeper {
 namespace {
@@ -22,8 +21,9 @@ class KeeperRenewal : public KeeperDriver {
     on_all_nodes(core::AcquireRequest{kLease, 2s});
     core::LiveVotes votes;
     const Instant granted = first.host.now();
-    NodeSet::first(kNodes).each(
-        [&](Node node) { votes.record(node, {core::ReplyKind::granted}, granted + 1s, granted); });
+    NodeSet::first(kNodes).each([&](Node node) {
+      votes.record(node, core::test::judged({core::ReplyKind::granted}), granted + 1s, granted);
+    });
     renewal = std::make_shared<Renewal>(first.keeper->nodes, kKey,
                                         core::ExtendRequest{.token = kLease, .ttl = 10s, .max_ttl = 30s},
                                         votes, [this](Instant until) { valid_until = until.boot; });
@@ -76,7 +76,7 @@ TEST_F(KeeperRenewal, NoKeyIsSetWhileAMajorityVotes) {
 }
 
 TEST_F(KeeperRenewal, AWriteVotesOnlyForTheTtlThatItsKeyHas) {
-  core::Reply stored = client::test::kGranted;
+  core::Reply stored = core::test::judged({core::ReplyKind::granted});
   stored.time_left = 500ms;
   const Round write{.key = kKey,
                     .request = {},

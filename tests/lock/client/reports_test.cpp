@@ -5,6 +5,7 @@
 
 #include <memory>
 #include <optional>
+#include "tests/lock/core/shorthand.h"
 
 namespace redlock::client {
 namespace {
@@ -12,10 +13,9 @@ namespace {
 TEST(Reports, AKeysTtlIsNotReportedAsTheTimeUntilANodeIsVerified) {
   const core::Millis ttl{900000};
   core::Votes votes(2, core::Round{1}, {});
-  core::Reply held{.kind = core::ReplyKind::held, .time_left = ttl};
+  core::Reply held = core::test::held(ttl);
   votes.record(core::node_at(0), held, false, {});
-  held.counted = false;
-  held.cause = Cause::unverified;
+  held.reject(Cause::unverified);
   votes.record(core::node_at(1), held, false, {});
 
   const auto nodes = Reports(std::make_shared<const Labels>(Labels{"a", "b"}), votes, {}).list();

@@ -13,6 +13,7 @@
 #include "lock/core/messages/action.h"
 #include "lock/core/messages/request.h"
 #include "lock/core/vote/votes.h"
+#include "tests/lock/core/judged.h"
 #include "tests/lock/core/printing.h"
 
 namespace redlock::core {
@@ -39,19 +40,17 @@ constexpr Instant apart(Micros both, Micros boot_alone, Micros raw_alone) {
   return {kStart.boot + both + boot_alone, kStart.raw + both + raw_alone};
 }
 
-constexpr Reply granted() {
-  return {ReplyKind::granted, Cause::none, kNoTimeLeft};
+inline Reply granted() {
+  return judged({ReplyKind::granted});
 }
-constexpr Reply counted(Fencing value) {
-  Reply reply = granted();
-  reply.fencing = value;
-  return reply;
+inline Reply counted(Fencing value) {
+  return judged({.kind = ReplyKind::granted, .fencing = value});
 }
-constexpr Reply held(Millis left = kNoTimeLeft) {
-  return {ReplyKind::held, Cause::none, left};
+inline Reply held(Millis left = kNoTimeLeft) {
+  return judged({ReplyKind::held, Cause::none, left});
 }
-constexpr Reply missing() {
-  return {ReplyKind::missing, Cause::none, kNoTimeLeft};
+inline Reply missing() {
+  return judged({ReplyKind::missing});
 }
 constexpr Reply failed(Cause cause = Cause::out_of_memory) {
   return {ReplyKind::failed, cause, kNoTimeLeft};

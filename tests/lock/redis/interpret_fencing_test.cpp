@@ -37,7 +37,7 @@ TEST(InterpretFencing, AGrantHasTheCounterOfTheReply) {
     const auto got = acquired({status("OK"), integer(value)});
     EXPECT_EQ(got.reply.kind, ReplyKind::granted);
     EXPECT_EQ(got.reply.fencing, value);
-    EXPECT_TRUE(got.reply.counted);
+    EXPECT_FALSE(got.reply.rejected());
     EXPECT_EQ(acquired({status("OK"), integer(value), integer(1000)}).reply, got.reply);
   }
 }

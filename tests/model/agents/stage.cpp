@@ -256,10 +256,7 @@ class Stage {
       return;
     }
     record::ValueResult result = deviation == Kind::cut ? record::ValueResult{} : execute(first);
-    if (first.is_doubted) {
-      result.reply.counted = false;
-      result.reply.cause = Cause::unverified;
-    }
+    if (first.is_doubted) result.reply.reject(Cause::unverified);
     if (!deviation) {
       network_.sent.pop_front();
       return client.on_reply(first.node, first.tag, result.reply, result.text);

@@ -1,7 +1,6 @@
 // Connects the clients' guards to the model, as src/lock/client/nodes/node_guard.cpp connects them to real
-// nodes. A guard is the real core::Guard. It gets what its client reads from the nodes, and decides whether
-// their votes count. It can also send commands to a node: to say whether it may have forgotten votes, or to
-// settle.
+// nodes. The real core::Guard gets what its client reads from the nodes, and the real core::judge_vote()
+// decides whether their votes count. All nodes are listed, and have the clients' settings.
 #include "tests/model/search/model.h"
 
 namespace redlock::search {
@@ -47,6 +46,12 @@ Identity small(const core::Mark& mark) {
 
 Order small(const core::GuardOrder& order) {
   return {order.settle, order.why == core::Why::again, small(order.expected), small(order.mark)};
+}
+
+// The model's nodes do not report how long they settle, which only affects when a client asks again.
+core::Reply without_settling_time(core::Reply judged, const core::Reply& sent) {
+  judged.time_left = sent.time_left;
+  return judged;
 }
 
 }  // namespace
@@ -157,16 +162,14 @@ core::Reply Model::counted(State& state, int client, int n, const Answer& answer
     reply.holder = position.holder.client * 256U + position.holder.call;
     reply.time_left = std::chrono::duration_cast<core::Millis>(kTick * position.left);
   }
-  if (!answer.observed.read) return reply;
+  if (!bounds_.guard) return core::judge_vote(reply, core::Unguarded{});
+  if (!answer.observed.read) return reply;  // of a release
   core::GuardCommands commands;
-  const auto verdict = state.guards[at(client)].checked(
+  const core::CheckResult check = state.guards[at(client)].checked(
       core::node_at(n), reading(bounds_.nodes, n, answer.observed, now(state)), now(state), commands);
   command(state, client, commands);
-  if (verdict.cause == Cause::none) return reply;
-  reply.counted = false;
-  reply.cause = verdict.cause;
-  reply.renews = state.guards[at(client)].renews(core::node_at(n));
-  return reply;
+  return without_settling_time(core::judge_vote(reply, core::Guarded{.check = check, .may_renew = true}),
+                               reply);
 }
 
 // Delivers a hand-over message to the client, as Client::on_hand_over does in the library. Returns whether
@@ -182,17 +185,14 @@ bool Model::hear_message(State& state, int client, int n, const HandOverMessage&
   event.reply.kind = ReplyKind::granted;
   if (reads(client)) event.reply.share = core::Share::reader;
   core::GuardCommands commands;
-  if (message.observed.read) {
-    const auto t0 = session.t0_of(event.round);
-    auto cause = Cause::unverified;
-    if (t0) {
-      auto checked = reading(bounds_.nodes, n, message.observed, now(state));
-      checked.sent = *t0;
-      cause = state.guards[at(client)].checked(event.node, checked, now(state), commands).cause;
-    }
-    event.reply.counted = cause == Cause::none;
-    if (!event.reply.counted) event.reply.cause = cause;
+  core::Guarded known{.is_hand_over = true};
+  if (const auto t0 = session.t0_of(event.round); t0 && message.observed.read) {
+    auto checked = reading(bounds_.nodes, n, message.observed, now(state));
+    checked.sent = *t0;
+    known.check = state.guards[at(client)].checked(event.node, checked, now(state), commands);
   }
+  const auto evidence = bounds_.guard ? core::Evidence(known) : core::Evidence(core::Unguarded{});
+  event.reply = without_settling_time(core::judge_vote(event.reply, evidence), event.reply);
   step_session(state, client, event);
   command(state, client, commands);
   return true;

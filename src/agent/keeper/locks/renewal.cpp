@@ -40,7 +40,7 @@ void Renewal::ask(NodeSet nodes, bool sets_keys) {
 void Renewal::on_reply(const Round& round, Node node) {
   const Instant now = nodes_.now();
   const core::Reply& reply = round.at(node).reply;
-  if (reply.kind == core::ReplyKind::missing && reply.renews && votes_.is_valid(node, now))
+  if (reply.kind == core::ReplyKind::missing && reply.renewable() && votes_.is_valid(node, now))
     keyless_.add(node);
   if (round.blocks(round.all() - round.silent - round.counted)) ask(std::exchange(keyless_, {}), true);
   const auto before = votes_.majority_until(nodes_.all().count(), now);

@@ -114,7 +114,7 @@ void Nodes::record(Round& round, Node node, const core::Reply& reply, std::strin
   }
   const bool is_list = round.request.is_listing();
   round.settling.set(node, reply.cause == Cause::settling);
-  const bool counts = reply.counted || (round.trusts_settling && round.settling.has(node));
+  const bool counts = reply.counted() || (round.trusts_settling && round.settling.has(node));
   if (reply.kind == ReplyKind::unknown || reply.kind == ReplyKind::failed || !counts || is_list) {
     answer.text = text;
     return;

@@ -84,7 +84,7 @@ class Sessions {
 
   // ---- events
   void on_timer(std::uint32_t slot);
-  // `reply` must come from NodeGuard::check_vote(), which marks votes that do not count.
+  // `reply` must come from NodeGuard::check_vote(), or else it does not count.
   void on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text);
   // The key that the request was about. Null if the session that sent it has ended, or its key must not be
   // trimmed.

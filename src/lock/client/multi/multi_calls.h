@@ -44,7 +44,7 @@ class MultiCalls {
 
   // ---- events
   void on_timer(std::uint32_t slot);
-  // `reply` must come from NodeGuard::check_vote(), which marks votes that do not count.
+  // `reply` must come from NodeGuard::check_vote(), or else it does not count.
   void on_reply(core::Node node, RequestTag tag, const core::Reply& reply);
 
   [[nodiscard]] bool empty() const { return calls_.size() == 0; }

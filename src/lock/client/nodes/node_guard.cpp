@@ -11,23 +11,7 @@ namespace redlock::client {
 using core::GuardCommand;
 using core::ReplyKind;
 using Decision = core::Marks::Decision;
-
-namespace {
-
-constexpr core::NodeVerdict kCounts{Cause::none, core::kNoTimeLeft};
-constexpr core::NodeVerdict kMismatch{Cause::mismatch, core::kNoTimeLeft};
-constexpr core::NodeVerdict kNotListed{Cause::not_listed, core::kNoTimeLeft};
-constexpr core::NodeVerdict kUnverified{Cause::unverified, core::kNoTimeLeft};
-
-core::Reply with_verdict(core::Reply reply, const core::NodeVerdict& verdict) {
-  if (verdict.cause == Cause::none) return reply;
-  reply.counted = false;
-  reply.cause = verdict.cause;
-  reply.time_left = verdict.time_left;
-  return reply;
-}
-
-}  // namespace
+using Listing = core::Guarded::Listing;
 
 // ---- events from the host --------------------------------------------------------------------------------
 
@@ -133,12 +117,11 @@ void NodeGuard::on_check(core::Node node, const core::Reading& reading) {
   const core::Instant now = scheduler_.now();
   answered_at_[static_cast<std::size_t>(core::index(node))] = now;
   age_lists(reading.sent);
-  const core::NodeVerdict verdict = guard_.checked(node, reading, now, commands_);
-  verdicts_[static_cast<std::size_t>(core::index(node))] = verdict;
+  checks_[static_cast<std::size_t>(core::index(node))] = guard_.checked(node, reading, now, commands_);
   // A renewed vote outlasts the settling, so it needs a list of nodes that was read behind it.
   const bool has_read_list = read_at_[static_cast<std::size_t>(core::index(node))] == reading.sent;
-  renewing_.set(node, guard_.renews(node) && (has_read_list || voters_.list() == nullptr));
-  if (!guard_.aliases().has(node) && marks_.checked(node, reading, verdict.cause == Cause::none))
+  list_follows_vote_.set(node, has_read_list || voters_.list() == nullptr);
+  if (!guard_.aliases().has(node) && marks_.checked(node, reading, latest_verdict(node).cause == Cause::none))
     guard_.verify(node, commands_);
   if (emptied_.has(node) && !reading.settling && !rereads_.has(node)) {
     rereads_.add(node);
@@ -168,35 +151,30 @@ void NodeGuard::age_lists(core::Instant as_of) {
   }));
 }
 
-// ---- which votes count -----------------------------------------------------------------------------------
-
-bool NodeGuard::is_vote(const core::Reply& reply) {
-  return reply.kind == ReplyKind::granted || reply.kind == ReplyKind::held ||
-         reply.kind == ReplyKind::missing;
-}
+// ---- evidence ---------------------------------------------------------------------------------------------
 
 core::NodeVerdict NodeGuard::verdict(core::Node node, const core::Reading& reading) const {
-  return voters_.unlisted().has(node)
-             ? kNotListed
-             : with_marks(node, guard_.judge(node, reading, scheduler_.now()), false);
+  if (voters_.unlisted().has(node)) return {Cause::not_listed};
+  return core::verdict_on_node(evidence(node, {guard_.judge(node, reading, scheduler_.now())}, false));
 }
 
-// Combines the guard's verdict on one node with what the marks of all nodes say. Only a refusal is reported
-// as `mismatch`, since that cause ends a call at once.
-core::NodeVerdict NodeGuard::with_marks(core::Node node, core::NodeVerdict own, bool is_extension) const {
-  if (marks_.decide(voters_, is_extension) == Decision::refuse) return refusal();
-  if (own.cause != Cause::mismatch && !marks_.conflicts().has(node)) return own;
-  return {Cause::settling, core::max_key_lifetime(config_.max_ttl)};
+core::Guarded NodeGuard::evidence(core::Node node, const core::CheckResult& check, bool is_extension) const {
+  const Listing listing = voters_.unlisted().has(node) ? Listing::unlisted : Listing::listed;
+  return {.check = check,
+          .settings = settings(node, is_extension),
+          .repair_time = core::max_key_lifetime(config_.max_ttl),
+          .listing = undecided() ? Listing::undecided : listing};
 }
 
-// If the nodes with other marks have fallen silent, they may have been healed since. Then no vote counts
-// either, but a call keeps trying until it can read their marks again.
-core::NodeVerdict NodeGuard::refusal() const {
-  const core::NodeSet answering = (marks_.conflicts() | marks_.corrupt()).where([&](core::Node node) {
-    const core::Instant answered_at = answered_at_[static_cast<std::size_t>(core::index(node))];
+core::Guarded::Settings NodeGuard::settings(core::Node node, bool is_extension) const {
+  using Settings = core::Guarded::Settings;
+  if (marks_.decide(voters_, is_extension) != Decision::refuse)
+    return marks_.conflicts().has(node) ? Settings::awaits_repair : Settings::accepted;
+  const core::NodeSet answering = (marks_.conflicts() | marks_.corrupt()).where([&](core::Node other) {
+    const core::Instant answered_at = answered_at_[static_cast<std::size_t>(core::index(other))];
     return core::elapsed(answered_at, scheduler_.now()) <= core::Guard::kVerifiedFor;
   });
-  return answering.empty() ? kUnverified : kMismatch;
+  return answering.empty() ? Settings::refused_by_silent : Settings::refused;
 }
 
 std::optional<core::Reply> NodeGuard::withheld(core::Node node) const {
@@ -204,44 +182,34 @@ std::optional<core::Reply> NodeGuard::withheld(core::Node node) const {
   if (config_.guard.on && guard_.aliases().has(node)) {
     verdict = reject_duplicate_vote(node);
   } else if (marks_.conflicts().has(node)) {
-    verdict = with_marks(node, kCounts, false);
+    verdict = core::verdict_on_node(evidence(node, {}, false));
   } else if (guard_.ever_doubted_own_clock()) {
     verdict = guard_.own_clock(scheduler_.now());
   }
   if (!verdict) return std::nullopt;
-  return with_verdict({.nothing_sent = true}, *verdict);
+  return core::Reply{.cause = verdict->cause,
+                     .time_left = verdict->time_left,
+                     .nothing_sent = true,
+                     .standing = core::Standing::rejected()};
 }
 
-// Marks a vote as not counted if the node may have forgotten locks. The same is done if two configured nodes
-// may be one server, which must not vote twice.
 core::Reply NodeGuard::check_vote(core::Node node, const core::Reply& reply, bool is_extension) const {
-  if (!is_vote(reply)) return reply;
-  if (const auto verdict = reject_duplicate_vote(node)) return with_verdict(reply, *verdict);
-  if (!config_.guard.on) return reply;
-  const core::NodeVerdict verdict =
-      with_marks(node, verdicts_[static_cast<std::size_t>(core::index(node))], is_extension);
-  if (undecided() || !voters_.unlisted().has(node)) {
-    core::Reply checked = with_verdict(reply, verdict);
-    checked.renews = !checked.counted && renews(node);
-    return checked;
-  }
-  // The node is not on the list as far as this client can tell. But a node that lost its data has lost its
-  // copy of the list, too, and another client may restore the copy while the node settles. So report
-  // `settling`, unless the node settles for ever because it was replaced.
-  const bool waits =
-      verdict.cause == Cause::settling && verdict.time_left <= 10 * core::max_key_lifetime(config_.max_ttl);
-  return with_verdict(reply, waits ? verdict : kNotListed);
+  if (!reply.is_vote()) return reply;
+  const auto duplicate = reject_duplicate_vote(node);
+  if (!config_.guard.on) return core::judge_vote(reply, core::Unguarded{duplicate});
+  if (duplicate) return core::judge_vote(reply, core::Guarded{.duplicate = duplicate});
+  core::Guarded known = evidence(node, checks_[static_cast<std::size_t>(core::index(node))], is_extension);
+  if (known.check.only_settles)
+    known.may_renew = list_follows_vote_.has(node) && voters_.allows_renewal(node) &&
+                      marks_.decide(voters_, true) == Decision::serve;
+  core::Reply vote = core::judge_vote(reply, known);
+  if (closed_ && must_wait(vote)) vote.reject(Cause::unverified);  // no verification will follow
+  return vote;
 }
 
 core::Reply NodeGuard::check_redirected(core::Node node, const core::Reply& reply, core::Instant end) const {
-  const bool is_refused = reply.kind != ReplyKind::granted && reply.kind != ReplyKind::failed;
-  if (is_refused || !guard_.renews_without_key(node, end, scheduler_.now())) return reply;
-  return {.kind = ReplyKind::granted, .cause = reply.cause, .counted = false, .renews = true};
-}
-
-bool NodeGuard::renews(core::Node node) const {
-  return renewing_.has(node) && voters_.allows_renewal(node) &&
-         marks_.decide(voters_, true) == Decision::serve;
+  const bool is_closed = guard_.renews_without_key(node, end, scheduler_.now());
+  return is_closed ? core::judge_vote(reply, core::ClosedSlot{}) : reply;
 }
 
 // The guard needs to know when a check was sent. But the check in a hand-over message answers no request. Use
@@ -253,23 +221,20 @@ core::Reply NodeGuard::check_hand_over(core::Node node, const core::HandOverMess
   vote.fencing = message.fencing;
   vote.skipped = message.skipped;
   vote.share = message.share;
-  core::NodeVerdict verdict = reject_duplicate_vote(node).value_or(kCounts);
-  if (config_.guard.on) {
-    verdict.cause = Cause::unverified;
-    const core::Instant now = scheduler_.now();
-    age_lists(now);
-    // If it is not known yet which nodes vote, this vote does not count. The reply to the next heartbeat
-    // brings a new one.
-    if (reading != nullptr && t0 && !undecided()) {
-      core::Reading checked = *reading;
-      checked.sent = *t0;
-      verdict = with_marks(node, guard_.checked(node, checked, now, commands_), false);
-    }
-    // If the node's copy of the list has expired, it may be out of date. Report `unverified` then, so that
-    // the call asks again instead of failing.
-    if (voters_.unlisted().has(node)) verdict = voters_.fresh().has(node) ? kNotListed : kUnverified;
+  const auto duplicate = reject_duplicate_vote(node);
+  if (!config_.guard.on) return core::judge_vote(vote, core::Unguarded{duplicate});
+  const core::Instant now = scheduler_.now();
+  age_lists(now);
+  core::Guarded known;  // without a check, the node is unverified
+  if (reading != nullptr && t0 && !undecided()) {
+    core::Reading checked = *reading;
+    checked.sent = *t0;
+    known = evidence(node, guard_.checked(node, checked, now, commands_), false);
   }
-  return with_verdict(vote, verdict);
+  if (voters_.unlisted().has(node))
+    known.listing = voters_.fresh().has(node) ? Listing::unlisted : Listing::outdated;
+  known.is_hand_over = true;
+  return core::judge_vote(vote, known);
 }
 
 std::optional<core::NodeVerdict> NodeGuard::reject_duplicate_vote(core::Node node) const {
@@ -305,7 +270,7 @@ std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
 // If a node's clock was set back, a key may live longer than max_ttl allows. Calls would wait too long for
 // this lock, so shorten the TTL of its key.
 void NodeGuard::trim(core::Node node, const std::string& key, const core::Reply& reply) {
-  if (!config_.guard.on || reply.kind != ReplyKind::held || !reply.counted) return;
+  if (!config_.guard.on || reply.kind != ReplyKind::held || !reply.counted()) return;
   if (reply.time_left > core::max_key_lifetime(config_.max_ttl))
     host_.link(node).trim(key, config_.guard.settings);
 }

@@ -1,9 +1,7 @@
-// Decides whether a node's votes count, by the rules of lock/core/guard/guard.h. When the client asks a node
-// for votes, it also reads a *check*: what the node reports about itself. This class passes checks and other
-// events to the guard, and applies the guard's verdicts to votes. It also carries out the guard's commands:
-// to read all facts about a node, or to make it settle. It also ignores votes of servers that are not on the
-// list of nodes (lock/core/guard/voters.h), and deals with nodes that have other settings
-// (lock/core/guard/marks.h). It knows nothing about calls and leases.
+// Collects the evidence by which core::judge_vote() decides whether a vote counts: the guard's check of the
+// node (lock/core/guard/guard.h), the list of voting nodes (voters.h) and the settings on all nodes
+// (marks.h). It passes the host's events to these three, and carries out their commands, such as making a
+// node settle. It knows nothing about calls and leases.
 #pragma once
 
 #include <array>
@@ -63,7 +61,7 @@ class NodeGuard {
   // ---- verdicts
   [[nodiscard]] core::NodeVerdict verdict(core::Node node, const core::Reading& reading) const;
   [[nodiscard]] const core::NodeVerdict& latest_verdict(core::Node node) const {
-    return verdicts_[static_cast<std::size_t>(core::index(node))];
+    return checks_[static_cast<std::size_t>(core::index(node))].verdict;
   }
   // Whether the node's votes would count if they had been requested together with this reading.
   [[nodiscard]] bool votes(core::Node node, const core::Reading& reading) const {
@@ -71,8 +69,8 @@ class NodeGuard {
   }
   // True if it is not known yet whether this reply counts, because too few nodes have reported the list of
   // voting nodes, or because a node is being repaired.
-  [[nodiscard]] bool must_wait(const core::Reply& reply) const {
-    return !closed_ && reply.counted && is_vote(reply) && undecided();
+  [[nodiscard]] static bool must_wait(const core::Reply& reply) {
+    return reply.is_vote() && reply.standing == core::Standing{};
   }
   [[nodiscard]] bool undecided() const;
   [[nodiscard]] bool lacks_lists() const;  // the first of those two reasons
@@ -80,8 +78,7 @@ class NodeGuard {
   // follow it. To judge them again later, pass what lists_as_of() returned then.
   void age_lists(core::Instant as_of);
   [[nodiscard]] core::Instant lists_as_of() const { return lists_as_of_; }
-  // Returns `reply`. If it is a vote and the latest check of the node failed, the reply is marked as not
-  // counted (rule S7 in docs/internals/protocol.md).
+  // Returns `reply`, judged by the latest check of the node.
   [[nodiscard]] core::Reply check_vote(core::Node node, const core::Reply& reply,
                                        bool is_extension = false) const;
   // For the reply of a slot that has redirected a holder's extension or the check behind it. Returns a
@@ -117,7 +114,6 @@ class NodeGuard {
   void close() { closed_ = true; }
 
  private:
-  [[nodiscard]] static bool is_vote(const core::Reply& reply);
   [[nodiscard]] bool may_write(core::Node node, core::ServerId server) const {
     return !hooks_.may_write || hooks_.may_write(node, server);
   }
@@ -130,9 +126,9 @@ class NodeGuard {
   void send_order(const core::GuardCommand& command);
   void drop_order(core::Node node);
   void act_on_marks(core::Instant now);
-  [[nodiscard]] core::NodeVerdict with_marks(core::Node node, core::NodeVerdict own, bool is_extension) const;
-  [[nodiscard]] core::NodeVerdict refusal() const;
-  [[nodiscard]] bool renews(core::Node node) const;
+  [[nodiscard]] core::Guarded evidence(core::Node node, const core::CheckResult& check,
+                                       bool is_extension) const;
+  [[nodiscard]] core::Guarded::Settings settings(core::Node node, bool is_extension) const;
   [[nodiscard]] std::optional<core::NodeVerdict> reject_duplicate_vote(core::Node node) const;
   void set_timer();
 
@@ -146,8 +142,8 @@ class NodeGuard {
   core::GuardCommands
       deferred_;             // orders to mark empty nodes; they wait until other nodes confirm our settings
   core::NodeSet strangers_;  // servers with foreign marks: their lists of nodes say nothing about this node
-  std::array<core::NodeVerdict, core::kMaxNodes> verdicts_{};  // the result of each node's latest check
-  core::NodeSet renewing_;  // nodes whose latest check lets them renew votes
+  std::array<core::CheckResult, core::kMaxNodes> checks_{};  // the result of each node's latest check
+  core::NodeSet list_follows_vote_;  // nodes whose list was read with that check, unless there is none
   core::GuardCommands commands_;
   core::Voters voters_;
   // For each node, the list that was sent to it and is not confirmed yet.

@@ -29,7 +29,7 @@ void Attempt::ask(NodeSet nodes, Actions& out) const {
 
 // The vote still expires with the others, since T0 precedes this request, too.
 bool Attempt::asks_after_probe(Node node, Round round, const Reply& reply, Actions& out) const {
-  const bool has_settled = reply.kind == ReplyKind::missing && reply.counted;
+  const bool has_settled = reply.kind == ReplyKind::missing && reply.counted();
   if (!has_settled && reply != kSendAgain) return false;
   if (verdict_ != Verdict::pending || round != votes_.round()) return false;
   ask(NodeSet::of(node), out);
@@ -70,11 +70,10 @@ void Attempt::on_reply(Node node, Round round, const Reply& reply, Instant now, 
 // If the caller wants a fencing token, a grant counts only with the node's counter value. Without this value,
 // the client could choose a token that is smaller than an earlier holder's.
 void Attempt::record_vote(Node node, Reply reply, Instant now) {
-  if (reply.kind == ReplyKind::granted && reply.counted && fenced() && !usable(reply.fencing)) {
-    reply.counted = false;
-    reply.cause = Cause::no_fencing;
+  if (reply.kind == ReplyKind::granted && reply.counted() && fenced() && !usable(reply.fencing)) {
+    reply.reject(Cause::no_fencing);
   }
-  const bool grant = reply.kind == ReplyKind::granted && reply.counted;
+  const bool grant = reply.kind == ReplyKind::granted && reply.counted();
   if (grant && fenced()) counters_.counted(node, reply.fencing, reply.skipped);
   votes_.record(node, reply, grant, now);
   // The second round may be running already. A node that did not set our key in the first round refuses the
@@ -85,7 +84,7 @@ void Attempt::record_vote(Node node, Reply reply, Instant now) {
 
 // Records a refusal. If the node has stored the fencing token, confirm() turns that into a grant.
 void Attempt::record_raise(Node node, Reply reply, Instant now) {
-  if (reply.kind == ReplyKind::granted && reply.counted) {
+  if (reply.kind == ReplyKind::granted && reply.counted()) {
     counters_.confirmed(node, reply.fencing);
     reply.cause = Cause::no_fencing;
   }
@@ -102,9 +101,7 @@ void Attempt::on_wake(Instant now) {
 // The nodes in `stored` have stored the fencing token. Some did so in the first round, so the second round
 // did not ask them. Record all of them as grants of the second round.
 void Attempt::confirm(NodeSet stored, Instant now) {
-  (stored - raise_->tally().granted()).each([&](Node node) {
-    raise_->record(node, Reply{ReplyKind::granted}, true, now);
-  });
+  (stored - raise_->tally().granted()).each([&](Node node) { raise_->confirm(node, now); });
 }
 
 // Starts the second round, which raises the fencing counters. It asks only nodes that have our key or may

@@ -1,7 +1,4 @@
-// Decides whether a node's vote counts. The client sends a *check* of the node after each group of requests
-// for votes. A *verification* follows each connect, and is repeated every second while the client is in use.
-// If the verification shows that the node may have forgotten votes, the client orders the node to settle. It
-// is specified in docs/internals/protocol.md: "Guard"; rule S7.
+// Long, since all of these steps share the state of a node, which no other class may change.
 #include "lock/core/guard/guard.h"
 
 #include <algorithm>
@@ -124,6 +121,27 @@ void Guard::note_settings(Node node, const Reading& reading) {
   state.mismatched = garbled || foreign;
 }
 
+// ---- a migrating slot (rule C8 in docs/internals/cluster.md) ----------------------------------------------
+
+// With several nodes, a migrating slot is a minority, and `replace` could retire it without changing its
+// mark.
+void Guard::follow_migration(Node node, const Verification& found, Instant now, GuardCommands& out) {
+  const Reading& reading = found.reading;
+  if (setup_.settings.nodes > 1 || reading.failed != Cause::no_owner || !reading.ownership) return;
+  if (!found.server.known() || found.server != at(node).server || !reading.master) return;
+  clock_read(node, reading, now, out);
+  const bool has_our_mark =
+      reading.mark_state == MarkState::present && reading.mark.settings == setup_.settings;
+  at(node).succession.redirected(found.server, reading, has_our_mark);
+}
+
+// As for has_kept_slot(), the clocks must be beyond doubt.
+bool Guard::renews_without_key(Node node, Instant end, Instant now) const {
+  const auto until = at(node).succession.closed_until(limits());
+  return until && within_both(end, *until) == end && !at(node).must_settle && !clocks_.own_error_at() &&
+         !clocks_.distrusted_until(node, now);
+}
+
 // ---- clocks ----------------------------------------------------------------------------------------------
 
 // An alias shows another node's clock, which would look like a step.
@@ -239,7 +257,7 @@ void Guard::repaired(Node node, RepairResult result, Instant now, GuardCommands&
 
 // ---- votes -----------------------------------------------------------------------------------------------
 
-NodeVerdict Guard::checked(Node node, const Reading& reading, Instant now, GuardCommands& out) {
+CheckResult Guard::checked(Node node, const Reading& reading, Instant now, GuardCommands& out) {
   if (reading.failed == Cause::none) {
     note_settings(node, reading);
     clock_read(node, reading, now, out);
@@ -249,7 +267,15 @@ NodeVerdict Guard::checked(Node node, const Reading& reading, Instant now, Guard
   // clock is the reason, or if the node settles: then only time helps.
   if (verdict.cause != Cause::none && verdict.cause != Cause::own_clock && !reading.settling)
     verify(node, out);
-  return verdict;
+  const NodeState& state = at(node);
+  const Mark& mark = reading.mark;
+  return {.verdict = verdict,
+          .only_settles = renews(node),
+          .settles_forever = verdict.time_left > 10 * max_key_lifetime(setup_.settings.max_ttl),
+          .is_marked_master = reading.master && mark.server == state.server && !state.mismatched,
+          .is_verified = state.verified && elapsed(state.verified_at, reading.sent) <= kVerifiedFor,
+          .has_kept_data = !reading.settling && mark.history == reading.history,
+          .has_kept_keys = mark.lost == reading.lost && !state.evicts && !state.lacks_receipt};
 }
 
 NodeVerdict Guard::judge_and_record(Node node, const Reading& reading, Instant now) {

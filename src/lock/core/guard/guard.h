@@ -1,4 +1,4 @@
-// Decides whether a node's vote counts (rule S7 in docs/internals/protocol.md). A node may have forgotten its
+// Finds out whether a node has lost data (rule S7 in docs/internals/protocol.md). It may have forgotten its
 // earlier votes because it was restarted, promoted or flushed, because it evicted keys, or because its clock
 // was changed. Such a node must *settle*: it must not vote until every lease that relied on a forgotten vote
 // has expired. The clients enforce this with a mark that they store on the node. The mark describes the
@@ -27,6 +27,7 @@
 #include "lock/core/guard/guard_facts.h"
 #include "lock/core/guard/succession.h"
 #include "lock/core/messages/request.h"
+#include "lock/core/vote/judge.h"
 
 namespace redlock::core {
 
@@ -51,14 +52,6 @@ struct GuardCommand {
   friend bool operator==(const GuardCommand&, const GuardCommand&) = default;
 };
 using GuardCommands = std::vector<GuardCommand>;
-
-// The result of a check. The votes count if `cause` is `none`. If it is `settling` or `own_clock`,
-// `time_left` is the longest time until votes count again.
-struct NodeVerdict {
-  Cause cause = Cause::unverified;
-  Millis time_left = kNoTimeLeft;
-  friend constexpr bool operator==(const NodeVerdict&, const NodeVerdict&) = default;
-};
 
 class Guard {
  public:
@@ -98,9 +91,8 @@ class Guard {
   void replace_mark(Node node, const Verification& found, GuardCommands& out);
   void verify(Node node, GuardCommands& out);
   void repaired(Node node, RepairResult result, Instant now, GuardCommands& out);
-  // Call this with the result of each check. It decides whether the votes count that were requested in the
-  // same write.
-  NodeVerdict checked(Node node, const Reading& reading, Instant now, GuardCommands& out);
+  // Call this with each check. The result is evidence for the votes that were requested in the same write.
+  CheckResult checked(Node node, const Reading& reading, Instant now, GuardCommands& out);
   // Returns the verdict that checked() would return, but learns nothing from the reading.
   [[nodiscard]] NodeVerdict judge(Node node, const Reading& reading, Instant now) const;
   // Whether the node's latest reading shows that it may renew a holder's vote, although it gives no new ones

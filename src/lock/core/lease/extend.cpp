@@ -33,7 +33,7 @@ void Extend::on_reply(Node node, Round round, const Reply& reply, Instant now) {
   on_wake(now);
   if (!old_end_ && reply.kind == ReplyKind::missing) missing_.add(node);
   if (outcome_ == Outcome::extended || outcome_ == Outcome::lost) return;
-  const bool grant = reply.kind == ReplyKind::granted && reply.counted;
+  const bool grant = reply.kind == ReplyKind::granted && reply.counted();
   if (grant && too_late(now)) return;
   asked_again_.remove(node);
   votes_.record(node, reply, grant, now);

@@ -59,11 +59,9 @@ void Release::send(NodeSet nodes, Instant now, Actions& out) {
 
 void Release::on_reply(Node node, Round round, const Reply& reply, Instant now, Actions& out) {
   if (round != votes_.round()) return;
-  const bool answer =
-      reply.kind == ReplyKind::granted || reply.kind == ReplyKind::held || reply.kind == ReplyKind::missing;
   if (!decided_) {
     if (reply.kind == ReplyKind::granted) had_ = true;
-    votes_.record(node, reply, answer, now);
+    reply.is_vote() ? votes_.confirm(node, now) : votes_.record(node, reply, false, now);
     decide(false, out);
   }
   if (reply.final()) settle(node, reply, now);

@@ -31,14 +31,32 @@ inline constexpr Millis kNoTimeLeft{-1};
 
 inline constexpr std::uint64_t kHolderBits = (std::uint64_t{1} << 52U) - 1;
 
+struct Reply;
+struct Evidence;
+
+// Whether a reply counts as a vote. Any code may reject a vote, but only judge_vote() (vote/judge.h) can make
+// it count.
+class Standing {
+ public:
+  constexpr Standing() = default;
+  static constexpr Standing rejected() { return Standing(State::rejected); }
+  friend constexpr bool operator==(Standing, Standing) = default;
+
+ private:
+  enum class State : std::uint8_t { unjudged, counted, rejected, renewable };
+  friend struct Reply;
+  friend Reply judge_vote(Reply reply, const Evidence& evidence);
+  constexpr explicit Standing(State state) : state_(state) {}
+
+  State state_ = State::unjudged;
+};
+
 struct Reply {
   ReplyKind kind = ReplyKind::unknown;
   Cause cause = Cause::none;
   Millis time_left = kNoTimeLeft;  // held: the other key's remaining TTL, if the request asked for it
   bool nothing_sent = false;       // the request never left the client, so no node can execute it later
-  // False: the node did what the reply says, but its vote does not count, because the guard's check of the
-  // node failed. `cause` gives the reason. If that is `settling`, time_left says how long the node settles.
-  bool counted = true;
+  Standing standing{};
   Fencing fencing = kNoFencing;  // the value of the fencing counter, if granted and asked for
   Share share = Share::whole;    // granted: the share of the lock that the node has given to the token
   // This many values directly below `fencing` are larger than the counter was before this grant. May be too
@@ -53,10 +71,20 @@ struct Reply {
   bool after = false;        // the key was handed to a client that joined the queue before us
   std::uint64_t holder = 0;  // held: 52 bits of the other token, enough to tell holders apart
   Micros node_time{0};       // the node's wall clock
-  // Only if not counted: the node merely settles, so it may renew a vote that is still valid
-  // (vote/live_votes.h).
-  bool renews = false;
 
+  [[nodiscard]] constexpr bool is_vote() const {
+    return kind != ReplyKind::failed && kind != ReplyKind::unknown;
+  }
+  [[nodiscard]] constexpr bool counted() const { return standing.state_ == Standing::State::counted; }
+  // The node did what the reply says, but its vote does not count. `cause` gives the reason. If that is
+  // `settling`, time_left says how long the node settles.
+  [[nodiscard]] constexpr bool rejected() const { return standing.state_ >= Standing::State::rejected; }
+  // Rejected, but only as a new vote: it may renew one that is still valid (vote/live_votes.h).
+  [[nodiscard]] constexpr bool renewable() const { return standing.state_ == Standing::State::renewable; }
+  constexpr void reject(Cause why) {
+    standing = Standing::rejected();
+    cause = why;
+  }
   // True if no other reply to the same request can follow.
   [[nodiscard]] constexpr bool final() const { return cause != Cause::timed_out; }
   // True if the node certainly did not receive this request, so the request left nothing to remove.

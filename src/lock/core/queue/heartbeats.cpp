@@ -47,8 +47,7 @@ void Heartbeats::answered(Node node, const Reply& reply, Instant now) {
   const bool is_far_behind = is_answered() && took > round_trip_ + kMinProbe;
   if (reply.kind != ReplyKind::unknown && !is_far_behind) slowest_ = std::max(slowest_, took);
   if (!reply.final() || is_answered()) return;
-  const bool is_vote = reply.counted && reply.kind != ReplyKind::unknown && reply.kind != ReplyKind::failed;
-  (is_vote ? answered_ : failed_).add(node);
+  (reply.counted() ? answered_ : failed_).add(node);
   if (!is_answered()) return;
   round_trip_ = took;
   slowest_ = std::min(slowest_, took + kMinProbe);  // a stall that is over does not count

@@ -19,13 +19,13 @@ void QueueView::record(Node node, Round heartbeat, const Reply& reply, Instant n
   answer.heartbeat = heartbeat;
   if (reply.arrival != kNoArrival) answer.arrival = reply.arrival;
   answer.rank = reply.rank;
-  answer.earlier_waiter = reply.after && reply.counted;
+  answer.earlier_waiter = reply.after && reply.counted();
   answer.holder = reply.kind == ReplyKind::held ? reply.holder : 0;
   answer.free = reply.kind == ReplyKind::missing;
-  answer.counted = reply.counted;
+  answer.counted = reply.counted();
   // If the reply's vote does not count, time_left says how long the node settles. Then it is unknown when the
   // key expires.
-  answer.timed = reply.counted && reply.time_left >= Millis{0};
+  answer.timed = reply.counted() && reply.time_left >= Millis{0};
   answer.free_at = now + Micros{std::max(reply.time_left, Millis{0})} + kExpiryDelay;
 }
 

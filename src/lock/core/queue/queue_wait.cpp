@@ -129,7 +129,7 @@ Arrival QueueWait::arrival() const {
 void QueueWait::on_reply(Node node, Round round, Reply reply, Instant now, Actions& out) {
   if (outcome_ == Outcome::won) return;
   if (raised_in(round)) {
-    if (reply.kind == ReplyKind::granted && reply.counted && voted_.has(node))
+    if (reply.kind == ReplyKind::granted && reply.counted() && voted_.has(node))
       counters_.confirmed(node, reply.fencing);
     return decide(now, out);
   }
@@ -157,17 +157,16 @@ void QueueWait::on_hand_over(Node node, Round heartbeat, const Reply& vote, Inst
   record_vote(node, heartbeat, vote, now);
   // The hand-over message may come without a guard check of the node, or with an outdated one. Then ask the
   // node again, because its reply to a heartbeat comes with a new check.
-  if (!vote.counted && vote.cause == Cause::unverified) ask_soon(now);
+  if (!vote.counted() && vote.cause == Cause::unverified) ask_soon(now);
   decide(now, out);
 }
 
 void QueueWait::record_vote(Node node, Round heartbeat, Reply reply, Instant now) {
   if (voted_.has(node) && vote_answers(node) > heartbeat) return;
-  if (reply.counted && setup_.fenced && !usable(reply.fencing)) {
-    reply.counted = false;
-    reply.cause = Cause::no_fencing;
+  if (reply.counted() && setup_.fenced && !usable(reply.fencing)) {
+    reply.reject(Cause::no_fencing);
   }
-  if (!reply.counted) {
+  if (!reply.counted()) {
     drop_vote(node);
     uncounted_.add(node);
     if (heartbeat == votes_.round()) votes_.record(node, reply, false, now);
@@ -185,7 +184,7 @@ void QueueWait::record_vote(Node node, Round heartbeat, Reply reply, Instant now
   vote_answers(node) = heartbeat;
   view_.forget_earlier_waiter(node);
   if (setup_.fenced) counters_.counted(node, reply.fencing, reply.skipped);
-  votes_.record(node, Reply{ReplyKind::granted}, true, now);
+  votes_.confirm(node, now);
 }
 
 // A node's vote and its refusal may arrive in the wrong order, because a hand-over message can overtake a
@@ -241,9 +240,7 @@ void QueueWait::decide(Instant now, Actions& out) {
 void QueueWait::on_majority(const Grant& grant, Instant now, Actions& out) {
   // The majority may include votes for earlier heartbeats. Add them to the votes that are reported to the
   // caller.
-  (voted_ - votes_.tally().granted()).each([&](Node node) {
-    votes_.record(node, Reply{ReplyKind::granted}, true, now);
-  });
+  (voted_ - votes_.tally().granted()).each([&](Node node) { votes_.confirm(node, now); });
   if (grant.state == Grant::State::won) {
     valid_until_ = grant.valid_until;
     fencing_ = grant.fencing;

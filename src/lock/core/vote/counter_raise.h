@@ -25,7 +25,7 @@ class CounterRaise {
   void on_reply(Node node, Round round, const Reply& reply, Instant now) {
     if (round != votes_.round()) return;
     // A node returns a lower value if its clock is too far behind the token.
-    const bool confirmed = reply.kind == ReplyKind::granted && reply.counted && reply.fencing >= fencing_;
+    const bool confirmed = reply.kind == ReplyKind::granted && reply.counted() && reply.fencing >= fencing_;
     votes_.record(node, reply, confirmed, now);
   }
 

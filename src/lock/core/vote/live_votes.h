@@ -8,7 +8,7 @@
 
 #include <optional>
 
-#include "lock/core/messages/reply.h"
+#include "lock/core/vote/judge.h"
 #include "lock/core/vote/quorum.h"
 #include "lock/core/vote/validity.h"
 
@@ -21,21 +21,14 @@ class LiveVotes {
 
   // Records `reply` if it is a grant that counts. The caller makes sure that it is for the lease's share.
   void record(Node node, const Reply& reply, Instant end, Instant now) {
-    if (reply.kind != ReplyKind::granted || !reply.counted) return;
+    if (reply.kind != ReplyKind::granted || !reply.counted()) return;
     ends_.set(node, nodes_.has(node) ? later(ends_.of(node), end, now) : end);
     nodes_.add(node);
   }
 
-  // Returns the reply to an extension, as a counted one if it renews a vote. `now` must be read after the
-  // reply has arrived: a vote that was valid when the request was sent may have expired, and gone to another
-  // client since.
-  [[nodiscard]] Reply with_renewal(Node node, Reply reply, Instant now) const {
-    if (reply.renews && reply.kind == ReplyKind::granted && is_valid(node, now)) {
-      reply.counted = true;
-      reply.cause = Cause::none;
-      reply.time_left = kNoTimeLeft;
-    }
-    return reply;
+  // Returns the reply to an extension, as a counted one if it renews a vote. Read `now` after its arrival.
+  [[nodiscard]] Reply with_renewal(Node node, const Reply& reply, Instant now) const {
+    return nodes_.has(node) ? judge_vote(reply, EarlierVote{ends_.of(node), now}) : reply;
   }
 
   [[nodiscard]] bool is_valid(Node node, Instant now) const {

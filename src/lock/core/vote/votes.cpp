@@ -6,7 +6,11 @@
 namespace redlock::core {
 
 void Votes::record(Node node, const Reply& reply, bool is_grant, Instant now) {
-  REDLOCK_ASSERT(!is_grant || (reply.kind != ReplyKind::unknown && reply.counted));
+  REDLOCK_ASSERT(!is_grant || reply.counted());
+  store(node, reply, is_grant, now);
+}
+
+void Votes::store(Node node, const Reply& reply, bool is_grant, Instant now) {
   Cause& cause = causes_[at(node)];
   cause = is_grant ? Cause::none : reply.cause;
   time_left_[at(node)] = TimeLeft(std::min<Millis>(reply.time_left, TimeLeft::max()));
@@ -14,7 +18,7 @@ void Votes::record(Node node, const Reply& reply, bool is_grant, Instant now) {
   if (is_grant) {
     tally_.grant(node);
     shares_.set(node, reply.share);
-  } else if (reply.kind == ReplyKind::unknown || !reply.counted) {
+  } else if (reply.kind != ReplyKind::failed && !reply.counted()) {
     tally_.doubt(node);
   } else {
     if (reply.kind == ReplyKind::held) cause = Cause::held;

@@ -37,6 +37,8 @@ class Votes {
 
   // Counts a reply. `is_grant` says whether the caller accepts it as a grant.
   void record(Node node, const Reply& reply, bool is_grant, Instant now);
+  // Records a success that needs no new vote: the node has answered a release, or voted in an earlier round.
+  void confirm(Node node, Instant now) { store(node, {}, true, now); }
 
   // Returns the votes for a second round under the same token. The nodes in `nodes` are asked again; the
   // other nodes keep their answers.
@@ -88,6 +90,7 @@ class Votes {
   friend bool operator==(const Votes&, const Votes&) = default;
 
  private:
+  void store(Node node, const Reply& reply, bool is_grant, Instant now);
   using TimeLeft = std::chrono::duration<std::int32_t, std::milli>;
   using Elapsed = std::chrono::duration<std::uint32_t, std::micro>;
   static constexpr std::size_t at(Node node) { return static_cast<std::size_t>(index(node)); }

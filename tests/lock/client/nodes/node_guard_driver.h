@@ -131,7 +131,7 @@ class NodeGuardTest : public testing::Test {
   core::Reply vote(Node node, bool is_extension = false) {
     guard->on_check(node, reading(node));
     run_commands();
-    return guard->check_vote(node, core::test::granted(), is_extension);
+    return guard->check_vote(node, {core::ReplyKind::granted}, is_extension);
   }
   // Lets time pass, and returns whether the guard's timer fired.
   bool pass(core::Micros how_long, bool in_use = true) {
@@ -147,7 +147,10 @@ class NodeGuardTest : public testing::Test {
 
   Lines asked() { return std::exchange(host.calls, {}); }
   static core::Reply uncounted(Cause cause, core::Millis left = core::kNoTimeLeft) {
-    return {.kind = core::ReplyKind::granted, .cause = cause, .time_left = left, .counted = false};
+    return {.kind = core::ReplyKind::granted,
+            .cause = cause,
+            .time_left = left,
+            .standing = core::Standing::rejected()};
   }
 
   const core::Reply counts = core::test::granted();

@@ -25,13 +25,15 @@ class NodeGuardMigration : public NodeGuardTest {
     verify(kA);
   }
   static core::Reply redirected(core::ReplyKind kind) {
-    return {.kind = kind, .cause = Cause::no_owner, .counted = kind == core::ReplyKind::failed};
+    return {.kind = kind,
+            .cause = Cause::no_owner,
+            .standing = kind == core::ReplyKind::failed ? core::Standing{} : core::Standing::rejected()};
   }
 };
 
 TEST_F(NodeGuardMigration, ARedirectedExtensionOrCheckRenewsTheVoteForAtMostMaxTtl) {
-  core::Reply renewal = uncounted(Cause::no_owner);
-  renewal.renews = true;
+  core::Reply renewal = core::test::renewable();
+  renewal.cause = Cause::no_owner;
   for (const core::ReplyKind kind : {core::ReplyKind::granted, core::ReplyKind::failed}) {
     const core::Reply reply = redirected(kind);
     EXPECT_EQ(guard->check_redirected(kA, reply, host.time + 30s), renewal);

@@ -289,8 +289,9 @@ TEST_F(NodeGuardRequests, OnlyACountedRefusalThatOutlastsEveryLeaseIsTrimmed) { 
   const core::Millis too_long = kMaxTtl + 1ms;
   EXPECT_TRUE(trims(core::test::held(too_long)));
   EXPECT_FALSE(trims(core::test::held(kMaxTtl)));
-  EXPECT_FALSE(trims({.kind = core::ReplyKind::held, .time_left = too_long, .counted = false}));
-  EXPECT_FALSE(trims({.kind = core::ReplyKind::granted, .time_left = too_long}));
+  EXPECT_FALSE(
+      trims({.kind = core::ReplyKind::held, .time_left = too_long, .standing = core::Standing::rejected()}));
+  EXPECT_FALSE(trims(core::test::judged({.kind = core::ReplyKind::granted, .time_left = too_long})));
   config.guard.on = false;
   EXPECT_FALSE(trims(core::test::held(too_long)));
 }

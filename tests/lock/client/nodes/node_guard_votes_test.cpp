@@ -12,7 +12,7 @@ class NodeGuardVotes : public NodeGuardTest {
   bool renews() {
     settle(kA);
     verify(kA);
-    return vote(kA, true).renews;
+    return vote(kA, true).renewable();
   }
   core::Reply hand_over(Node node) { return guard->check_hand_over(node, {}, &reading(node), host.time); }
 };
@@ -23,7 +23,7 @@ TEST_F(NodeGuardVotes, ARenewalNeedsAListThatWasReadAfterTheVote) {  // S12
   pass(1us);
   EXPECT_EQ(vote(kA, true), uncounted(Cause::settling, 3s));
   verify(kB);
-  EXPECT_FALSE(vote(kA, true).renews) << "the list of another node proves nothing";
+  EXPECT_FALSE(vote(kA, true).renewable()) << "the list of another node proves nothing";
   EXPECT_TRUE(renews());
 }
 
@@ -32,7 +32,7 @@ TEST_F(NodeGuardVotes, NodesWithoutListsRenewAfterAPlainCheck) {
   connect();
   settle(kA);
   pass(1ms);
-  EXPECT_TRUE(vote(kA, true).renews);
+  EXPECT_TRUE(vote(kA, true).renewable());
 }
 
 TEST_F(NodeGuardVotes, ARenewalNeedsTheConsentOfTheGuardTheListAndTheMarks) {  // S12
@@ -55,7 +55,7 @@ TEST_F(NodeGuardVotes, EveryKindOfVoteIsJudgedButNoFailure) {  // S7
   settle(kA);
   vote(kA);
   for (const core::Reply& reply : {core::test::granted(), core::test::held(), core::test::missing()})
-    EXPECT_FALSE(guard->check_vote(kA, reply).counted) << reply;
+    EXPECT_FALSE(guard->check_vote(kA, reply).counted()) << reply;
   for (const core::Reply& reply : {core::test::failed(), core::test::timed_out()})
     EXPECT_EQ(guard->check_vote(kA, reply), reply);
   EXPECT_EQ(guard->check_vote(kB, counts), uncounted(Cause::unverified)) << "it has answered no check";
@@ -63,11 +63,14 @@ TEST_F(NodeGuardVotes, EveryKindOfVoteIsJudgedButNoFailure) {  // S7
 
 TEST_F(NodeGuardVotes, OnlyCountedVotesOfAnOpenClientWaitForTheList) {  // S11
   connect({kA});
-  EXPECT_TRUE(guard->must_wait(counts));
-  EXPECT_FALSE(guard->must_wait(uncounted(Cause::settling)));
-  EXPECT_FALSE(guard->must_wait(core::test::failed()));
+  EXPECT_TRUE(NodeGuard::must_wait(vote(kA)));
+  EXPECT_FALSE(NodeGuard::must_wait(counts));
+  EXPECT_FALSE(NodeGuard::must_wait(uncounted(Cause::settling)));
+  EXPECT_FALSE(NodeGuard::must_wait(core::test::failed()));
   guard->close();
-  EXPECT_FALSE(guard->must_wait(counts));
+  EXPECT_EQ(vote(kA), uncounted(Cause::unverified));
+  connect({kB});
+  EXPECT_EQ(vote(kA), counts);
 }
 
 TEST_F(NodeGuardVotes, CopiesOfTheListExpireAfterTwoSecondsOnEitherClock) {  // S11
@@ -132,7 +135,7 @@ TEST_F(NodeGuardVotes, SettlingNodesWithoutAListDoNotDecideWhoVotes) {  // S11
 TEST_F(NodeGuardVotes, AnUnlistedNodeIsReportedAsSettlingUnlessThatNeverEnds) {  // S11
   store(abx);
   connect({kC});
-  EXPECT_EQ(vote(kC), counts) << "the vote waits for the other copies";
+  EXPECT_TRUE(NodeGuard::must_wait(vote(kC))) << "the vote waits for the other copies";
   connect({kA, kB});
   EXPECT_EQ(vote(kC), uncounted(Cause::not_listed));
   EXPECT_FALSE(guard->votes(kC, reading(kC)));
@@ -152,8 +155,9 @@ TEST_F(NodeGuardVotes, AForeignMarkRefusesNewLocksButNotExtensions) {  // I3
   EXPECT_EQ(vote(kA, true), counts);
   EXPECT_EQ(vote(kC, true), uncounted(Cause::settling, kMaxTtl));
   EXPECT_EQ(guard->withheld(kA), std::nullopt);
-  EXPECT_EQ(guard->withheld(kC),
-            (core::Reply{.cause = Cause::mismatch, .nothing_sent = true, .counted = false}));
+  EXPECT_EQ(
+      guard->withheld(kC),
+      (core::Reply{.cause = Cause::mismatch, .nothing_sent = true, .standing = core::Standing::rejected()}));
   guard->on_node_down(kC);
   EXPECT_EQ(vote(kA), counts);
 }
@@ -254,7 +258,7 @@ TEST_F(NodeGuardVotes, AHandOverNeedsACheckAndAKnownHeartbeat) {  // S7
   connect();
   const core::HandOverMessage message{.fencing = 9, .share = core::Share{2}};
   EXPECT_EQ(guard->check_hand_over(kA, message, &reading(kA), host.time),
-            (core::Reply{.kind = core::ReplyKind::granted, .fencing = 9, .share = core::Share{2}}));
+            core::test::judged({.kind = core::ReplyKind::granted, .fencing = 9, .share = core::Share{2}}));
   EXPECT_EQ(guard->check_hand_over(kA, {}, nullptr, host.time), uncounted(Cause::unverified));
   EXPECT_EQ(guard->check_hand_over(kA, {}, &reading(kA), {}), uncounted(Cause::unverified));
   settle(kA);
@@ -294,8 +298,8 @@ TEST_F(NodeGuardVotes, AWrongClockOfTheClientWithholdsRequestsAndIsLogged) {  //
     for (int round = 0; round < 2; ++round)
       for (const Node node : {kA, kB, kC}) verify(node);
     EXPECT_EQ(std::ranges::count(asked(), "invalidate") > 0, !is_fast);
-    EXPECT_EQ(guard->withheld(kA),
-              (core::Reply{core::ReplyKind::unknown, Cause::own_clock, kMaxTtl, true, false}));
+    EXPECT_EQ(guard->withheld(kA), (core::Reply{core::ReplyKind::unknown, Cause::own_clock, kMaxTtl, true,
+                                                core::Standing::rejected()}));
     ASSERT_EQ(logged.size(), 1U);
     EXPECT_TRUE(mentions(logged[0], {is_fast ? "faster" : "slower"}));
   }
@@ -318,7 +322,7 @@ TEST_F(NodeGuardVotes, AListCountsByItsAgeWhenTheVoteWasRequested) {  // S11
   const core::Instant read = host.time;
   host.time = read + 2s + 1us;
   verify(kA);
-  EXPECT_TRUE(guard->must_wait(vote(kA)));
+  EXPECT_TRUE(NodeGuard::must_wait(vote(kA)));
   EXPECT_EQ(guard->lists_as_of(), host.time);
   host.time = read + 5s;
   guard->age_lists(read + 2s);

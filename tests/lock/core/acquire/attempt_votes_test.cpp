@@ -18,7 +18,9 @@ class AttemptVotes : public testing::Test {
     for (const Reply& reply : replies) attempt.on_reply(node_at(node++), Round{1}, reply, at(1ms), out);
     return attempt;
   }
-  static Reply permit(std::uint16_t number) { return {.kind = ReplyKind::granted, .share = Share{number}}; }
+  static Reply permit(std::uint16_t number) {
+    return test::judged({.kind = ReplyKind::granted, .share = Share{number}});
+  }
 
   Attempt::Setup setup{.nodes = 5, .ttl = 10s, .max_ttl = 30s};
   Actions out;
@@ -76,10 +78,11 @@ TEST_F(AttemptVotes, OnlyACountedConfirmationOfTheTokenCompletesTheSecondRound) 
   };
   setup.nodes = 3;
   setup.fencing = 5;
-  const Reply settling{.kind = ReplyKind::granted, .cause = Cause::settling, .counted = false, .fencing = 9};
+  const Reply settling{
+      .kind = ReplyKind::granted, .cause = Cause::settling, .standing = Standing::rejected(), .fencing = 9};
   for (const Row& row :
        {Row{counted(9), Vote::granted, Cause::none}, Row{counted(8), Vote::refused, Cause::no_fencing},
-        Row{{.kind = ReplyKind::missing, .fencing = 9}, Vote::refused, Cause::missing},
+        Row{test::judged({.kind = ReplyKind::missing, .fencing = 9}), Vote::refused, Cause::missing},
         Row{settling, Vote::unknown, Cause::settling}}) {
     SCOPED_TRACE(testing::PrintToString(row.reply));
     Attempt attempt = after({counted(9), counted(5)});
@@ -106,7 +109,9 @@ TEST_F(AttemptVotes, ALateRefusalOfTheLockRefusesTheSecondRoundToo) {
 TEST_F(AttemptVotes, AVoteWithoutACounterKeepsTheCauseThatTheGuardFound) {
   setup.fencing = 5;
   const Attempt attempt =
-      after({{.kind = ReplyKind::granted, .cause = Cause::settling, .counted = false}, granted(), held()});
+      after({{.kind = ReplyKind::granted, .cause = Cause::settling, .standing = Standing::rejected()},
+             granted(),
+             held()});
   EXPECT_EQ(attempt.votes().answer(kA).cause, Cause::settling);
   EXPECT_EQ(attempt.votes().answer(kB).cause, Cause::no_fencing);
   EXPECT_EQ(attempt.votes().answer(kC).cause, Cause::held);

@@ -49,7 +49,7 @@ TEST(Shares, WhoGotTheWholeLockKeepsOnlyWhatItWanted) {
 }
 
 Reply permit(int number) {
-  Reply reply{ReplyKind::granted};
+  Reply reply = test::granted();
   reply.share = static_cast<Share>(number);
   return reply;
 }

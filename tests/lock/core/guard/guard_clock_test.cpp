@@ -32,7 +32,7 @@ TEST_F(GuardClockTest, ACheckFromBeforeTheSettlingDoesNotCount) {
   const Reading before = reading(2);
   obey();
   ASSERT_TRUE(nodes[2].settling);
-  EXPECT_EQ(guard.checked(node_at(2), before, now, commands).cause, Cause::unverified);
+  EXPECT_EQ(guard.checked(node_at(2), before, now, commands).verdict.cause, Cause::unverified);
   nodes[2].settling = false;
   EXPECT_EQ(check(2), kCounts);
 }
@@ -257,7 +257,7 @@ TEST_F(GuardClockTest, ASampleFromBeforeTheJumpDoesNotClearOurClock) {
   now = now + 10ms;
   for (auto& node : nodes) node.clock += 40s;
   check(0);
-  EXPECT_EQ(guard.checked(node_at(1), before, now, commands).cause, Cause::unverified);
+  EXPECT_EQ(guard.checked(node_at(1), before, now, commands).verdict.cause, Cause::unverified);
   pass(3s);
   EXPECT_EQ(stops, 1);
   EXPECT_FALSE(nodes[0].settling);

@@ -119,7 +119,7 @@ class GuardTest : public testing::Test {
     guard.connected(node_at(node), nodes[static_cast<std::size_t>(node)].run_id, now);
     verify(node);
   }
-  NodeVerdict check(int node) { return guard.checked(node_at(node), reading(node), now, commands); }
+  NodeVerdict check(int node) { return guard.checked(node_at(node), reading(node), now, commands).verdict; }
 
   // Discards the commands, and returns them as a text such as "verify 0, repair 3".
   std::string take_commands() {

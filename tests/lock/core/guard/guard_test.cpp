@@ -252,7 +252,7 @@ TEST_F(GuardTest, ARefusedCheckDoesNotCount) {
   all_ready();
   Reading refused;
   refused.failed = Cause::permission;
-  EXPECT_EQ(guard.checked(node_at(0), refused, now, commands).cause, Cause::permission);
+  EXPECT_EQ(guard.checked(node_at(0), refused, now, commands).verdict.cause, Cause::permission);
 }
 
 TEST_F(GuardTest, AnOrderThatFailedIsRepeated) {

@@ -124,12 +124,12 @@ TEST_F(GuardRenewal, AVoteOfAServerWithTwoAddressesIsNotRenewedByItsSuccessor) {
 
 TEST(LiveVotes, OnlyAValidVoteOfTheSameNodeIsRenewed) {
   const LiveVotes votes(NodeSet::of(node_at(0)), VoteEnds(kStart + 1s));
-  Reply reply{.kind = ReplyKind::granted, .cause = Cause::settling, .counted = false, .renews = true};
-  EXPECT_TRUE(votes.with_renewal(node_at(0), reply, kStart).counted);
-  EXPECT_FALSE(votes.with_renewal(node_at(0), reply, kStart + 1s).counted);
-  EXPECT_FALSE(votes.with_renewal(node_at(1), reply, kStart).counted);
+  Reply reply = test::renewable();
+  EXPECT_TRUE(votes.with_renewal(node_at(0), reply, kStart).counted());
+  EXPECT_FALSE(votes.with_renewal(node_at(0), reply, kStart + 1s).counted());
+  EXPECT_FALSE(votes.with_renewal(node_at(1), reply, kStart).counted());
   reply.kind = ReplyKind::held;
-  EXPECT_FALSE(votes.with_renewal(node_at(0), reply, kStart).counted) << "a refusal must not end the lease";
+  EXPECT_FALSE(votes.with_renewal(node_at(0), reply, kStart).counted()) << "a refusal must not end the lease";
 }
 
 TEST_F(VotersTest, ANewListAllowsRenewalsOnlyIfItHasTheSameNodes) {

@@ -19,7 +19,9 @@ class ExtendOutcome : public testing::Test {
     for (const Reply& reply : replies) extend.on_reply(node_at(node++), Round{1}, reply, at(1ms));
     return extend;
   }
-  static Reply permit(std::uint16_t number) { return {.kind = ReplyKind::granted, .share = Share{number}}; }
+  static Reply permit(std::uint16_t number) {
+    return test::judged({.kind = ReplyKind::granted, .share = Share{number}});
+  }
 
   Actions out;
 };
@@ -78,7 +80,8 @@ TEST_F(ExtendOutcome, TheDeadlineIsTheEarlierOfBothEnds) {
 }
 
 TEST_F(ExtendOutcome, AGrantThatDoesNotCountExtendsNothing) {  // S7
-  const Reply settling{.kind = ReplyKind::granted, .cause = Cause::settling, .counted = false};
+  const Reply settling{
+      .kind = ReplyKind::granted, .cause = Cause::settling, .standing = Standing::rejected()};
   const Extend extend = after({granted(), settling, settling});
   EXPECT_EQ(extend.outcome(), Outcome::unknown);
   EXPECT_EQ(extend.reason(), ErrorCode::settling);

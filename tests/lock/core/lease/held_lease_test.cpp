@@ -13,8 +13,7 @@ using namespace std::chrono_literals;
 class HeldLeaseTest : public testing::Test {
  protected:
   static constexpr Micros kVote = 9898ms;  // how long a vote with a ttl of 10 s is valid
-  static constexpr Reply kRenewal{
-      .kind = ReplyKind::granted, .cause = Cause::settling, .counted = false, .renews = true};
+  static inline const Reply kRenewal = test::renewable();
 
   HeldLeaseTest() {
     claim.token = token(7);
@@ -51,7 +50,7 @@ class HeldLeaseTest : public testing::Test {
     }
     return expired;
   }
-  static Reply vote_for(Share share) { return {.kind = ReplyKind::granted, .share = share}; }
+  static Reply vote_for(Share share) { return test::judged({.kind = ReplyKind::granted, .share = share}); }
 
   SessionSetup setup{.nodes = 3, .ttl = 10s, .max_ttl = 30s};
   Claim claim;

@@ -18,8 +18,7 @@ using Outcome = QueueWait::Outcome;
 
 TEST(QueueSplit, AMajorityOfKeysThatDoNotCountIsGivenUpAtOnce) {  // L5
   Reply reply = test::granted();
-  reply.counted = false;
-  reply.cause = Cause::own_clock;
+  reply.reject(Cause::own_clock);
   WaitDriver driver(3);
   driver.hand_over(0, Round{3}, 1ms, reply);
   driver.hand_over(1, Round{3}, 1ms, reply);
@@ -46,8 +45,7 @@ TEST(QueueSplit, AMajorityOfKeysThatDoNotCountIsGivenUpAtOnce) {  // L5
 TEST(QueueSplit, AKeyOnASettlingNodeDoesNotMakeAnEarlierWaiterAHolder) {  // L5, I3
   const Reply earlier = queued(4s, 5, 0, true);
   Reply settling = earlier;
-  settling.counted = false;
-  settling.cause = Cause::settling;
+  settling.reject(Cause::settling);
   WaitDriver driver(3);
   for (Micros now = 1ms; now < 100ms && driver.wait.outcome() == Outcome::waiting; now += 25ms) {
     driver.wake(now);
@@ -115,7 +113,7 @@ TEST(QueueSplit, AnUnknownExpiryCausesNoExtraHeartbeat) {
   driver.all(Round{3}, queued(kNoTimeLeft, 5), 1ms, 3);
   EXPECT_EQ(driver.due(1ms), 1s);
   Reply uncounted = queued(5ms, 5);  // 5 ms is how long the node settles, not how long a key lives
-  uncounted.counted = false;
+  uncounted.reject(uncounted.cause);
   WaitDriver settling(3);
   settling.all(Round{3}, uncounted, 1ms, 3);
   EXPECT_EQ(settling.due(1ms), 1s);

@@ -63,7 +63,7 @@ TEST(QueueView, KnowsWhenEnoughKeysHaveExpired) {
 TEST(QueueView, AnAnswerThatDoesNotCountNamesNeitherAnEndNorAnEarlierWaiter) {
   Reply settling = queued(5ms, 5, 0, true);
   EXPECT_TRUE(view_of({settling}).has_earlier_waiter(kAll, kFirst));
-  settling.counted = false;
+  settling.reject(settling.cause);
   EXPECT_FALSE(view_of({settling}).has_earlier_waiter(kAll, kFirst));
   EXPECT_EQ(view_of({settling}).free_at(1, kAll, kFirst, at(0us)), std::nullopt);
 }

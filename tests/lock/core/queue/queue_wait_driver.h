@@ -33,7 +33,7 @@ inline Reply free_key(Arrival arrival) {
 
 // The node has given its key to this client, but the vote does not count.
 inline Reply uncounted(Cause cause = Cause::settling) {
-  return {.kind = ReplyKind::granted, .cause = cause, .counted = false};
+  return {.kind = ReplyKind::granted, .cause = cause, .standing = Standing::rejected()};
 }
 
 inline Reply permit_vote(std::uint16_t permit, Fencing counter = kNoFencing) {

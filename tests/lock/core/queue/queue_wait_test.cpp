@@ -91,8 +91,7 @@ TEST(QueueWait, AVoteThatEndedDoesNotCount) {  // S2
 
 TEST(QueueWait, AGrantThatDoesNotCountIsNoVote) {  // S7
   Reply reply = test::granted();
-  reply.counted = false;
-  reply.cause = Cause::settling;
+  reply.reject(Cause::settling);
   WaitDriver driver(5);
   driver.hand_over(0, Round{3}, 1ms);
   driver.hand_over(1, Round{3}, 1ms);

@@ -87,7 +87,7 @@ TEST(SessionQueue, AHandOverThatArrivesAfterTheWinCanBeRenewed) {  // L7
   for (int node = 0; node < 3; ++node) driver.hand_over(node, 2, Round{2});
   const Instant before = driver.session.valid_until();
   driver.extend(10s);
-  const Reply renewal{.kind = ReplyKind::granted, .cause = Cause::settling, .counted = false, .renews = true};
+  const Reply renewal = test::renewable();
   driver.reply(1, renewal);
   driver.reply(2, renewal);
   EXPECT_GT(elapsed(before, driver.session.valid_until()), 5s);
@@ -284,8 +284,7 @@ TEST(SessionQueue, HandsOnKeysThatDoNotCountAndThenPauses) {  // L5
   driver.refused();
   driver.wake_at(1s + 1ms);
   Reply reply = test::granted();
-  reply.counted = false;
-  reply.cause = Cause::own_clock;
+  reply.reject(Cause::own_clock);
   driver.reply(0, reply);
   EXPECT_EQ(driver.reply(1, reply), Lines{"clean hand_over token=2 touched={0,1,2} broken={}"});
   EXPECT_EQ(driver.session.obstacle(), Obstacle{ErrorCode::settling});
@@ -307,8 +306,7 @@ TEST(SessionQueue, InvalidateDropsTheVotes) {  // S2
 
 TEST(SessionQueue, AHopelessErrorEndsTheWait) {
   Reply foreign = test::granted();  // the nodes grant the key, but belong to another deployment
-  foreign.counted = false;
-  foreign.cause = Cause::mismatch;
+  foreign.reject(Cause::mismatch);
   for (const Reply& reply : {test::failed(Cause::mismatch), foreign}) {
     QueueDriver driver(setup());
     driver.refused();

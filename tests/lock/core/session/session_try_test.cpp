@@ -47,7 +47,8 @@ TEST(SessionTry, FailsAtOnceIfEveryNodeRefuses) {
 }
 
 TEST(SessionTry, RepeatsAFewTimesIfTheGuardDiscardsTheVotes) {  // I3
-  const Reply discarded{.kind = ReplyKind::granted, .cause = Cause::unverified, .counted = false};
+  const Reply discarded{
+      .kind = ReplyKind::granted, .cause = Cause::unverified, .standing = Standing::rejected()};
   Try call;
   for (int repeated = 0; repeated < 3; ++repeated) {
     for (int node = 0; node < 3; ++node) call.reply(node, discarded);
@@ -108,7 +109,10 @@ TEST(SessionTry, StartsOverIfItsConnectionsWereClosed) {  // L10
 TEST(SessionTry, StopsWaitingForHungNodesOnceAnotherHasSettled) {  // L10
   Try call;
   for (int node = 0; node < 2; ++node) call.reply(node, test::granted());
-  call.reply(2, {.kind = ReplyKind::granted, .cause = Cause::settling, .time_left = 1s, .counted = false});
+  call.reply(2, {.kind = ReplyKind::granted,
+                 .cause = Cause::settling,
+                 .time_left = 1s,
+                 .standing = Standing::rejected()});
   for (int node = 3; node < 5; ++node) call.reply(node, test::timed_out());
   EXPECT_EQ(call.wake_at(500ms), Lines{});
   call.wake_at(1s);

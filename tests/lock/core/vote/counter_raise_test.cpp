@@ -16,11 +16,12 @@ TEST(CounterRaise, NeedsAMajorityThatHasTheKeyAndStoredTheToken) {
     Verdict verdict;
     ErrorCode reason = ErrorCode::no_quorum;
   };
-  const Reply settling{.kind = ReplyKind::granted, .cause = Cause::settling, .counted = false, .fencing = 50};
+  const Reply settling{
+      .kind = ReplyKind::granted, .cause = Cause::settling, .standing = Standing::rejected(), .fencing = 50};
   for (const Row& row :
        {Row{counted(50), Round{4}, Verdict::won}, Row{counted(51), Round{4}, Verdict::won},
         Row{counted(49), Round{4}, Verdict::lost}, Row{counted(50), Round{3}, Verdict::pending},
-        Row{{.kind = ReplyKind::missing, .fencing = 50}, Round{4}, Verdict::lost},
+        Row{test::judged({.kind = ReplyKind::missing, .fencing = 50}), Round{4}, Verdict::lost},
         Row{held(), Round{4}, Verdict::lost, ErrorCode::contended},
         Row{settling, Round{4}, Verdict::lost, ErrorCode::settling}}) {
     SCOPED_TRACE(testing::PrintToString(row.reply));

@@ -150,8 +150,7 @@ TEST(FencedAcquire, AnUncountedGrantBringsNoValue) {
   Actions out;
   Attempt machine = fenced_attempt(3, 5, out);
   Reply settling = counted(90);
-  settling.counted = false;
-  settling.cause = Cause::settling;
+  settling.reject(Cause::settling);
   machine.on_reply(node_at(0), kFencedRound, settling, at(1ms), out);
   for (const int node : {1, 2}) machine.on_reply(node_at(node), kFencedRound, counted(5), at(1ms), out);
   EXPECT_EQ(machine.verdict(), Verdict::won);
@@ -204,8 +203,7 @@ TEST(FencedAcquire, TheSecondRoundIsLostWithoutAMajority) {
     Cause cause;
   };
   Reply uncounted = counted(8);
-  uncounted.counted = false;
-  uncounted.cause = Cause::settling;
+  uncounted.reject(Cause::settling);
   for (const Row& row : {Row{counted(7), ErrorCode::no_quorum, Cause::no_fencing},
                          Row{test::missing(), ErrorCode::no_quorum, Cause::missing},
                          Row{test::held(), ErrorCode::contended, Cause::held},

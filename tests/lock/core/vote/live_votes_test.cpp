@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 TEST(RenewableVotes, OnlyACountedGrantIsRecorded) {
   LiveVotes votes;
   for (const Reply& reply :
-       {held(), missing(), failed(), Reply{.kind = ReplyKind::granted, .counted = false}})
+       {held(), missing(), failed(), Reply{.kind = ReplyKind::granted, .standing = Standing::rejected()}})
     votes.record(kA, reply, at(1s), at(0s));
   EXPECT_FALSE(votes.is_valid(kA, at(0s)));
   votes.record(kA, granted(), at(1s), at(0s));
@@ -31,10 +31,13 @@ TEST(RenewableVotes, ANodeKeepsTheLatestEndOfItsOwnVotes) {
 
 TEST(RenewableVotes, ARenewalIsAnOrdinaryGrantAndNeedsTheConsentOfTheGuard) {
   const LiveVotes votes(nodes({0}), VoteEnds(at(1s)));
-  Reply settling{.kind = ReplyKind::granted, .cause = Cause::settling, .time_left = 9s, .counted = false};
+  Reply settling{.kind = ReplyKind::granted,
+                 .cause = Cause::settling,
+                 .time_left = 9s,
+                 .standing = Standing::rejected()};
   EXPECT_EQ(votes.with_renewal(kA, settling, at(0s)), settling);
-  settling.renews = true;
-  EXPECT_EQ(votes.with_renewal(kA, settling, at(0s)), (Reply{.kind = ReplyKind::granted, .renews = true}));
+  settling = test::renewable(settling);
+  EXPECT_EQ(votes.with_renewal(kA, settling, at(0s)), granted());
 }
 
 TEST(RenewableVotes, AMajorityLastsUntilTheEarliestOfItsVotes) {

@@ -14,11 +14,11 @@ class VoteObstacles : public testing::Test {
     Votes votes(5, Round{1}, at(0s));
     int node = 0;
     for (const Reply& reply : replies)
-      votes.record(node_at(node++), reply, reply.kind == ReplyKind::granted && reply.counted, at(1ms));
+      votes.record(node_at(node++), reply, reply.kind == ReplyKind::granted && reply.counted(), at(1ms));
     return votes;
   }
   static Reply uncounted(Cause cause, Millis left = kNoTimeLeft, ReplyKind kind = ReplyKind::granted) {
-    return {.kind = kind, .cause = cause, .time_left = left, .counted = false};
+    return {.kind = kind, .cause = cause, .time_left = left, .standing = Standing::rejected()};
   }
   static Reply settles(Millis left) { return uncounted(Cause::settling, left); }
 };
@@ -63,7 +63,7 @@ TEST_F(VoteObstacles, LateNodesAreAwaitedIfTheyMayCompleteAMajorityOfAnswers) { 
 
 TEST_F(VoteObstacles, AGrantHasNoCause) {
   Votes votes = of({});
-  votes.record(kA, failed(), true, at(0s));
+  votes.record(kA, test::judged({ReplyKind::granted, Cause::other}), true, at(0s));
   EXPECT_EQ(votes.answer(kA).cause, Cause::none);
   EXPECT_EQ(votes.answer(kA).elapsed, 0us);
 }
