@@ -23,8 +23,8 @@
 // Guard checks: if the guard is on, each write that asks a node for votes ends with a check. This is a group
 // of commands that reads whether the node may have forgotten locks. The host holds the votes back until it
 // has the replies to the check. It then calls Client::on_check, and delivers the votes directly after that.
-// If the last verification of the node was sent longer ago than Guard::kVerifyAgain, the check is a whole
-// verification. Then the host calls Client::on_verified before Client::on_check.
+// If core::VerificationSchedule says so, the check is a whole verification. Then the host calls
+// Client::on_verified before Client::on_check.
 //
 // Withheld requests: the host does not send a request for which Client::withheld returns a reply, and
 // delivers that reply instead. It asks in send(), and again for stored requests once the first connection is

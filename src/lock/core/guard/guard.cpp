@@ -211,8 +211,7 @@ void Guard::repair(Node node, const Verification& found, bool listed, Instant no
   order.why = Why::again;
   const bool evicted = found.may_have_lost_keys() && !has_kept_slot(node, reading, now);
   if (state.must_settle || evicted) return this->order(node, order, out);
-  const Millis enough = settle_time(setup_.settings.max_ttl, order.grace);
-  if (listed && reading.settling && reading.settling_left > 10 * enough) {
+  if (listed && reading.settling && is_endless(reading.settling_left, setup_.settings.max_ttl, order.grace)) {
     order.why = Why::endless;
     return this->order(node, order, out);
   }
@@ -271,7 +270,7 @@ CheckResult Guard::checked(Node node, const Reading& reading, Instant now, Guard
   const Mark& mark = reading.mark;
   return {.verdict = verdict,
           .only_settles = renews(node),
-          .settles_forever = verdict.time_left > 10 * max_key_lifetime(setup_.settings.max_ttl),
+          .settles_forever = is_endless(verdict.time_left, setup_.settings.max_ttl, setup_.grace),
           .is_marked_master = reading.master && mark.server == state.server && !state.mismatched,
           .is_verified = state.verified && elapsed(state.verified_at, reading.sent) <= kVerifiedFor,
           .has_kept_data = !reading.settling && mark.history == reading.history,
@@ -297,7 +296,7 @@ NodeVerdict Guard::judge_and_record(Node node, const Reading& reading, Instant n
 // replaced.
 bool Guard::only_settles(Node node, const Reading& reading, Instant now) const {
   const NodeState& state = at(node);
-  const bool is_replaced = reading.settling_left > 10 * settle_time(setup_.settings.max_ttl, setup_.grace);
+  const bool is_replaced = is_endless(reading.settling_left, setup_.settings.max_ttl, setup_.grace);
   return !disqualify(node, reading, now) && reading.mark.server == state.server && !is_replaced &&
          !state.must_settle && !clocks_.distrusted_until(node, now) && is_fresh(node, reading);
 }

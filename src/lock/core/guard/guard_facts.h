@@ -209,6 +209,11 @@ constexpr Millis settle_time(Millis max_ttl, Millis grace) {
 constexpr Millis max_key_lifetime(Millis max_ttl) {
   return settle_time(max_ttl, Millis{0});
 }
+// Whether a node settles far longer than any client would order: it was replaced, or its clock was set back.
+// The factor leaves room for an earlier, longer max_ttl.
+constexpr bool is_endless(Millis settling_left, Millis max_ttl, Millis grace) {
+  return settling_left > 10 * settle_time(max_ttl, grace);
+}
 
 // Why a node must settle.
 enum class Why : std::uint8_t {

@@ -43,8 +43,6 @@ class SlotWatch {
   void complete(Reading& reading) const;
   // Slots on one server are different nodes.
   [[nodiscard]] ServerId node_id(ServerId run_id) const;
-  // If true, only a whole verification can tell whether keys have left.
-  [[nodiscard]] bool is_migrating() const { return verified_.connected; }
 
  private:
   // A member says that it owns the slot, with this epoch.

@@ -261,7 +261,7 @@ void Connection::on_ready() {
   log_.connected(locator_.named(), handshake_.shortcomings());
   verification_ = handshake_.verification();
   verification_.reading.sent = hello_sent_;
-  pipeline_.verified_at(hello_sent_);
+  schedule().sent(hello_sent_);
   verification_.reading.received = os::read_clocks();
   up_event_due_ = true;
   shared_.iteration_end->request();

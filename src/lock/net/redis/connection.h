@@ -69,8 +69,8 @@ class Connection {
             core::Micros timeout_cap);
   void raw(std::string_view resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done,
            LateAnswer late = LateAnswer::dropped);
-  // Call this when a verification is sent by raw(), so that the next checks need not repeat it.
-  void verified_at(core::Instant sent) { pipeline_.verified_at(sent); }
+  // The owner reports to it what checks find, and the verifications that it sends by raw().
+  [[nodiscard]] core::VerificationSchedule& schedule() { return pipeline_.schedule(); }
   // Call this when the server reports that it is a replica. If Sentinels name the master, the client then
   // looks for the new one. You may call this inside a callback of this connection, since the connection lasts
   // until the end of the loop iteration.

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "lock/core/base/assert.h"
-#include "lock/core/guard/guard.h"
 #include "lock/core/messages/needless.h"
 #include "lock/net/redis/barrier.h"
 #include "lock/os/clocks.h"
@@ -145,6 +144,14 @@ void Pipeline::note_vote(Micros timeout_cap) {
   vote_cap_ = std::min(vote_cap_.value_or(timeout_cap), timeout_cap);
 }
 
+bool Pipeline::needs_verification(core::Instant now) {
+  for (std::size_t i = pending_.size() - unsent_; i < pending_.size(); ++i) {
+    const Pending& unsent = pending_[i];
+    if (schedule_.needs_verification(unsent.request) && unsent.kind == Pending::Kind::request) return true;
+  }
+  return schedule_.is_due(now);
+}
+
 void Pipeline::push_check() {
   Pending& pending = pending_.push_back();
   pending.kind = Pending::Kind::check;
@@ -153,14 +160,14 @@ void Pipeline::push_check() {
   pending.timeout = *std::exchange(vote_cap_, std::nullopt);
   pending.asked = os::read_clocks();
   ++unsent_;
-  const bool whole = on_verified_ && core::elapsed(verified_at_, pending.asked) > core::Guard::kVerifyAgain;
+  const bool whole = on_verified_ && needs_verification(pending.asked);
   pending.replies = whole ? redis::kVerificationReplies : redis::check_replies(sections_);
   if (check_commands_.empty()) {
     check_commands_ = redis::check_commands(sections_, tag_);
     verification_commands_ = redis::verification_commands(tag_);
   }
   out_ += whole ? verification_commands_ : check_commands_;
-  if (whole) verified_at_ = pending.asked;
+  if (whole) schedule_.sent(pending.asked);
 }
 
 void Pipeline::push_barrier(Pending::Kind kind, Micros timeout) {

@@ -23,6 +23,7 @@
 
 #include "lock/client/interface/host.h"
 #include "lock/core/base/time.h"
+#include "lock/core/guard/verification_schedule.h"
 #include "lock/core/messages/request.h"
 #include "lock/core/vote/rtt.h"
 #include "lock/net/link/node_link.h"
@@ -139,10 +140,7 @@ class Pipeline {
     check_commands_.clear();
   }
 
-  // Call this when a verification of the node is sent. Once that is longer ago than Guard::kVerifyAgain, the
-  // next check is a full verification.
-  void verified_at(core::Instant sent) { verified_at_ = sent; }
-
+  [[nodiscard]] core::VerificationSchedule& schedule() { return schedule_; }
   [[nodiscard]] core::RttEstimator& rtt() { return rtt_; }
 
  private:
@@ -156,6 +154,7 @@ class Pipeline {
   Pending& add_pending();
   void note_vote(core::Micros timeout_cap);
   void encode(Pending& pending, std::string_view key);
+  [[nodiscard]] bool needs_verification(core::Instant now);
   void end_batch();
   void push_check();
   void push_barrier(Pending::Kind kind, core::Micros timeout = {});
@@ -186,7 +185,7 @@ class Pipeline {
   OnVerified on_verified_;
   core::Waiter subscriber_ = core::kNobody;
   OnMessage on_message_;
-  core::Instant verified_at_{};
+  core::VerificationSchedule schedule_;
   PendingRing pending_;
   std::size_t unsent_ = 0;     // number of requests not sent yet, the last ones in pending_
   std::size_t timed_out_ = 0;  // number of timed-out requests at the start of pending_, which expire() skips

@@ -1,6 +1,5 @@
 #include "lock/net/redis/redis_node.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "lock/core/guard/guard.h"
@@ -51,6 +50,7 @@ Connection::Events RedisNode::connection_events() {
       core::Reading reading = checked;
       slot_->watch.complete(reading);
       doubt(reading);
+      connection_.schedule().checked(reading);
       client().on_check(node_, reading);
     };
   events.verified = [this](const core::Verification& found) { on_verified(found); };
@@ -79,7 +79,6 @@ Connection::Events RedisNode::connection_events() {
 // Adds to a verification what only the connection knows.
 core::Verification RedisNode::completed(core::Verification found) {
   found.set_lock_space(connection_.url().database);
-  settles_ = found.reading.settling;
   if (slot_) {
     slot_->watch.complete(found);
     doubt(found.reading);
@@ -88,8 +87,7 @@ core::Verification RedisNode::completed(core::Verification found) {
   }
   if (connection_.url().transport == NodeUrl::Transport::sentinel)
     former_master_.complete(found, connection_);
-  if (found.reading.failed == Cause::none) receipt_ = found.needed_receipt();
-  if (receipt_) connection_.verified_at({});  // for requests that the connection has queued, or repeats
+  connection_.schedule().verified(found);
   return found;
 }
 
@@ -100,7 +98,6 @@ void RedisNode::on_verified(const core::Verification& found) {
 
 void RedisNode::doubt(const core::Reading& reading) {
   if (reading.failed == Cause::no_owner || reading.lost != reading.mark.lost) connection_.doubt_owner();
-  if (reading.failed == Cause::no_owner || slot_->watch.is_migrating()) connection_.verified_at({});
 }
 
 Subscription::Events RedisNode::subscription_events() {
@@ -114,8 +111,7 @@ Subscription::Events RedisNode::subscription_events() {
   events.hand_over = [this](redis::HeardHandOver heard) {
     if (heard.reading) heard.reading->received = os::read_clocks();
     if (heard.reading && slot_) slot_->watch.complete(*heard.reading);
-    if (heard.reading && receipt_ && std::ranges::count(heard.receipted_spaces, receipt_->space) == 0)
-      heard.reading->failed = Cause::unverified;
+    if (heard.reading) connection_.schedule().require_receipt(*heard.reading, heard.receipted_spaces);
     client().on_hand_over(node_, heard.key, heard.hand_over, heard.reading ? &*heard.reading : nullptr);
   };
   events.changed = [this](bool subscribed) { client().on_subscribed(node_, subscribed); };
@@ -141,11 +137,6 @@ void RedisNode::send(const client::RequestTag& tag, const core::Request& request
                      core::Micros timeout_cap) {
   if (withholds(tag, request)) return;
   if (std::holds_alternative<core::EnterRequest>(request)) subscription_.on_enter();
-  // A node that settles renews a vote only if a whole verification follows it. Only a holder, which
-  // knows its share, has a vote to renew.
-  const auto* extend = settles_ ? std::get_if<core::ExtendRequest>(&request) : nullptr;
-  if (extend != nullptr && extend->share != core::Share::any) connection_.verified_at({});
-  if (receipt_) connection_.verified_at({});
   connection_.send(tag, request, key, timeout_cap);
 }
 
@@ -153,11 +144,11 @@ void RedisNode::send(const client::RequestTag& tag, const core::Request& request
 // after a second, or with the next votes.
 void RedisNode::verify() {
   const core::Instant sent = os::read_clocks();
-  if (!receipt_) connection_.verified_at(sent);
+  connection_.schedule().sent(sent);
   const auto done = [this, sent](const RawAnswer& answer) {
     auto found = answer.cause == Cause::none ? redis::read_verification(answer.values.data()) : std::nullopt;
     if (!found) {
-      connection_.verified_at({});
+      connection_.schedule().unanswered();
       return client().on_verified(node_, nullptr);
     }
     if (found->reading.failed == Cause::none && !found->reading.master) connection_.on_replica();

@@ -69,10 +69,6 @@ class RedisNode final : public NodeLink {
 
   std::unique_ptr<Slot> slot_;
   bool closed_ = false;
-  bool settles_ = false;  // as of the latest verification
-  // Set if the node may evict keys. Each vote then needs this receipt: an eviction followed by CONFIG
-  // RESETSTAT leaves no other trace.
-  std::optional<core::Receipt> receipt_;
   Subscription subscription_;
   Subscription notices_;
   std::string notice_channel_;

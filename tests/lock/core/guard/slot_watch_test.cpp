@@ -180,7 +180,6 @@ TEST(SlotWatch, AVerificationCountsMigrationsAsLostKeys) {
     EXPECT_EQ(found.reading.lost, with_epoch(100 + migrations.calls, 3));
     EXPECT_EQ(found.server, watch.node_id({5, 6}));
     EXPECT_EQ(found.receipt.space, 9U);
-    EXPECT_EQ(watch.is_migrating(), migrations.connected);
   }
 }
 

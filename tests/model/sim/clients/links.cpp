@@ -265,7 +265,7 @@ void Process::on_connected(int node, const Readable& made) {
   world_.trace(truth(), name_, "connected to node", node, "by", link.connection->id());
   const core::ServerId run_id = made.answer->found.server;
   client_->on_identified(core::node_at(node), link.slot ? link.slot->node_id(run_id) : run_id);
-  link.verified_at = link.hello;
+  link.schedule.sent(link.hello);
   if (world_.swarm.guard) on_verification(node, made.answer->found, link.hello);
   link.unsent -= std::erase_if(link.outstanding, [&](const Outstanding& o) { return withhold(node, o); });
   client_->on_node_up(core::node_at(node));

@@ -21,6 +21,7 @@
 #include "lock/client/client.h"
 #include "lock/client/interface/host.h"
 #include "lock/client/nodes/silence.h"
+#include "lock/core/guard/verification_schedule.h"
 #include "lock/core/vote/rtt.h"
 #include "tests/lock/client/node_host.h"
 #include "tests/model/sim/clients/observer.h"
@@ -150,9 +151,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
     core::Micros first_deadline{0};
     core::Micros attempt_began{0};
     core::Instant hello{};
-    core::Instant verified_at{};  // when the last verification was sent
-    bool settles = false;         // as of that verification
-    bool redirects = false;
+    core::VerificationSchedule schedule;
     core::Instant list_read_at{};  // when the last verification that got an answer was sent
     std::vector<Vote> votes;
     std::optional<core::Micros> clock_read_at;

@@ -17,7 +17,7 @@ using core::Micros;
 using core::ReplyKind;
 
 void Process::verify(core::Node node) {
-  links_[static_cast<std::size_t>(core::index(node))].verified_at = ask_for_facts(node, Ask::verify);
+  links_[static_cast<std::size_t>(core::index(node))].schedule.sent(ask_for_facts(node, Ask::verify));
 }
 
 void Process::read_clock(core::Node node) {
@@ -67,17 +67,15 @@ void Process::append_check(Link& link) {
   Outstanding check;
   check.ask = Ask::check;
   check.cap = Micros::max();
-  check.verifies = world_.swarm.is_volatile;
   for (auto i = link.outstanding.size() - link.unsent; i < link.outstanding.size(); ++i) {
     const auto& o = link.outstanding[i];
     if (o.ask == Ask::request && core::is_vote(o.request)) check.cap = std::min(check.cap, o.cap);
-    if ((link.settles || link.redirects) && std::holds_alternative<core::ExtendRequest>(o.request))
-      check.verifies = true;
+    if (link.schedule.needs_verification(o.request)) check.verifies = true;
   }
   if (check.cap == Micros::max()) return;
   check.asked = read_clocks();
-  check.verifies = check.verifies || core::elapsed(link.verified_at, check.asked) > core::Guard::kVerifyAgain;
-  if (check.verifies) link.verified_at = check.asked;
+  check.verifies = check.verifies || link.schedule.is_due(check.asked);
+  if (check.verifies) link.schedule.sent(check.asked);
   enqueue(link, std::move(check));
 }
 
@@ -95,7 +93,7 @@ void Process::unanswered(int node, Ask ask, const client::RequestTag& tag, const
       return;
     }
     case Ask::verify:
-      links_[static_cast<std::size_t>(node)].verified_at = {};
+      links_[static_cast<std::size_t>(node)].schedule.unanswered();
       return client_->on_verified(who, nullptr);
     case Ask::clock:
       return client_->on_clock_read(who, nullptr);
@@ -138,6 +136,7 @@ void Process::on_check(int node, const Outstanding& o, const Answer& found) {
   if (reading.failed == Cause::none) link.clock_read_at = world_.queue.now();
   if (o.verifies) on_verification(node, found.found, o.asked);
   complete(node, reading, o.verifies);
+  link.schedule.checked(reading);
   client_->on_check(core::node_at(node), reading);
   if (reading.mark.server.known()) link.server = reading.mark.server;
   // S12 identifies a node by its address. A server that the client knows under no other address is its
@@ -178,12 +177,11 @@ bool Process::shows_our_list(const core::Verification& found) const {
 void Process::on_verification(int node, core::Verification found, core::Instant asked) {
   found.reading.sent = asked;
   found.reading.received = read_clocks();
-  links_[static_cast<std::size_t>(node)].settles = found.reading.settling;
-  links_[static_cast<std::size_t>(node)].redirects = found.reading.failed == Cause::no_owner;
   if (is_old_) found.voters.reset();
   links_[static_cast<std::size_t>(node)].list_read_at = asked;
   has_met_list_ = has_met_list_ || shows_our_list(found);
   if (auto& slot = links_[static_cast<std::size_t>(node)].slot) slot->complete(found);
+  links_[static_cast<std::size_t>(node)].schedule.verified(found);
   if (found.reading.failed == Cause::none)
     links_[static_cast<std::size_t>(node)].clock_read_at = world_.queue.now();
   client_->on_verified(core::node_at(node), &found);

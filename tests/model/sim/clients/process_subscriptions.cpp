@@ -91,6 +91,8 @@ void Process::on_hand_over(int node, const Heard& heard) {
   auto reading = message.reading;
   if (reading) reading->received = read_clocks();
   if (reading) complete(node, *reading, false);
+  if (reading)
+    links_[static_cast<std::size_t>(node)].schedule.require_receipt(*reading, message.receipted_spaces);
   world_.trace(truth(), name_, "gets a hand-over message from node", node, message.key, "token",
                message.hand_over.token.high, message.hand_over.token.low, "heartbeat",
                static_cast<std::uint32_t>(message.hand_over.heartbeat));

@@ -49,10 +49,9 @@ record::Scripts::Barred barred(const RedisModel& node, core::Micros truth) {
   return node.data.mark ? Barred::nobody : Barred::guarded;
 }
 
-// The receiver of a hand-over rejects its check unless the receipt comes with it.
-core::Reading hand_over_check(core::Verification found) {
-  if (found.lacks_receipt()) found.reading.failed = Cause::unverified;
-  return found.reading;
+void add_check(RedisModel::Message& message, const core::Verification& found) {
+  message.reading = found.reading;
+  message.receipted_spaces = found.receipted_spaces;
 }
 
 }  // namespace
@@ -88,7 +87,7 @@ core::Reply RedisModel::execute(core::Micros truth, const core::Request& request
   const auto publish_here = [&](core::Waiter waiter, const core::HandOverMessage& hand_over,
                                 bool with_check) {
     Message message{std::string(key), hand_over, {}};
-    if (with_check) message.reading = hand_over_check(verify(truth));
+    if (with_check) add_check(message, verify(truth));
     return publish && publish(waiter, message);
   };
   record::LockRecord record = take(key);
@@ -142,7 +141,7 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
     beside.counter_ttl = std::max(marker->second - at, Millis{0});
   const auto tell = [&](core::Waiter waiter, const core::HandOverMessage& hand_over, bool with_check) {
     Message message{std::string(key), hand_over, {}};
-    if (with_check) message.reading = hand_over_check(verify(truth));
+    if (with_check) add_check(message, verify(truth));
     return publish && publish(waiter, message);
   };
   scripts.barred = barred(*this, truth);

@@ -85,6 +85,7 @@ class RedisModel {
     std::string key;
     core::HandOverMessage hand_over;
     std::optional<core::Reading> reading;  // the guard's check, without the client's times
+    std::vector<std::uint32_t> receipted_spaces{};
   };
   // Publishes the message. Returns whether the new owner is subscribed.
   using Publish = std::function<bool(core::Waiter, const Message&)>;
