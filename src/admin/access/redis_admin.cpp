@@ -222,17 +222,15 @@ class RedisAdmin final : public NodeAdmin {
   }
 
   void probe(bool guarded, Done<NodeProbe> done) override {
-    const std::string resp = redis::verification_commands(link_.tag());
-    send(resp, redis::kVerificationReplies,
-         [guarded, &link = link_, slot = slot_, database = database_,
-          done = std::move(done)](const net::RawAnswer& answer) {
-           NodeProbe found = read_probe(answer, guarded);
-           found.found.set_lock_space(database);
-           found.certificate_expiry = link.certificate_expiry();
-           if (slot != nullptr) found.master = master_of(*slot);
-           if (slot != nullptr && found.known()) add_slot_facts(*slot, found);
-           done(std::move(found));
-         });
+    probe_server(
+        link_, redis::Verifier(link_.tag()), guarded, timeout_,
+        [&link = link_, slot = slot_, database = database_, done = std::move(done)](NodeProbe found) {
+          found.found.set_lock_space(database);
+          found.certificate_expiry = link.certificate_expiry();
+          if (slot != nullptr) found.master = master_of(*slot);
+          if (slot != nullptr && found.known()) add_slot_facts(*slot, found);
+          done(std::move(found));
+        });
   }
 
   void check_writes(CheckAs user, Done<WriteError> done) override {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "admin/access/node_admin.h"
+#include "lock/net/redis/redis_node.h"
 #include "lock/net/uv_host.h"
 #include "redlock/options.h"
 
@@ -15,8 +16,9 @@ namespace redlock::admin {
 std::unique_ptr<NodeAdmin> make_redis_admin(net::UvHost& host, core::Node node, const NodeUrl& url,
                                             const ClientOptions& options);
 
-// Decodes the replies to redis::verification_commands(), as NodeAdmin::probe() specifies.
-NodeProbe read_probe(const net::RawAnswer& answer, bool guarded);
+// Verifies the server, as NodeAdmin::probe() specifies.
+void probe_server(net::RedisNode& link, redis::Verifier verifier, bool guarded, core::Millis timeout,
+                  std::function<void(NodeProbe)> done);
 
 void read_redis_index(net::UvHost& host, core::Node node, core::IndexRange range, core::Millis timeout,
                       NodeAdmin::Done<IndexAnswer> done);

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <string_view>
 
-#include "lock/redis/guard_wire.h"
 #include "lock/redis/info.h"
 #include "redlock/name.h"
 
@@ -29,11 +28,11 @@ WriteError memory_shortage(std::string_view info) {
                                     std::to_string(used >> 10U) + " KiB)"};
 }
 
-void read(const net::RawAnswer& answer, bool guarded, NodeProbe& probe) {
+void read(const net::RawAnswer& answer, redis::Verifier& verifier, bool guarded, NodeProbe& probe) {
   if (answer.cause != Cause::none) return probe.fail(answer.cause, redis::clean_text(answer.text));
   probe.answered = true;
   const auto& values = answer.values;
-  const auto found = redis::read_verification(values.data());
+  const auto found = verifier.read(values.data());
   if (!found) return probe.fail(Cause::protocol, "");
   probe.missing = found->missing;
   if (found->reading.failed != Cause::none && (guarded || probe.missing.empty())) {
@@ -61,10 +60,18 @@ void read(const net::RawAnswer& answer, bool guarded, NodeProbe& probe) {
 
 }  // namespace
 
-NodeProbe read_probe(const net::RawAnswer& answer, bool guarded) {
-  NodeProbe probe;
-  read(answer, guarded, probe);
-  return probe;
+void probe_server(net::RedisNode& link, redis::Verifier verifier, bool guarded, core::Millis timeout,
+                  std::function<void(NodeProbe)> done) {
+  const std::string commands = verifier.commands();
+  link.raw(commands, redis::kVerificationReplies, timeout,
+           [&link, guarded, timeout, verifier = std::move(verifier),
+            done = std::move(done)](const net::RawAnswer& answer) mutable {
+             NodeProbe probe;
+             read(answer, verifier, guarded, probe);
+             if (probe.answered && verifier.must_repeat())
+               return probe_server(link, verifier, guarded, timeout, done);
+             done(std::move(probe));
+           });
 }
 
 }  // namespace redlock::admin

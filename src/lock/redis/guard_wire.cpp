@@ -47,10 +47,10 @@ std::int64_t first_count(std::string_view stats, std::string_view name) {
 // Only a slot of a cluster is asked for these sections. A server that has seen too many kinds of
 // errors stops counting them, so that a failure would not show.
 void read_migrations(std::string_view stats, std::size_t& place, core::Migrations& migrations) {
-  const auto errors = stats.find("# Errorstats");
-  if (errors == std::string_view::npos) return;
   if (stats.find("# Commandstats") != std::string_view::npos)
     migrations.calls = first_count(stats, "cmdstat_migrate");
+  const auto errors = stats.find("# Errorstats");
+  if (errors == std::string_view::npos) return;
   migrations.failures = first_count(stats.substr(errors), "errorstat_IOERR");
   migrations.connected = info_line(stats, "\nmigrate_cached_sockets:", place) != "0" ||
                          stats.find("errorstat_ERRORSTATS_", errors) != std::string_view::npos;
@@ -178,26 +178,36 @@ Sections sections_of(const Value& answer) {
   return both ? Sections::joined : Sections::apart;
 }
 
-std::string check_commands(Sections sections, const Tag& tag) {
+std::string check_commands(Sections sections, const Tag& tag, ErrorList list) {
   std::string out;
   append_command(out, {"MGET", tag.key(kGuardKey), tag.key(kSettlingKey)});
   append_command(out, {"TIME"});
   if (sections == Sections::joined) {
     append_joined_info(out, tag);
-  } else {
-    append_command(out, {"INFO", "replication"});
-    tag.empty() ? append_command(out, {"INFO", "stats"})
-                : append_command(out, {"INFO", "stats", "commandstats", "errorstats"});
+    return out;
   }
+  append_command(out, {"INFO", "replication"});
+  std::vector<std::string_view> stats{"INFO", "stats"};
+  if (!tag.empty()) stats.emplace_back("commandstats");
+  if (!tag.empty() && list == ErrorList::whole) stats.emplace_back("errorstats");
+  append_command(out, stats);
   return out;
 }
 
-std::string verification_commands(const Tag& tag) {
-  std::string out = check_commands(Sections::apart, tag);
+bool has_volatile_policy(std::string_view memory) {
+  return info_field(memory, "maxmemory_policy").starts_with("volatile-") &&
+         info_field(memory, "maxmemory") != "0";
+}
+
+std::string verification_commands(const Tag& tag, ErrorList list) {
+  std::string out = check_commands(Sections::apart, tag, list);
   append_command(out, {"INFO", "server"});
   append_command(out, {"INFO", "memory"});
   append_command(out, {"GET", tag.key(kVotersKey)});
-  append_command(out, {"INFO", "errorstats"});
+  if (list == ErrorList::whole) append_command(out, {"INFO", "errorstats"});
+  if (list == ErrorList::abridged)
+    append_command(out, {"EVAL", kErrorListScript.text(), "0", std::to_string(kShortErrorList)});
+  if (list == ErrorList::skipped) append_command(out, {"TIME"});  // keeps the other replies in their places
   append_command(out, {"GET", tag.key(kSettlingKey)});
   append_command(out, {"GET", tag.key(kGuardKey)});
   return out;
@@ -286,7 +296,7 @@ std::optional<core::Verification> read_served(const Value* values) {
   const auto bound = parse_number<std::uint64_t>(info_field(memory, "maxmemory"));
   found.evicts = policy != "noeviction" && bound.value_or(1) != 0;
   const auto evicted = parse_number<std::int64_t>(info_field(values[3].text, "evicted_keys"));
-  if (found.evicts && policy.starts_with("volatile-") && text_or_nil(end[2])) {
+  if (found.evicts && has_volatile_policy(memory) && text_or_nil(end[2])) {
     read_receipts(values[kCheckReplies].text, end[1].text, found);
     found.receipt.evicted = evicted.value_or(0);
     // The receipt may be that of a settling which began after the check.

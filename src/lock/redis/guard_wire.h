@@ -37,7 +37,9 @@ inline constexpr int kCheckReplies = 4;  // with a separate command for each sec
 constexpr int check_replies(Sections sections) {
   return sections == Sections::joined ? kCheckReplies - 1 : kCheckReplies;
 }
-std::string check_commands(Sections sections, const Tag& tag);
+// How a verification reads INFO errorstats; verifier.h chooses.
+enum class ErrorList : std::uint8_t { whole, abridged, skipped };
+std::string check_commands(Sections sections, const Tag& tag, ErrorList list = ErrorList::whole);
 
 // Keeps the last text that was parsed, and the result. A node's mark and replication id hardly ever change,
 // and comparing their text costs a tenth of parsing it. An empty text must parse as `Parsed{}`.
@@ -78,7 +80,12 @@ std::optional<core::Micros> read_time(const Value& value);
 // ---- verification: a check, INFO server and memory, GET voters, INFO errorstats, GET settling and guard ---
 
 inline constexpr int kVerificationReplies = kCheckReplies + 6;
-std::string verification_commands(const Tag& tag);
+inline constexpr int kErrorListReply = kCheckReplies + 3;  // an array if the list was skipped
+inline constexpr std::size_t kShortErrorList =
+    16384;  // in bytes; scripts/parts/message.lua has the same limit
+std::string verification_commands(const Tag& tag, ErrorList list = ErrorList::whole);
+// Whether this reply to INFO memory shows that the server may evict keys, but only those with a TTL.
+bool has_volatile_policy(std::string_view memory);
 // Returns the lock spaces whose receipts appear in this INFO text.
 std::vector<std::uint32_t> receipted_spaces(std::string_view errors);
 // The caller must call set_lock_space() on the result.

@@ -65,12 +65,12 @@ std::string Handshake::begin() {
   if (!url_.tag.empty()) add(Command::member, {"CLUSTER", "MYID"});
   add(Command::script, {"EVALSHA", kNoScript, "0"});
   facts_.clear();
+  verifier_ = redis::Verifier(redis::Tag(url_.tag));
   if (guarded_) {
     expected_.push_back(Command::sections);
-    const redis::Tag tag(url_.tag);
-    redis::append_joined_info(out, tag);
+    redis::append_joined_info(out, {});
     expected_.insert(expected_.end(), redis::kVerificationReplies, Command::guard);
-    out += redis::verification_commands(tag);
+    out += verifier_.commands();
   }
   return out;
 }
@@ -110,8 +110,13 @@ Handshake::Step Handshake::on_value(const redis::Value& value) {
 Handshake::Step Handshake::on_fact(const redis::Value& value) {
   facts_.push_back(value);
   if (at_ < expected_.size()) return Step::more;
-  const auto found = redis::read_verification(facts_.data());
+  const auto found = verifier_.read(facts_.data());
   if (!found) return Step::protocol_error;
+  if (verifier_.must_repeat()) {
+    facts_.clear();
+    expected_.insert(expected_.end(), redis::kVerificationReplies, Command::guard);
+    return Step::again;
+  }
   verification_ = *found;
   if (!found->missing.empty())
     add_shortcoming("votes do not count: " + core::describe_missing(found->missing) + "; " +

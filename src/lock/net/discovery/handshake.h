@@ -20,7 +20,7 @@
 #include "lock/core/guard/guard_facts.h"
 #include "lock/core/messages/request.h"
 #include "lock/redis/codec.h"
-#include "lock/redis/guard_wire.h"
+#include "lock/redis/verifier.h"
 #include "redlock/node_url.h"
 
 namespace redlock::net {
@@ -45,7 +45,7 @@ std::string text_without(std::string text, const std::string& password);
 
 class Handshake {
  public:
-  enum class Step : std::uint8_t { more, ready, refused, protocol_error };
+  enum class Step : std::uint8_t { more, again, ready, refused, protocol_error };
 
   // If `guarded` is set, the handshake includes the verification for the guard.
   explicit Handshake(const NodeUrl& url, bool guarded = false) : url_(url), guarded_(guarded) {}
@@ -61,7 +61,9 @@ class Handshake {
   void use_user(std::string user) { url_.user = std::move(user); }
   // Starts a new handshake and returns the bytes to send.
   std::string begin();
+  // After `again`, send the commands of verifier(), and pass on their replies, too.
   Step on_value(const redis::Value& value);
+  [[nodiscard]] redis::Verifier& verifier() { return verifier_; }
 
   // The ids of the connection and of its server. Valid after on_value() returned `ready`.
   [[nodiscard]] const Identity& identity() const { return identity_; }
@@ -112,6 +114,7 @@ class Handshake {
   bool wants_master_ = false;
   bool allows_cluster_member_ = false;
   std::vector<redis::Value> facts_;
+  redis::Verifier verifier_;
   core::Verification verification_;
   redis::Sections sections_ = redis::Sections::apart;
   std::vector<Command> expected_;

@@ -1,5 +1,5 @@
-// All failures end in go_down(), so that one place gives requests their final answers and plans the next
-// attempt.
+// Long, since all failures end in go_down(), so that one place gives requests their final answers and plans
+// the next attempt.
 #include "lock/net/redis/connection.h"
 
 #include <utility>
@@ -225,14 +225,19 @@ void Connection::connect(std::optional<Failure> failure) {
 void Connection::log_in() {
   auto hello = login_.begin(handshake_);
   if (!hello) return go_down(std::move(hello.error()));
+  send_handshake(std::move(*hello));
+}
+
+void Connection::send_handshake(std::string commands) {
   handshake_sent_ = os::transport_clock();
   hello_sent_ = os::read_clocks();
-  write(*hello);
+  write(commands);
 }
 
 void Connection::on_handshake(const redis::Value& value) {
   const Handshake::Step step = handshake_.on_value(value);
   if (step == Handshake::Step::ready) return on_ready();
+  if (step == Handshake::Step::again) return send_handshake(handshake_.verifier().commands());
   if (step == Handshake::Step::refused) return on_handshake_failed();
   if (step == Handshake::Step::protocol_error)
     on_protocol_error("unexpected reply type during the handshake");
@@ -255,6 +260,7 @@ void Connection::on_ready() {
   reconnect_.connected();
   pipeline_.rtt().sample(up_since_ - handshake_sent_);
   pipeline_.ask_by(handshake_.sections());
+  verifier() = handshake_.verifier();
   if (leftover_ && leftover_->same_server(handshake_.identity()))
     pipeline_.push_silent(leftover_->kill_command());
   leftover_.reset();

@@ -71,6 +71,7 @@ class Connection {
            LateAnswer late = LateAnswer::dropped);
   // The owner reports to it what checks find, and the verifications that it sends by raw().
   [[nodiscard]] core::VerificationSchedule& schedule() { return pipeline_.schedule(); }
+  [[nodiscard]] redis::Verifier& verifier() { return pipeline_.verifier(); }
   // Call this when the server reports that it is a replica. If Sentinels name the master, the client then
   // looks for the new one. You may call this inside a callback of this connection, since the connection lasts
   // until the end of the loop iteration.
@@ -130,6 +131,7 @@ class Connection {
   void attempt();
   void connect(std::optional<Failure> failure);
   void log_in();
+  void send_handshake(std::string commands);
   void on_handshake(const redis::Value& value);
   void on_handshake_failed();
   void on_ready();

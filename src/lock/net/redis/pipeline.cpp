@@ -162,11 +162,8 @@ void Pipeline::push_check() {
   ++unsent_;
   const bool whole = on_verified_ && needs_verification(pending.asked);
   pending.replies = whole ? redis::kVerificationReplies : redis::check_replies(sections_);
-  if (check_commands_.empty()) {
-    check_commands_ = redis::check_commands(sections_, tag_);
-    verification_commands_ = redis::verification_commands(tag_);
-  }
-  out_ += whole ? verification_commands_ : check_commands_;
+  if (check_commands_.empty()) check_commands_ = redis::check_commands(sections_, tag_);
+  out_ += whole ? verifier_.commands() : check_commands_;
   if (whole) schedule_.sent(pending.asked);
 }
 

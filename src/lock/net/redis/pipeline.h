@@ -30,8 +30,8 @@
 #include "lock/net/link/raw_answer.h"
 #include "lock/net/redis/pending.h"
 #include "lock/redis/codec.h"
-#include "lock/redis/guard_wire.h"
 #include "lock/redis/release_batch.h"
+#include "lock/redis/verifier.h"
 
 namespace redlock::net {
 
@@ -68,6 +68,7 @@ class Pipeline {
   // Call this before the first request. Only the checks of a cluster's slot are searched for migrations.
   void set_tag(redis::Tag tag) {
     tag_ = std::move(tag);
+    verifier_ = redis::Verifier(tag_);
     check_memory_.may_be_slot = !tag_.empty();
   }
   [[nodiscard]] const redis::Tag& tag() const { return tag_; }
@@ -141,6 +142,7 @@ class Pipeline {
   }
 
   [[nodiscard]] core::VerificationSchedule& schedule() { return schedule_; }
+  [[nodiscard]] redis::Verifier& verifier() { return verifier_; }
   [[nodiscard]] core::RttEstimator& rtt() { return rtt_; }
 
  private:
@@ -194,7 +196,7 @@ class Pipeline {
   std::vector<const redis::Script*> known_;  // scripts that the server has cached
   redis::Sections sections_ = redis::Sections::apart;
   std::string check_commands_;  // encoded for the first check on this connection
-  std::string verification_commands_;
+  redis::Verifier verifier_;
   std::optional<core::Micros> vote_cap_;  // the shortest timeout of the unsent votes; empty if there are none
   std::vector<Vote> votes_;               // votes whose reply has arrived, but not the reply to their check
   std::vector<Vote> counting_;            // the votes whose replies are being delivered

@@ -114,8 +114,7 @@ void Pipeline::finish_batch(Micros now) {
 // Reads the replies to the oldest check. Unless that was a full verification, only `reading` is set in the
 // result.
 std::optional<core::Verification> Pipeline::read_check() {
-  if (pending_.front().replies == redis::kVerificationReplies)
-    return redis::read_verification(check_values_.data());
+  if (pending_.front().replies == redis::kVerificationReplies) return verifier_.read(check_values_.data());
   auto reading = redis::read_check(check_values_.data(), sections_, check_memory_);
   if (!reading) return std::nullopt;
   return core::Verification{std::move(*reading), {}, false, {}};

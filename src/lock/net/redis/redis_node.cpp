@@ -146,7 +146,8 @@ void RedisNode::verify() {
   const core::Instant sent = os::read_clocks();
   connection_.schedule().sent(sent);
   const auto done = [this, sent](const RawAnswer& answer) {
-    auto found = answer.cause == Cause::none ? redis::read_verification(answer.values.data()) : std::nullopt;
+    auto found =
+        answer.cause == Cause::none ? connection_.verifier().read(answer.values.data()) : std::nullopt;
     if (!found) {
       connection_.schedule().unanswered();
       return client().on_verified(node_, nullptr);
@@ -155,9 +156,10 @@ void RedisNode::verify() {
     found->reading.sent = sent;
     found->reading.received = os::read_clocks();
     on_verified(*found);
+    if (connection_.verifier().must_repeat()) verify();
   };
   // The checks that are sent meanwhile rely on this answer, so it is needed even if it is late.
-  connection_.raw(redis::verification_commands(tag()), redis::kVerificationReplies, core::Guard::kVerifyEvery,
+  connection_.raw(connection_.verifier().commands(), redis::kVerificationReplies, core::Guard::kVerifyEvery,
                   done, LateAnswer::delivered);
 }
 

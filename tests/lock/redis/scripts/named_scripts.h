@@ -13,6 +13,7 @@ namespace redlock::redis {
 inline std::map<std::string, const Script*> named_scripts() {
   return {{"count", &kCountScript},
           {"enter", &kEnterScript},
+          {"error_list", &kErrorListScript},
           {"extend", &kExtendScript},
           {"extend_fenced", &kExtendFencedScript},
           {"extend_share", &kExtendShareScript},

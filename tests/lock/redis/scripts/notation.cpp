@@ -122,8 +122,8 @@ std::string expand(const std::string& text) {
 std::string abbreviate(const std::string& bytes) {
   std::string text;
   for (std::size_t at = 0; at < bytes.size();) {
-    if (bytes[at] == '\n') {
-      text += "\\n";
+    if (bytes[at] == '\n' || bytes[at] == '\r') {
+      text += bytes[at] == '\n' ? "\\n" : "\\r";
       ++at;
       continue;
     }

@@ -132,8 +132,8 @@ class ServerTranscripts : public testing::TestWithParam<Transcript> {
 
   ServerTranscripts() {
     server_->stop_clock(now_);
-    for (const char* line : {"CONFIG SET maxmemory 0", "CONFIG RESETSTAT", "FLUSHALL",
-                             "ACL SETUSER script reset on nopass ~* +@all"})
+    for (const char* line : {"CONFIG SET maxmemory 0", "CONFIG SET maxmemory-policy noeviction",
+                             "CONFIG RESETSTAT", "FLUSHALL", "ACL SETUSER script reset on nopass ~* +@all"})
       play(line);
     admin_.command(
         {"ACL", "SETUSER", "script", "allchannels"});  // an error before Redis 6.2, which needs none
@@ -267,8 +267,10 @@ TEST_P(ServerTranscripts, Match) {
   for (const std::string& line : GetParam().lines) {
     const bool needs_7 = line == "since 7";
     if (needs_7 && test::server_is_before(7, 0)) GTEST_SKIP() << "it needs Redis 7";
+    const bool needs_old = line == "before 7.2";
+    if (needs_old && !test::server_is_before(7, 2)) GTEST_SKIP() << "it needs an unlimited list of errors";
     expected += line + "\n";
-    if (!line.starts_with(' ')) actual += line + "\n" + (needs_7 ? "" : play(line));
+    if (!line.starts_with(' ')) actual += line + "\n" + (needs_7 || needs_old ? "" : play(line));
   }
   EXPECT_EQ(actual, expected) << "\nWhat happened:\n" << actual << "End of " << GetParam();
 }

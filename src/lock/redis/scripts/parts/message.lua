@@ -1,11 +1,13 @@
 -- The hand-over message. All commands are called by pcall: the script has written already, so an error must not stop it.
 --include lock/redis/scripts/parts/queue.lua
 local SECOND_ID_TO = 14 + 40  -- the line's name and its digits
+local SHORT_ERROR_LIST = 16384  -- bytes, as in guard_wire.h
+local HAS_ERROR_LIMIT = (rawget(redis, 'SERVER_NAME') or (rawget(redis, 'REDIS_VERSION_NUM') or 0) >= 0x070205)
 
 -- Returns the replies to the guard's check, as this node would send them to a client. `guard` and `time` are the replies to
 -- MGET and TIME, which the script has read after the lock's key. The node has a mark and is not settling, unless MGET failed.
 local function guard_check(guard, time)
-  local info = redis.pcall('INFO', 'replication', 'stats', 'errorstats')
+  local info = redis.pcall('INFO', 'replication', 'stats')
   -- The search is faster without the first letter, which is frequent.
   local evicted_at = type(info) == 'string' and string.find(info, 'victed_keys:', 1, true)
   local head, tail = '', ''
@@ -16,14 +18,23 @@ local function guard_check(guard, time)
     end
     info, tail = resp(redis.pcall('INFO', 'replication')), resp(redis.pcall('INFO', 'stats'))
   else
+    -- Before Redis 7.2.5, other applications can make the list of errors arbitrarily long (verifier.h). After a thousand
+    -- errors, it is therefore read only if the waiter needs it. A waiter that gets no check asks the node itself.
+    local errors, count_at = '', string.find(info, 'l_error_replies:', evicted_at, true)
+    local is_read = IN_SLOT or not string.find(info, '^l_error_replies:%d%d%d%d', count_at) or HAS_ERROR_LIMIT or
+      string.find(tostring(redis.pcall('INFO', 'memory')), 'policy:volatile-', 1, true)
+    if is_read then errors = redis.pcall('INFO', 'errorstats') end
+    if errors.err then errors = '' end
+    if #errors > SHORT_ERROR_LIST then return '' end
+    tail = errors
     -- Lua hashes every byte of each string that it creates. So only what clients read is passed on: the replication section up
     -- to its second id, the evictions, and the receipts of repair.lua. The clients of a slot read more, to detect migrations.
     local from = not IN_SLOT and string.find(info, '# Replication', 1, true)
     local second_id_at = from and string.find(info, 'master_replid2:', from, true)
     if second_id_at then
-      local receipts_at = string.find(info, 'REDLOCK_WATCH_', 1, true)
+      local receipts_at = string.find(errors, 'REDLOCK_WATCH_', 1, true)
       tail = '\r\n' .. string.match(info, '^[^\n]*\n?', evicted_at - 1)
-      if receipts_at then tail = tail .. string.sub(info, receipts_at) end
+      if receipts_at then tail = tail .. string.sub(errors, receipts_at) end
       info = string.sub(info, from, second_id_at + SECOND_ID_TO)
     end
     head, tail = string.format('$%d\r\n', #info + #tail), tail .. '\r\n'
