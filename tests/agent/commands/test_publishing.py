@@ -10,8 +10,8 @@ from test_sentinel import Sentinel
 
 
 def publishers(clients: str) -> list[str]:
-    """Returns the lines of CLIENT LIST whose last command has published a message."""
-    return [line for line in clients.splitlines() if re.search(r" cmd=s?publish ", line)]
+    """Returns our lines of CLIENT LIST whose last command has published a message. Sentinels publish, too."""
+    return [line for line in clients.splitlines() if re.search(r" name=redlock .* cmd=s?publish ", line)]
 
 
 class Notices(AgentTest):
