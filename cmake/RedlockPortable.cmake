@@ -13,7 +13,7 @@ set_target_properties(redlock_foreign PROPERTIES UNITY_BUILD OFF)
 
 # The layers are linked as files, since their targets would bring the shared libraries along.
 set(layers "")
-foreach(directory src src/lock src/admin src/databases src/agent)
+foreach(directory src src/lock src/storage src/admin src/databases src/agent)
   get_directory_property(targets DIRECTORY ${directory} BUILDSYSTEM_TARGETS)
   list(APPEND layers ${targets})
 endforeach()

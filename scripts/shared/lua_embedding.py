@@ -6,7 +6,7 @@ from pathlib import Path
 DIRECTORIES = {
     "lock/redis/scripts": ("lock/redis/scripts.inc", "lock/redis/scripts.cpp"),
     "admin/access": ("admin/access/scripts.inc", "admin/access/take_over.cpp"),
-    "agent/storage/redis/scripts": ("agent/storage/redis/scripts.inc", "agent/storage/redis/value_codec.cpp"),
+    "storage/redis/scripts": ("storage/redis/scripts.inc", "storage/redis/value_codec.cpp"),
 }
 
 

@@ -2,11 +2,11 @@
 // scripts, treats each key as a lock, and keeps that lock on a majority of the nodes. Its parts, in reading
 // order:
 //
-//   storage/  the record that the nodes keep with each lock, the index of long locks, and their Lua scripts.
-//             This is the lowest layer, which src/admin and src/databases use as well
 //   keeper/   turns commands into requests to the nodes, without I/O. It runs on a client::Client as its
 //             guest (lock/client/interface/guest.h), and so shares that client's connections and guard
 //   server/   sockets, the Redis protocol, the clients' Lua scripts, and messages between agents
+//
+// src/storage has the records that the nodes keep for the agent.
 //
 // src/cli/agent starts the server. To follow a command, begin at Session::execute() in server/session.cpp,
 // and go on with keeper/commands/operations.h. docs/internals/agent-protocol.md has the rules.

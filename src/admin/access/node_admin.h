@@ -15,12 +15,12 @@
 #include <vector>
 
 #include "admin/access/node_probe.h"
-#include "agent/storage/core/long_index.h"
 #include "lock/core/base/time.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/core/guard/voters.h"
 #include "redlock/admin.h"
 #include "redlock/token.h"
+#include "storage/core/long_index.h"
 
 namespace redlock::admin {
 

@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "admin/access/ask.h"
-#include "agent/storage/redis/value_codec.h"
 #include "lock/redis/codec.h"
 #include "lock/redis/guard_wire.h"
 #include "lock/redis/info.h"
+#include "storage/redis/value_codec.h"
 
 namespace redlock::admin {
 namespace {

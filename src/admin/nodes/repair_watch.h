@@ -10,7 +10,7 @@
 
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
-#include "agent/storage/core/long_index.h"
+#include "storage/core/long_index.h"
 
 namespace redlock::admin {
 

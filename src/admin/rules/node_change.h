@@ -9,8 +9,8 @@
 #include <string>
 
 #include "admin/rules/replacement.h"
-#include "agent/storage/core/long_copies.h"
 #include "lock/core/guard/guard_facts.h"
+#include "storage/core/long_copies.h"
 
 namespace redlock::core {
 

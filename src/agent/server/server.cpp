@@ -12,10 +12,10 @@
 #include "agent/server/base/digest.h"
 #include "agent/server/base/settling_watch.h"
 #include "agent/server/connection.h"
-#include "agent/storage/redis/value_codec.h"
 #include "lock/core/base/hex.h"
 #include "lock/net/link/node_link.h"
 #include "redlock/duration.h"
+#include "storage/redis/value_codec.h"
 
 namespace redlock::agent {
 

@@ -14,7 +14,6 @@
 #include "admin/access/node_admin.h"
 #include "admin/base/pattern.h"
 #include "admin/base/verdict.h"
-#include "agent/storage/core/value_request.h"
 #include "databases/admin/database_checks.h"
 #include "databases/databases.h"
 #include "databases/record/lock_record.h"
@@ -26,6 +25,7 @@
 #include "lock/config/text/url_parts.h"
 #include "lock/core/messages/holder_note.h"
 #include "redlock/name.h"
+#include "storage/core/value_request.h"
 
 namespace redlock::admin {
 namespace {

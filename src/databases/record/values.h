@@ -1,13 +1,13 @@
-// How a core::ValueRequest changes a lock and the agent's record for it (agent/storage/core/value.h). Redis
-// does the same in the scripts src/agent/storage/redis/scripts/value_*.lua.
+// How a core::ValueRequest changes a lock and the agent's record for it (storage/core/value.h). Redis
+// does the same in the scripts src/storage/redis/scripts/value_*.lua.
 #pragma once
 
 #include <optional>
 #include <string>
 
-#include "agent/storage/core/value_request.h"
 #include "databases/record/lock_record.h"
 #include "lock/core/messages/request.h"
+#include "storage/core/value_request.h"
 
 namespace redlock::record {
 

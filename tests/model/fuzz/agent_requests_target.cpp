@@ -7,7 +7,7 @@
 #include "agent/keeper/commands/transaction.h"
 #include "agent/keeper/state/value.h"
 #include "agent/server/request_parser.h"
-#include "agent/storage/core/value.h"
+#include "storage/core/value.h"
 #include "tests/model/fuzz/check.h"
 #include "tests/model/fuzz/targets.h"
 

@@ -1,4 +1,4 @@
-// Compares the nodes' indexes of long locks (agent/storage/core/long_index.h), page by page and continuously,
+// Compares the nodes' indexes of long locks (storage/core/long_index.h), page by page and continuously,
 // and repairs what differs. It is slow while the nodes agree, and fast as long as its repairs help. Each page
 // goes through these steps:
 //
@@ -15,7 +15,7 @@
 
 #include "agent/keeper/jobs/lock.h"
 #include "agent/keeper/locks/repair_batch.h"
-#include "agent/storage/core/long_index.h"
+#include "storage/core/long_index.h"
 
 namespace redlock::keeper {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "agent/storage/core/long_index.h"
 #include "lock/core/vote/validity.h"
+#include "storage/core/long_index.h"
 
 namespace redlock::keeper {
 

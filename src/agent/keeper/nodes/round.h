@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "agent/keeper/state/value.h"
-#include "agent/storage/core/value_request.h"
 #include "lock/core/messages/request.h"
 #include "lock/core/vote/quorum.h"
+#include "storage/core/value_request.h"
 
 namespace redlock::keeper {
 

@@ -1,4 +1,4 @@
-// What agents store with a lock: the body of its record (agent/storage/core/value.h). The format is one line
+// What agents store with a lock: the body of its record (storage/core/value.h). The format is one line
 // of fields, followed by the client's value:
 //
 //   KIND REST SLACK SINCE CHANGES ID...\nVALUE

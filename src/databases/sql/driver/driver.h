@@ -181,7 +181,7 @@ struct Dialect {
   Statement list;
   Statement about;  // returns the product, such as PostgreSQL, and its version
 
-  // ---- for the agent, which stores its records (agent/storage/core/value.h) as notes
+  // ---- for the agent, which stores its records (storage/core/value.h) as notes
   // $1 key, $2 token, or NULL for the token of the lock's owner, $3 name of a note. Returns the columns of
   // `read`, and four more: the text of the note value1:TOKEN, any value if the note value1:OWNER exists, the
   // text of the note OWNER, and the TTL in ms of the note $3. Each is NULL if its note is missing or has

@@ -4,8 +4,8 @@
 #include <utility>
 #include <variant>
 
-#include "agent/storage/core/value_request.h"
 #include "lock/os/clocks.h"
+#include "storage/core/value_request.h"
 
 namespace redlock::sql {
 namespace {

@@ -7,7 +7,6 @@
 #include <utility>
 #include <variant>
 
-#include "agent/storage/core/value_request.h"
 #include "databases/record/lock_record.h"
 #include "databases/sql/access/facts.h"
 #include "databases/sql/table/hand_over_text.h"
@@ -16,6 +15,7 @@
 #include "databases/sql/table/value_call.h"
 #include "lock/core/base/hex.h"
 #include "lock/os/clocks.h"
+#include "storage/core/value_request.h"
 
 namespace redlock::sql {
 namespace {

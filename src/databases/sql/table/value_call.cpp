@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "agent/storage/core/long_index.h"
 #include "databases/record/values.h"
 #include "databases/sql/access/facts.h"
 #include "databases/sql/table/hand_over_text.h"
@@ -14,6 +13,7 @@
 #include "databases/sql/table/row_update.h"
 #include "lock/core/base/hex.h"
 #include "lock/os/clocks.h"
+#include "storage/core/long_index.h"
 
 namespace redlock::sql {
 namespace {

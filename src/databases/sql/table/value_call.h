@@ -1,14 +1,14 @@
-// Executes a core::ValueRequest on a database. The agent's record for a lock (agent/storage/core/value.h) is
+// Executes a core::ValueRequest on a database. The agent's record for a lock (storage/core/value.h) is
 // stored as a note. It changes only together with the lock's row, in one statement, and only if that row has
 // not changed since both were read.
 #pragma once
 
 #include <string>
 
-#include "agent/storage/core/value_request.h"
 #include "databases/sql/access/lock_reply.h"
 #include "databases/sql/driver/driver.h"
 #include "lock/core/messages/request.h"
+#include "storage/core/value_request.h"
 
 namespace redlock::sql {
 

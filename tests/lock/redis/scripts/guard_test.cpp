@@ -2,8 +2,8 @@
 // TTL of a key that would live too long.
 #include <gtest/gtest.h>
 
-#include "agent/storage/core/value.h"
 #include "lock/redis/guard_wire.h"
+#include "storage/core/value.h"
 #include "tests/lock/redis/scripts/wire.h"
 #include "tests/support/redis_server.h"
 

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "admin/access/take_over.h"
-#include "agent/storage/redis/value_codec.h"
 #include "lock/redis/scripts.h"
+#include "storage/redis/value_codec.h"
 
 namespace redlock::redis {
 

@@ -4,11 +4,11 @@
 #include <map>
 #include <random>
 
-#include "agent/storage/core/long_index.h"
-#include "agent/storage/core/value_request.h"
-#include "agent/storage/redis/value_codec.h"
 #include "databases/record/values.h"
 #include "lock/core/base/hex.h"
+#include "storage/core/long_index.h"
+#include "storage/core/value_request.h"
+#include "storage/redis/value_codec.h"
 #include "tests/lock/redis/scripts/queue_fixture.h"
 
 namespace redlock::redis {

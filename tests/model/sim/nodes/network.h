@@ -11,10 +11,10 @@
 #include <optional>
 #include <string>
 
-#include "agent/storage/core/value_request.h"
 #include "lock/core/guard/guard.h"
 #include "lock/core/guard/voters.h"
 #include "lock/core/messages/request.h"
+#include "storage/core/value_request.h"
 #include "tests/model/sim/nodes/redis_model.h"
 #include "tests/model/sim/world/world.h"
 

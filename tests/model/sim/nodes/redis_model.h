@@ -14,13 +14,13 @@
 #include <utility>
 #include <vector>
 
-#include "agent/storage/core/long_index.h"
-#include "agent/storage/core/value_request.h"
 #include "databases/record/lock_record.h"
 #include "databases/record/values.h"
 #include "lock/core/guard/guard.h"
 #include "lock/core/guard/voters.h"
 #include "lock/core/messages/request.h"
+#include "storage/core/long_index.h"
+#include "storage/core/value_request.h"
 #include "tests/model/sim/world/clock.h"
 
 namespace redlock::sim {

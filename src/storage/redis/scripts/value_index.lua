@@ -12,7 +12,7 @@ local ANNOUNCE_FOR = ARGV[5]
 local MAX_UNSAMPLED_BUCKETS = 128
 local HOPELESS_FACTOR = 5
 local OVERFLOW_PAGE = '01\n'
---include agent/storage/redis/scripts/parts/long_locks.lua
+--include storage/redis/scripts/parts/long_locks.lua
 
 local time = redis.call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)

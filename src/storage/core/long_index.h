@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/storage/core/value.h"
 #include "lock/core/base/node.h"
+#include "storage/core/value.h"
 
 namespace redlock::core {
 
@@ -44,7 +44,7 @@ constexpr Millis agent_timeout(Millis max_ttl) {
 
 // Percent-encodes the bytes that separate fields and lines.
 std::string escape_key(std::string_view key);
-// agent/storage/redis/scripts/value_index.lua writes the same format.
+// storage/redis/scripts/value_index.lua writes the same format.
 std::string index_text(const IndexPage& page);
 std::optional<IndexPage> read_index(std::string_view text);
 

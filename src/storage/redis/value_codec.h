@@ -1,4 +1,4 @@
-// Executes the agent's requests (agent/storage/core/value_request.h) on Redis, with the scripts in scripts/.
+// Executes the agent's requests (storage/core/value_request.h) on Redis, with the scripts in scripts/.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,5 @@
 // The fields are packed without padding, so that equal requests have equal payloads.
-#include "agent/storage/core/value_request.h"
+#include "storage/core/value_request.h"
 
 #include <cstring>
 #include <variant>

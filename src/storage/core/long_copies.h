@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/storage/core/long_index.h"
+#include "storage/core/long_index.h"
 
 namespace redlock::core {
 

@@ -1,15 +1,15 @@
-#include "agent/storage/redis/value_codec.h"
+#include "storage/redis/value_codec.h"
 
 #include <string>
 
-#include "agent/storage/core/long_index.h"
-#include "agent/storage/core/value_request.h"
 #include "lock/core/base/hex.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/redis/requests/guest_codec.h"
 #include "lock/redis/requests/reading.h"
+#include "storage/core/long_index.h"
+#include "storage/core/value_request.h"
 // The generated definitions of the scripts.
-#include "agent/storage/redis/scripts.inc"
+#include "storage/redis/scripts.inc"
 
 namespace redlock::redis {
 namespace {

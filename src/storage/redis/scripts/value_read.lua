@@ -6,7 +6,7 @@ local EPOCH = ARGV[2]  -- may be empty
 local STAY = ARGV[3]  -- how long a record stays
 local MARKER_TTL = ARGV[4]  -- optional: first marks the name as a counter for this long; 0 removes the marker
 local SHORTENS = ARGV[5]  -- "1": the marker's TTL may become shorter
---include agent/storage/redis/scripts/parts/record.lua
+--include storage/redis/scripts/parts/record.lua
 
 local owner, record_key, record, now = read_lock(TOKEN)
 if EPOCH ~= '' and (not record or string.sub(record, 1, EPOCH_SIZE) < EPOCH) then

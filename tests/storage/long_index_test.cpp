@@ -1,5 +1,5 @@
 // The format of the index of long locks, the comparison of the nodes' pages, and the order of a pass.
-#include "agent/storage/core/long_index.h"
+#include "storage/core/long_index.h"
 
 #include <gtest/gtest.h>
 

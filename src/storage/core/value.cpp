@@ -1,6 +1,6 @@
-// Converts records and `Found` to and from text. agent/storage/redis/scripts/parts/record.lua writes the same
+// Converts records and `Found` to and from text. storage/redis/scripts/parts/record.lua writes the same
 // formats.
-#include "agent/storage/core/value.h"
+#include "storage/core/value.h"
 #include "lock/core/base/fields.h"
 
 #include <algorithm>

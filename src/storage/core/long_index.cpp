@@ -1,15 +1,15 @@
 // A page is a line with two flags, followed by a line "TTL EXPECTED_TTL TOKEN VERSION KEY" for each entry.
-#include "agent/storage/core/long_index.h"
+#include "storage/core/long_index.h"
 
 #include <algorithm>
 #include <bit>
 #include <utility>
 
-#include "agent/storage/core/long_copies.h"
 #include "lock/core/base/fields.h"
 #include "lock/core/base/hex.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/core/vote/quorum.h"
+#include "storage/core/long_copies.h"
 
 namespace redlock::core {
 namespace {

@@ -1,13 +1,13 @@
 // The request with which the agent reads and changes its locks. It passes through src/lock as a GuestRequest.
-// agent/storage/redis executes it on Redis, and databases/record/values.h on a database.
+// storage/redis executes it on Redis, and databases/record/values.h on a database.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
 
-#include "agent/storage/core/value.h"
 #include "lock/core/messages/request.h"
+#include "storage/core/value.h"
 
 namespace redlock::core {
 

@@ -7,7 +7,7 @@ local TOMBSTONE = ARGV[7]  -- the body of a record that stays; empty: the record
 local STAY = ARGV[8]  -- how long a record stays
 local BUCKET = ARGV[9]  -- see parts/long_locks.lua; empty: the lock is not listed
 local NO_KEY_END = '0000000000000'
---include agent/storage/redis/scripts/parts/record.lua
+--include storage/redis/scripts/parts/record.lua
 
 local owner, record_key, record, now = read_lock(TOKEN)
 if refuses(record, VERSION) then return found(TOKEN, owner, record, now) end
@@ -26,7 +26,7 @@ else
   redis.call('SET', record_key, string.sub(VERSION, 1, EPOCH_SIZE) .. NO_KEY_END .. VERSION .. TOMBSTONE, 'PX', STAY)
 end
 if BUCKET ~= '' then
-  --include agent/storage/redis/scripts/parts/long_locks.lua
+  --include storage/redis/scripts/parts/long_locks.lua
   update_index(TOKEN, BUCKET, now, STAY, '', 0)
   update_renewals(TOKEN, BUCKET, now, STAY, '', 0)
 end

@@ -4,7 +4,7 @@
 local TOKEN = ARGV[1]
 local TTL = ARGV[2]  -- at most max_ttl
 local STAY = ARGV[3]  -- how long a record stays
---include agent/storage/redis/scripts/parts/record.lua
+--include storage/redis/scripts/parts/record.lua
 
 local owner, record_key, record, now = read_lock(TOKEN)
 if owner ~= TOKEN or not record then return found(TOKEN, owner, record, now) end

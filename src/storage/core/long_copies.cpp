@@ -1,4 +1,4 @@
-#include "agent/storage/core/long_copies.h"
+#include "storage/core/long_copies.h"
 
 #include <algorithm>
 #include <array>

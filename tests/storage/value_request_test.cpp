@@ -1,5 +1,5 @@
 // A ValueRequest passes through the lock's client as an opaque GuestRequest.
-#include "agent/storage/core/value_request.h"
+#include "storage/core/value_request.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
--- The agent's record for a token. agent/storage/core/value.h explains its fields, which have no separators:
+-- The agent's record for a token. storage/core/value.h explains its fields, which have no separators:
 --
 --   promised key_end version body
 --

@@ -17,7 +17,7 @@ local UNCONFIRMED = ARGV[12]  -- "1": no majority has confirmed this write, so a
 local REST = ARGV[13]  -- the part of TTL after the record's key_end. Unless it is 0, a repeated write lengthens the key
 local INDEXED = ARGV[14]
 local CLOCK_TOLERANCE = 2
---include agent/storage/redis/scripts/parts/record.lua
+--include storage/redis/scripts/parts/record.lua
 
 local token = TOKEN
 local owner, record_key, record, now = read_lock(token)
@@ -64,7 +64,7 @@ if string.sub(token, 1, POLLER_MARK_SIZE) == POLLER_MARK then
   end
 end
 if BUCKET ~= '' then
-  --include agent/storage/redis/scripts/parts/long_locks.lua
+  --include storage/redis/scripts/parts/long_locks.lua
   update_index(token, BUCKET, now, STAY, INDEXED, left)
   update_renewals(token, BUCKET, now, STAY, RENEWED, WAIT)
 end

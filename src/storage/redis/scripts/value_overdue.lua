@@ -3,7 +3,7 @@
 -- Returns {DONE, 0, now, text}. The text has a line with the key of each lock, in hexadecimal digits.
 local STAY = ARGV[1]  -- how long a record stays. A lock that is overdue for longer has expired
 local TEXT_SIZE_LIMIT = 200000  -- no line is added once the text has this size
---include agent/storage/redis/scripts/parts/long_locks.lua
+--include storage/redis/scripts/parts/long_locks.lua
 
 local time = redis.call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)
