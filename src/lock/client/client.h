@@ -81,7 +81,7 @@ class Client {
   void set_token_prefix(CallId call, std::uint32_t prefix) { admission_.set_token_prefix(call, prefix); }
   // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.
   // Returns its votes, or nothing if the lease is lost. With `holds_back`, the next call for this lock does
-  // not start before resume(), but waits at most for core::Cohort::kDuration (calls/admission_cohorts.cpp).
+  // not start before resume(), but waits at most for core::Cohort::kDuration (calls/admission.cpp).
   [[nodiscard]] std::optional<core::LiveVotes> abandon(CallId lease, bool holds_back = false);
   // Whether a call is held back that belongs to the holder's cohort. The guest may then release the lock
   // without handing it over.

@@ -5,7 +5,7 @@
 // belong to the local queue, not to a call. Under overload the oldest call is always about to time out. If it
 // took its request back, the next one would start again at the end, and none would ever be granted.
 //
-// admission_answers.cpp has how calls end, and admission_cohorts.cpp how one grant serves several of them.
+// admission.cpp has how calls end, and admission.cpp how one grant serves several of them.
 #pragma once
 
 #include <cstdint>

@@ -63,7 +63,7 @@ struct LocalQueue {
     std::optional<core::Arrival> withdrawn;
     bool was_held = false;  // the latest session had the lock, so no other client can be holding it
     Readers readers;
-    // The guest holds the lock, and no request starts until it is released (admission_cohorts.cpp).
+    // The guest holds the lock, and no request starts until it is released (admission.cpp).
     bool is_held_back = false;
     std::optional<core::Cohort> guest_cohort;
   };

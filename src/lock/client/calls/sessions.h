@@ -1,6 +1,6 @@
 // Drives the requests for locks, and the leases that they win. Each has a *session*, a state machine that
-// makes the decisions (lock/core/session.h). This class passes events to the sessions (session_events.cpp),
-// and carries out their actions (session_actions.cpp). Admission (admission.h) decides when a session starts,
+// makes the decisions (lock/core/session.h). This class passes events to the sessions (sessions.cpp),
+// and carries out their actions (sessions.cpp). Admission (admission.h) decides when a session starts,
 // and which call it serves.
 #pragma once
 

@@ -112,7 +112,7 @@ class MultiCalls {
   void on_answer(PartId id, expected<Granted, Error> result);
   void make_way(CallEntry& entry);
 
-  // Defined in multi_leases.cpp:
+  // Defined in multi_calls.cpp:
   void finish(CallEntry& entry);
   void begin_raise(PartEntry& part, Call& call);
   void after_round(CallEntry& entry, std::optional<ErrorCode> failure);

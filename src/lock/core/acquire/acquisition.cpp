@@ -1,3 +1,5 @@
+// Long, since attempts, pauses and the wait queue are states of one machine.
+//
 // The events of an acquisition, adoption, and how it ends. It is specified in
 // docs/internals/protocol.md ("Acquire", steps 4 to 6; "Hold", detach and adopt; rules S1, S2, L2, L3, L5
 // and L10).
@@ -237,6 +239,314 @@ std::optional<Instant> Acquisition::deadline(Instant now) const {
   if (state_ == State::confirming) also(running<Extend>().next_wake(now));
   if (state_ == State::backing_off) also(retry_at_);
   return at;
+}
+
+// ---- attempts ---------------------------------------------------------------------------------------------
+//
+// How an acquisition makes an attempt, and what it does after a failed one. A *try* is a call that
+// does not wait if another client has the lock.
+
+namespace {
+
+// How long a try waits for the remaining nodes after a majority has refused it. It waits as long as the
+// attempt has taken so far, within these limits.
+constexpr Micros kMinWait{1000};
+constexpr Micros kMaxWait{50000};
+// The same if the votes are split. The remaining nodes may then still grant the lock, so there is no maximum.
+constexpr Micros kMinWaitIfSplit{5000};
+
+// Some votes are spoiled although their nodes work. A connection may have been closed while it was idle. And
+// when two nodes' clocks disagree, the guard discards the votes in flight while it finds out which one is
+// wrong. Neither must fail a call (rules L10 and I3), so even a try repeats such an attempt. The bad
+// node may be disputed with each of the others in turn.
+constexpr Round kMaxTryRounds{4};
+
+// Whether a new attempt may get the majority that `votes` lack, if the nodes in `more` grant it, or at least
+// learn that the lock is held.
+bool may_win_anew(const Votes& votes, NodeSet more, Instant now) {
+  if (votes.tally().verdict() != Verdict::lost || votes.reason() == ErrorCode::contended) return false;
+  const bool have_settled = votes.settles_in() >= Millis{0} && passed(votes.t0() + votes.settles_in(), now);
+  const NodeSet spoiled = votes.with(Cause::unverified) | votes.with(Cause::disconnected);
+  return have_settled || votes.may_win_with(more | spoiled | votes.with(Cause::held));
+}
+
+}  // namespace
+
+void Acquisition::begin_attempt(const Event& event, Instant now, Actions& out) {
+  state_ = State::attempting;
+  claim_.last = claim_.first = next(claim_.last);
+  claim_.raised.reset();
+  answers_until_.reset();
+  Attempt::Setup setup{setup_.nodes, setup_.ttl, setup_.min_validity, setup_.want_time_left || retrying_};
+  if (setup_.fenced) setup.fencing = proposal(event.wall);
+  setup.max_ttl = setup_.max_ttl;
+  setup.sharing = setup_.sharing;
+  round_.emplace<Attempt>(setup, claim_.token, claim_.last, now, out);
+  claim_.write_set = WriteSet();
+  claim_.sent(setup_.nodes, setup_.ttl, now);
+}
+
+void Acquisition::after_attempt(Instant now, Actions& out) {
+  const Micros took = elapsed(running<Attempt>().t0(), now);
+  switch (running<Attempt>().verdict()) {
+    case Verdict::pending:
+      if (!is_split()) return answers_until_.reset();
+      if (!waits_for_more_answers(std::max(took, kMinWaitIfSplit), now))
+        fail_attempt(ErrorCode::contended, now, out);
+      return;
+    case Verdict::lost:
+      if (may_have_votes() && waits_for_more_answers(std::clamp(took, kMinWait, kMaxWait), now)) return;
+      return fail_attempt(running<Attempt>().reason(), now, out);
+    case Verdict::won:
+      break;
+  }
+  claim_.fencing = running<Attempt>().fencing();
+  claim_.fencing_range = running<Attempt>().fencing_range();
+  claim_.share = running<Attempt>().share();
+  const Instant t0 = running<Attempt>().t0();
+  if (!win(running<Attempt>().valid_until(), t0 + Micros{setup_.ttl} / 3, t0, now, out))
+    fail_attempt(ErrorCode::too_slow, now, out);
+}
+
+// Whether a majority has answered, but some of it for another client. That client may be waiting for the same
+// slow node, while the lock stays idle. The wait queue decides between us without that node.
+bool Acquisition::is_split() const {
+  const Votes& votes = running<Attempt>().votes();
+  return setup_.queue && votes.is_answered() && votes.alike().nodes.count() < quorum_of(setup_.nodes);
+}
+
+// Whether a try that a majority has refused does not know yet if any node has voted for it.
+//
+// Clients that try at the same moment may split the votes, so that a majority refuses each of them. If all of
+// them gave up, nobody would do the job that the lock protects.
+//
+// So a try gives up only if certainly no node voted for it. To find that out, it waits for the remaining
+// nodes. If one of them may have voted for it, the call joins the queue, and waits until some client has the
+// lock. At least one of the clients has a vote, so at least one of them continues.
+bool Acquisition::may_have_votes() const {
+  const Attempt& attempt = running<Attempt>();
+  return is_try() && setup_.queue && attempt.reason() == ErrorCode::contended &&
+         attempt.votes().tally().granted().empty() && !claim_.write_set.unanswered().empty();
+}
+
+bool Acquisition::waits_for_more_answers(Micros time, Instant now) {
+  if (!answers_until_) answers_until_ = sooner(now + time, running<Attempt>().deadline(), now);
+  return !passed(*answers_until_, now);
+}
+
+// While an attempt waits for late nodes, the failed ones may recover. Those without our key are asked again.
+// The others need a new attempt, which begins only if they make the late nodes unnecessary.
+void Acquisition::on_stall(Instant now, Actions& out) {
+  Attempt& attempt = running<Attempt>();
+  if (const auto at = attempt.repeat_at(); !at || !passed(*at, now)) return;
+  const bool goes_on = !is_try() || has_tries_left();
+  if (goes_on && may_win_anew(attempt.votes(), {}, now)) return fail_attempt(attempt.reason(), now, out);
+  const NodeSet failed = NodeSet::first(setup_.nodes) - claim_.write_set.touched();
+  attempt.ask_again(failed, now, out);
+  if (!failed.empty()) claim_.write_set.sent(failed, setup_.ttl, now);
+}
+
+bool Acquisition::has_tries_left() const {
+  return is_try() && claim_.last < kMaxTryRounds;
+}
+
+void Acquisition::fail_attempt(ErrorCode why, Instant now, Actions& out) {
+  const Votes& votes = running<Attempt>().last_votes();
+  const bool may_win = may_win_anew(votes, votes.late(), now);
+  obstacle_ = Obstacle{why, may_win || why == ErrorCode::too_slow};
+  round_trip_ = elapsed(votes.t0(), now);
+  if (is_try() && setup_.queue && why == ErrorCode::contended && !claim_.write_set.touched().empty()) {
+    try_limit_.on_split_votes(votes, now);
+    may_have_misled_ = votes.may_win_with(votes.late());
+  } else if (has_tries_left() && may_win) {
+    try_limit_.end_by(votes.t0() + stall_timeout(setup_.ttl, setup_.min_validity), now);
+  } else if (setup_.mode != CallMode::wait) {
+    return fail(why, now, out);
+  }
+  if (is_hopeless(why) || try_limit_.has_passed(now)) return fail(why, now, out);
+  claim_.clean(removal(), setup_.ttl, out);
+  if (setup_.queue && why == ErrorCode::contended) {
+    claim_.queued = true;
+    take_free_ = false;
+    return await_token(out);
+  }
+  retrying_ = true;
+  pause(why, running<Attempt>().last_votes().time_left(), now);
+}
+
+// Decides which client gets the keys of the failed attempt. If another client may hold the lock, perhaps
+// on nodes that have failed, nobody gets our keys: the holder will set its key on the nodes that
+// become free. Without such a holder, the first client in the queue gets our keys, because
+// they may have kept it from winning.
+HandOver Acquisition::removal() const {
+  const int refused = running<Attempt>().votes().count(Cause::held);
+  const int unknown = running<Attempt>().votes().tally().unknown().count();
+  const bool has_majority = refused > 0 && refused + unknown > setup_.nodes - quorum_of(setup_.nodes);
+  return setup_.queue && !has_majority ? HandOver::ours : HandOver::not_queued;
+}
+
+// ---- the wait queue ---------------------------------------------------------------------------------------
+//
+// How an acquisition waits in the nodes' queue (docs/internals/waiting.md). Each wait has one token. A call
+// that gives up the token joins again under a new one.
+
+void Acquisition::join_queue(const Event& event, Instant now, Actions& out) {
+  state_ = State::queued;
+  claim_.first = next(claim_.last);
+  holder_seen_.reset();
+  if (arrival_ == kNoArrival) arrival_ = event.arrival;
+  QueueWait::Setup setup;
+  setup.round_trip = round_trip_;
+  setup.nodes = setup_.nodes;
+  // A key that is handed over to us lives no longer than a queue entry, which is 4 s unless the nodes are
+  // slow. If this process dies, the other clients wait only that long.
+  setup.key_ttl = std::min(setup_.ttl, QueueWait::kEntryTtl);
+  setup.slow_key_ttl = setup_.ttl;
+  setup.fenced = setup_.fenced;
+  setup.max_ttl = setup_.max_ttl;
+  setup.arrival = arrival_;
+  setup.take_free = take_free_;
+  setup.yielded_to = yielded_to_;
+  setup.soon = is_try();
+  setup.sharing = setup_.sharing;
+  const Fencing proposed = setup_.fenced ? proposal(event.wall) : kNoFencing;
+  claim_.wait = QueueWait(setup, claim_.token, proposed, event.nodes, claim_.first, now, out);
+  claim_.last = claim_.wait->last_round();
+  claim_.write_set = WriteSet();
+  claim_.sent(setup_.nodes, claim_.wait->entry_ttl(), now);  // a queue entry can become a key
+}
+
+void Acquisition::after_queue(Instant now, Actions& out) {
+  const QueueWait& wait = *claim_.wait;
+  claim_.last = wait.last_round();
+  round_trip_ = wait.round_trip();
+  const bool has_majority = wait.votes().alike().nodes.count() >= quorum_of(setup_.nodes);
+  if (const auto seen = obstacle_in(wait.votes()); seen && !has_majority) obstacle_ = seen;
+  if (wait.votes().tally().verdict() == Verdict::lost) {
+    const Votes& votes = wait.votes();
+    const ErrorCode why = votes.reason();
+    if (setup_.mode == CallMode::attempt || why == ErrorCode::invalid) return fail(why, now, out);
+    if (why == ErrorCode::denied) return go_on_without_queue(now, out);
+    // `wrong_type` means that the key holds data of another program, not a lock. A try does not wait for
+    // other holders, nor until such data is gone. So it fails.
+    const int foreign = votes.count(Cause::wrong_type);
+    if (is_try() && foreign > setup_.nodes - quorum_of(setup_.nodes))
+      return fail(ErrorCode::no_quorum, now, out);
+  }
+  if (is_try() && has_found_holder(now)) return fail(ErrorCode::contended, now, out);
+  switch (wait.outcome()) {
+    case QueueWait::Outcome::waiting:
+      return;
+    case QueueWait::Outcome::give_back:
+      return queue_again(HandOver::ours, now, out);
+    case QueueWait::Outcome::withdraw:
+      return queue_again(HandOver::nobody, now, out);
+    case QueueWait::Outcome::pause:
+      return queue_after_a_pause(now, out);
+    case QueueWait::Outcome::back_off:
+      return queue_at_the_end(now, out);
+    case QueueWait::Outcome::won:
+      return after_hand_over(now, out);
+  }
+}
+
+// Another try may have taken our former keys for those of a holder, and given up. If we did the same with its
+// keys, nobody would get the lock. So the holder must still be there a round trip later.
+bool Acquisition::has_found_holder(Instant now) {
+  const QueueWait& wait = *claim_.wait;
+  if (!wait.somebody_has_it(now)) return false;
+  if (!holder_seen_) holder_seen_ = wait.last_round();
+  return !may_have_misled_ || wait.somebody_has_it(now, next(*holder_seen_));
+}
+
+// A key that was handed over usually lives for at most 4 s. If the validity certainly stays above the
+// caller's `min_validity` until the watchdog extends it, the lease is granted at once. Otherwise the keys are
+// first extended to a full ttl.
+void Acquisition::after_hand_over(Instant now, Actions& out) {
+  claim_.fencing = claim_.wait->fencing();
+  claim_.fencing_range = claim_.wait->fencing_range();
+  claim_.share = claim_.wait->share();
+  const Instant valid_until = term_.valid_until = claim_.wait->valid_until();
+  const Micros left = remaining(valid_until, now);
+  if (setup_.watchdog && left / 2 > Micros{setup_.min_validity}) {
+    // Short critical sections need no extension. Longer ones get their full ttl soon, so that they survive a
+    // restart.
+    constexpr Micros kShortSection{250000};
+    const Micros delay = setup_.ttl > QueueWait::kEntryTtl ? std::min(left / 3, kShortSection) : left / 3;
+    // Slow nodes may need all the time that is left for the extension.
+    const bool is_urgent = left < Micros{std::min(setup_.ttl, QueueWait::kEntryTtl)} / 2;
+    if (!win(valid_until, is_urgent ? now : now + delay, now, now, out)) claim_.wait->ask_soon(now);
+    return;
+  }
+  if (left <= kSignalMargin) return claim_.wait->ask_soon(now);
+  state_ = State::confirming;
+  claim_.last = next(claim_.last);
+  round_.emplace<Extend>(setup_.nodes, claim_.token, setup_.ttl, valid_until, claim_.last, now, out,
+                         Kept{claim_.share, claim_.fencing, setup_.max_ttl});
+  claim_.sent(setup_.nodes, setup_.ttl, now);
+}
+
+void Acquisition::after_confirming(Instant now, Actions& out) {
+  const Extend& round = running<Extend>();
+  if (const auto seen = obstacle_in(round.votes())) obstacle_ = seen;
+  if (round.outcome() == Extend::Outcome::pending) return;
+  const bool extended = round.outcome() == Extend::Outcome::extended;
+  if (extended && win(round.valid_until(), round.t0() + Micros{setup_.ttl} / 3, round.t0(), now, out)) return;
+  const ErrorCode why = extended ? ErrorCode::too_slow : round.reason();
+  obstacle_ = Obstacle{why == ErrorCode::lost ? ErrorCode::contended : why, why == ErrorCode::too_slow};
+  queue_again(HandOver::ours, now, out);
+}
+
+// Gives up the current token, and continues to wait at the same position under a new one. `removal` decides
+// what happens to the old token's keys. HandOver::ours gives them to the next client in the queue.
+// HandOver::nobody only deletes them. Use it if another client holds the lock. A node may have given us its
+// key only because it lost the holder's key in a restart. The holder will set its key again.
+void Acquisition::queue_again(HandOver removal, Instant now, Actions& out) {
+  if (setup_.mode == CallMode::attempt) return fail(ErrorCode::contended, now, out);
+  const QueueWait& wait = *claim_.wait;
+  may_have_misled_ = true;
+  arrival_ = wait.arrival();
+  yielded_to_ = wait.possible_holder(now);
+  take_free_ = yielded_to_ == 0;
+  claim_.clean(removal, setup_.ttl, out);
+  if (!take_free_ || !wait.mostly_unsubscribed()) return await_token(out);
+  // Most nodes cannot send hand-over messages to us, and perhaps not to other clients either. A node hands
+  // its key only to a client that it can send a message to. Otherwise the key that we gave up becomes free,
+  // and a client gets it only by asking. If we asked again at once, we would get it back. So pause first.
+  constexpr std::uint64_t kSpread{250000};
+  state_ = State::backing_off;
+  retry_at_ = now + Heartbeats::kUnsubscribed + Micros{static_cast<std::int64_t>(jitter_ % kSpread)};
+}
+
+// Called if nodes gave us different permits, and could not exchange them in time. Gives the permits up, and
+// continues to wait at the same position after a random pause. During the pause, another client can collect a
+// majority for one of them.
+void Acquisition::queue_after_a_pause(Instant now, Actions& out) {
+  obstacle_ = Obstacle{ErrorCode::contended};
+  arrival_ = claim_.wait->arrival();
+  take_free_ = true;
+  claim_.clean(HandOver::ours, setup_.ttl, out);
+  pause(ErrorCode::contended, kNoTimeLeft, now);
+}
+
+// Called if our votes do not win the lock, for example because too few nodes answer us. Other clients may
+// reach more nodes. To let them go first, leave the queue, pause, and join it again at the end.
+void Acquisition::queue_at_the_end(Instant now, Actions& out) {
+  const Votes& votes = claim_.wait->votes();
+  obstacle_ = obstacle_in(votes).value_or(Obstacle{votes.reason(), true});
+  arrival_ = kNoArrival;
+  take_free_ = claim_.wait->possible_holder(now) == 0;
+  claim_.clean(HandOver::ours, setup_.ttl, out);
+  pause(votes.reason(), votes.time_left(), now);
+}
+
+// The nodes do not permit this user the commands of the queue. So continue with attempts alone. If the next
+// attempt is denied as well, the call fails.
+void Acquisition::go_on_without_queue(Instant now, Actions& out) {
+  claim_.clean(HandOver::ours, setup_.ttl, out);
+  setup_.queue = claim_.queued = false;
+  retrying_ = true;
+  pause(ErrorCode::contended, kNoTimeLeft, now);
 }
 
 }  // namespace redlock::core
