@@ -28,7 +28,7 @@ core::Guard make_guard(const ClientOptions& options) {
 // the server does not answer to.
 void find_aliases(std::vector<NodeProbe>& probes, const std::vector<std::string>& names,
                   const ClientOptions& options) {
-  const auto at = [](core::Node node) { return static_cast<std::size_t>(core::index(node)); };
+  const auto at = [](core::Node node) { return core::position(node); };
   const core::NodeSet all = core::NodeSet::first(static_cast<int>(probes.size()));
   const core::NodeSet known = all.where([&](core::Node node) { return probes[at(node)].known(); });
   const core::NodeSet first =
@@ -109,7 +109,7 @@ void weigh_mismatches(std::vector<NodeProbe>& probes, const core::DeploymentSett
   const core::NodeSet repairable = marks.to_repair(voters, {});
   const core::NodeSet culprits = marks.conflicts().empty() ? marks.corrupt() : marks.conflicts();
   culprits.each([&](core::Node node) {
-    NodeProbe& probe = probes[static_cast<std::size_t>(core::index(node))];
+    NodeProbe& probe = probes[core::position(node)];
     probe.repairable = repairable.has(node);
     probe.stops_clients = refused && !probe.repairable;
   });

@@ -81,7 +81,7 @@ MissingCopies count_missing_copies(OneShot& shot, const std::vector<NodeProbe>& 
                                    core::Millis max_ttl) {
   const int size = static_cast<int>(probes.size());
   const core::NodeSet nodes = core::NodeSet::first(size).where([&](core::Node node) {
-    const NodeProbe& probe = probes[static_cast<std::size_t>(core::index(node))];
+    const NodeProbe& probe = probes[core::position(node)];
     return will_vote(probe.state) && !probe.unguarded;
   });
   MissingCopies missing{std::vector<std::size_t>(probes.size())};
@@ -98,9 +98,7 @@ MissingCopies count_missing_copies(OneShot& shot, const std::vector<NodeProbe>& 
   if (before.empty()) return missing;
   shot.run_for(kPauseBeforeRecount);
   for (const auto& [token, lacking] : find_lacking())
-    (lacking & before[token]).each([&](core::Node node) {
-      ++missing.locks[static_cast<std::size_t>(core::index(node))];
-    });
+    (lacking & before[token]).each([&](core::Node node) { ++missing.locks[core::position(node)]; });
   return missing;
 }
 

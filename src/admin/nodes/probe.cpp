@@ -235,8 +235,7 @@ class NodeWatch {
     const NodeProbe& own = probes[ours_];
     addresses_ = core::NodeSet::first(static_cast<int>(probes.size())).where([&](core::Node other) {
       return other == node() ||
-             (!own.same_as.empty() &&
-              probes[static_cast<std::size_t>(core::index(other))].found.server == own.found.server);
+             (!own.same_as.empty() && probes[core::position(other)].found.server == own.found.server);
     });
     Probed result{own.node, false, own.state};
     if (own.known() && call_.local && !shot_.engine().host().link(node()).is_local())

@@ -70,7 +70,7 @@ void RepairWatch::read_page(OneShot& shot, core::IndexRange range, core::Node ow
     const auto done = [this, node, request = request_](IndexAnswer answer) {
       if (request == request_) on_page(node, std::move(answer));
     };
-    shot.node(static_cast<std::size_t>(core::index(node))).read_index(range, done);
+    shot.node(core::position(node)).read_index(range, done);
   });
   const auto wait_for = [&](const auto& condition, core::Millis timeout) {
     if (!open_.empty() && !condition())
@@ -84,7 +84,7 @@ void RepairWatch::read_page(OneShot& shot, core::IndexRange range, core::Node ow
 
 void RepairWatch::on_page(core::Node node, IndexAnswer answer) {
   open_.remove(node);
-  auto& page = pages_[static_cast<std::size_t>(core::index(node))];
+  auto& page = pages_[core::position(node)];
   page = std::move(answer.page);
   listed_.set(node, page.has_value());
   denied_.set(node, answer.cause == Cause::permission);

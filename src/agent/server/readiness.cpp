@@ -69,7 +69,7 @@ void Readiness::close() {
 }
 
 void Readiness::on_verdict(core::Node node, const core::Verification& found, Cause verdict) {
-  NodeState& state = nodes_[static_cast<std::size_t>(core::index(node))];
+  NodeState& state = nodes_[core::position(node)];
   state.verified_at = Clock::now();
   state.verdict_text = explain_verdict(verdict, found, client_);
   if (std::exchange(state.verdict, verdict) != verdict) publish();

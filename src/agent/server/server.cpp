@@ -81,7 +81,7 @@ std::uint16_t port_of(const uv_tcp_t& tcp) {
 auto settling_logger(const ClientOptions& client) {
   return [log = client.log, watch = SettlingWatch(client.nodes.size())](core::Node node,
                                                                         core::NodeVerdict verdict) mutable {
-    const auto left = watch.on_node(static_cast<std::size_t>(core::index(node)),
+    const auto left = watch.on_node(core::position(node),
                                     verdict.cause == Cause::settling ? verdict.time_left : core::Millis{0},
                                     SettlingWatch::Clock::now());
     if (left && log)

@@ -41,9 +41,7 @@ class UvHost final : public client::Host {
   [[nodiscard]] const HostConfig& config() const { return shared_; }
   // These two are valid until is_closed() returns true.
   [[nodiscard]] client::Client& client() { return *client_; }
-  [[nodiscard]] NodeLink& link(core::Node node) {
-    return *nodes_[static_cast<std::size_t>(core::index(node))];
-  }
+  [[nodiscard]] NodeLink& link(core::Node node) { return *nodes_[core::position(node)]; }
 
   // Logs the warnings about the options, and begins to connect to every node.
   void start(const std::vector<std::string>& warnings = {});

@@ -13,7 +13,7 @@ namespace {
 using Copies = std::array<const IndexEntry*, kMaxNodes>;
 
 LockCopies compare_copies(const Copies& copies, NodeSet answered, Millis max_ttl) {
-  const auto at = [&](Node node) { return copies.at(static_cast<std::size_t>(index(node))); };
+  const auto at = [&](Node node) { return copies.at(position(node)); };
   const NodeSet listing = answered.where([&](Node node) { return at(node) != nullptr; });
   const NodeSet holders = listing.where([&](Node node) { return at(node)->ttl > Millis{0}; });
   const IndexEntry& best = **std::ranges::max_element(copies, {}, [](const IndexEntry* copy) {

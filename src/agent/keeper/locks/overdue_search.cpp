@@ -31,8 +31,7 @@ void OverdueSearch::search() {
   const auto round =
       std::make_shared<Round>(Round{nodes_.config().prefix, {.step = core::ValueRequest::Step::overdue}});
   round->watch = [this](Round& answered, Node node) {
-    const std::string list =
-        std::exchange(answered.answers[static_cast<std::size_t>(core::index(node))].text, {});
+    const std::string list = std::exchange(answered.answers[core::position(node)].text, {});
     if (answered.at(node).reply.kind == core::ReplyKind::granted) on_list(list);
   };
   nodes_.ask(round, nodes_.all());

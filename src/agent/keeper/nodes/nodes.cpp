@@ -62,7 +62,7 @@ void Nodes::later(std::function<void()> work) {
 
 // Returns a lower bound for what the node's clock shows at the time `at`, or 0 if that clock is not known.
 Millis Nodes::on_clock_of(Node node, Instant at) const {
-  const Link& known = links_.at(static_cast<std::size_t>(core::index(node)));
+  const Link& known = links_[node];
   if (known.clock == Micros{0}) return Millis{0};
   const Micros ahead = core::remaining(at, known.received);
   return std::max(std::chrono::floor<Millis>(known.clock + without_drift(ahead)), Millis{1});
@@ -106,7 +106,7 @@ void Nodes::remove_key(const Round& release, Node node) {
 }
 
 void Nodes::record(Round& round, Node node, const core::Reply& reply, std::string_view text) {
-  NodeAnswer& answer = round.answers[static_cast<std::size_t>(core::index(node))];
+  NodeAnswer& answer = round.answers[core::position(node)];
   answer = {reply};
   if (reply.node_time != Micros{0}) {
     link(node).clock = reply.node_time;

@@ -2,7 +2,6 @@
 // client::Client, as its guest (lock/client/interface/guest.h).
 #pragma once
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -103,14 +102,14 @@ class Nodes final : public client::Guest {
   void on_clock_stopped() override;
   void record(Round& round, Node node, const core::Reply& reply, std::string_view text);
   [[nodiscard]] Millis on_clock_of(Node node, Instant at) const;
-  Link& link(Node node) { return links_.at(static_cast<std::size_t>(core::index(node))); }
+  Link& link(Node node) { return links_[node]; }
 
   client::Client& client_;
   client::Hosting hosting_;
   bool closed_ = false;
   client::Slots<std::function<void()>> alarms_;
   client::Slots<SharedRound> rounds_;
-  std::array<Link, core::kMaxNodes> links_{};
+  core::PerNode<Link> links_{};
   Micros round_trip_{0};
   std::uint64_t change_ = 0;
   std::uint32_t clock_stops_ = 0;

@@ -113,8 +113,7 @@ Millis Round::ttl_on_quorum(NodeSet nodes) const {
   REDLOCK_ASSERT(is_quorum(nodes));
   std::array<Millis, core::kMaxNodes> ttls{};
   nodes.each([&](Node node) {
-    ttls.at(static_cast<std::size_t>(core::index(node))) =
-        std::clamp(at(node).reply.time_left, Millis{0}, request.max_ttl);
+    ttls.at(core::position(node)) = std::clamp(at(node).reply.time_left, Millis{0}, request.max_ttl);
   });
   auto* const last_of_quorum = ttls.begin() + core::quorum_of(all().count()) - 1;
   std::nth_element(ttls.begin(), last_of_quorum, ttls.end(), std::greater<>());

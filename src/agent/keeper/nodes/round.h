@@ -48,9 +48,7 @@ struct Round {
   std::function<void()> judge{};
   std::function<void(Round&, Node)> watch{};
 
-  [[nodiscard]] const NodeAnswer& at(Node node) const {
-    return answers[static_cast<std::size_t>(core::index(node))];
-  }
+  [[nodiscard]] const NodeAnswer& at(Node node) const { return answers[core::position(node)]; }
   [[nodiscard]] NodeSet all() const { return NodeSet::first(static_cast<int>(answers.size())); }
   [[nodiscard]] bool is_quorum(NodeSet nodes) const {
     return nodes.count() >= core::quorum_of(all().count());

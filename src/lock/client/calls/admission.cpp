@@ -176,14 +176,14 @@ bool Admission::earlier_waits(CallId lease) {
   const SessionSlot* const held = sessions_.held(lease);
   const Call* const next =
       held != nullptr && held->queue != nullptr ? first_with_time(*held->queue, true) : nullptr;
-  return next != nullptr && next->order < held->order;
+  return next != nullptr && next->order < held->holder.order;
 }
 
 std::optional<PartId> Admission::later_holder(CallId waiting) {
   const Call& call = *find(waiting);
   const SessionEntry* const entry = call.queue->state.session;
   if (entry == nullptr || !entry->value.holds()) return std::nullopt;
-  const SessionSlot& holder = entry->value;
+  const SessionSlot::Holder& holder = entry->value.holder;
   return holder.part.is_set() && holder.order > call.order ? std::optional(holder.part) : std::nullopt;
 }
 

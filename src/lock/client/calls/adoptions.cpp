@@ -34,7 +34,7 @@ LeaseEvents Adoptions::events_for(CallId id) {
 }
 
 void Adoptions::allow_removal(CallId session, std::optional<core::Instant> until) {
-  if (SessionEntry* entry = sessions_.find(session)) entry->value.removes_until = until;
+  if (SessionEntry* entry = sessions_.find(session)) entry->value.holder.removes_until = until;
 }
 
 // ---- until the lease is granted --------------------------------------------------------------------------

@@ -3,27 +3,27 @@
 namespace redlock::client {
 
 void HolderNotes::on_attempt(SessionSlot& slot, core::Instant now) {
-  if (slot.value.empty()) return;
-  slot.granted_at = now.boot;
+  if (slot.note.value.empty()) return;
+  slot.note.granted_at = now.boot;
   store(slot, now, core::holder_note_ttl(slot.session.setup().ttl));
 }
 
 void HolderNotes::on_granted(SessionSlot& slot, core::Instant now) {
   if (is_everywhere(slot) || slot.is_adoption_lock) return;
-  if (!slot.value.empty() || early_ == config_.early_notes) return on_attempt(slot, now);
+  if (!slot.note.value.empty() || early_ == config_.early_notes) return on_attempt(slot, now);
   ++early_;
   store(slot, now, core::holder_note_ttl(slot.session.setup().ttl));
 }
 
 void HolderNotes::on_extended(SessionSlot& slot, core::Instant now) {
   const core::Millis ttl = core::holder_note_ttl(slot.session.setup().ttl);
-  if (is_everywhere(slot) && now.boot - slot.noted_at < ttl / 3) return;
+  if (is_everywhere(slot) && now.boot - slot.note.stored_at < ttl / 3) return;
   store(slot, now, ttl);
 }
 
 void HolderNotes::on_ended(SessionSlot& slot) {
-  if (slot.noted_at == core::Micros{0}) return;
-  slot.noted_at = core::Micros{0};
+  if (slot.note.stored_at == core::Micros{0}) return;
+  slot.note.stored_at = core::Micros{0};
   remove(slot.session.token());
 }
 
@@ -37,15 +37,15 @@ void HolderNotes::remove(Token token) {
 
 void HolderNotes::store(SessionSlot& slot, core::Instant now, core::Millis ttl) {
   if (config_.holder.empty() || slot.is_adoption_lock) return;
-  slot.noted_at = now.boot;
-  slot.noted_on = connected_;
-  const core::Micros since = host_.wall() - (now.boot - slot.granted_at);
-  const std::string text = core::holder_text(config_.holder, since, slot.note, slot.value);
+  slot.note.stored_at = now.boot;
+  slot.note.stored_on = connected_;
+  const core::Micros since = host_.wall() - (now.boot - slot.note.granted_at);
+  const std::string text = core::holder_text(config_.holder, since, slot.note.text, slot.note.value);
   send({slot.session.token(), text, ttl});
 }
 
 bool HolderNotes::is_everywhere(const SessionSlot& slot) const {
-  return slot.noted_at != core::Micros{0} && (connected_ - slot.noted_on).empty();
+  return slot.note.stored_at != core::Micros{0} && (connected_ - slot.note.stored_on).empty();
 }
 
 void HolderNotes::send(const core::HolderNote& note) {

@@ -36,9 +36,10 @@ class HolderNotes {
   void store(SessionSlot& slot, core::Instant now, core::Millis ttl);
   // Deletes the note of a lease that ends, if it has one.
   void on_ended(SessionSlot& slot);
-  // Whether what the nodes store about the lease of `holder` is also right for `next`.
-  [[nodiscard]] static bool also_describe(const SessionSlot& holder, const Call& next) {
-    return holder.value == next.value && (holder.noted_at == core::Micros{0} || holder.note == next.note);
+  // Whether what the nodes store about the lease of `slot` is also right for `next`.
+  [[nodiscard]] static bool also_describe(const SessionSlot& slot, const Call& next) {
+    return slot.note.value == next.value &&
+           (slot.note.stored_at == core::Micros{0} || slot.note.text == next.note);
   }
 
   // For callers that know only the token of a lock.

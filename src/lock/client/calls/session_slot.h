@@ -32,26 +32,31 @@ struct SessionSlot {
   Call* call = nullptr;         // whom the request serves; null once it has been answered
   LocalQueue* queue = nullptr;  // set while no other session of this client may ask for the lock
 
-  // ---- the holder
-  std::uint64_t order = 0;  // of its call, like `part`
-  PartId part;
-  LeaseEvents events;
-  ExtendCallback extended;
-  ReleaseCallback released;
-  ReleaseWait release_wait = ReleaseWait::result;
-  // The holder has called detach(), so the keys must stay on the nodes. The slot is freed at the end of the
-  // loop iteration.
-  bool detached = false;
-  std::optional<core::Instant> removes_until;  // if the lease ends later, its keys are left to expire
-  bool clock_failed = false;       // the lease was given up because this machine's clock fell behind
-  core::Round failed_extension{};  // the last extension whose failure was reported; avoids a second report
+  struct Holder {
+    std::uint64_t order = 0;  // of its call, like `part`
+    PartId part;
+    LeaseEvents events;
+    ExtendCallback extended;
+    ReleaseCallback released;
+    ReleaseWait release_wait = ReleaseWait::result;
+    // The holder has called detach(), so the keys must stay on the nodes. The slot is freed at the end of the
+    // loop iteration.
+    bool detached = false;
+    std::optional<core::Instant> removes_until;  // if the lease ends later, its keys are left to expire
+    bool clock_failed = false;       // the lease was given up because this machine's clock fell behind
+    core::Round failed_extension{};  // the last extension whose failure was reported; avoids a second report
+  };
+  Holder holder;
 
-  // ---- the holder note
-  std::string note;            // AcquireOptions::note
-  std::string value;           // AcquireOptions::value
-  core::Micros granted_at{0};  // when the lock was granted, on CLOCK_BOOTTIME
-  core::Micros noted_at{0};    // when the note was last stored, on the same clock; 0: never
-  core::NodeSet noted_on{};    // the nodes to which it was sent
+  // What the nodes are told about the holder (holder_notes.h).
+  struct Note {
+    std::string text;            // AcquireOptions::note
+    std::string value;           // AcquireOptions::value
+    core::Micros granted_at{0};  // on CLOCK_BOOTTIME
+    core::Micros stored_at{0};   // on the same clock; 0: never
+    core::NodeSet stored_on{};
+  };
+  Note note;
 
   [[nodiscard]] std::string_view prefix(const ClientConfig& config) const {
     return is_adoption_lock ? core::kOwnKeys : config.prefix;
@@ -62,20 +67,16 @@ struct SessionSlot {
   // holder has detached the lease. After it has returned true, a detach on another thread reports no validity
   // (KeyFate).
   [[nodiscard]] bool begin_removal() const {
-    return !detached && (!events.keys || events.keys->begin_removal());
+    return !holder.detached && (!holder.events.keys || holder.events.keys->begin_removal());
   }
 
   // Resets what the next session may not set. Keeps the memory that the texts have allocated.
   void recycle() {
     messages.clear();
-    awaits_hand_over = detached = clock_failed = false;
-    removes_until.reset();
+    awaits_hand_over = false;
     queue = nullptr;
-    events = {};
-    extended = nullptr;
-    released = nullptr;
-    failed_extension = {};
-    noted_at = core::Micros{0};
+    holder = {};
+    note.stored_at = core::Micros{0};
   }
 };
 

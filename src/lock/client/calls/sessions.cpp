@@ -21,8 +21,8 @@ SessionEntry& Sessions::open(std::string_view name, Call& call, std::optional<co
   slot.key.assign(slot.prefix(context_.config)).append(name);
   slot.tag_generation = entry.generation;
   slot.token_prefix = call.token_prefix;
-  slot.note = call.note;
-  slot.value = call.value;
+  slot.note.text = call.note;
+  slot.note.value = call.value;
   slot.call = &call;
   call.session = &entry;
   return entry;
@@ -35,18 +35,18 @@ void Sessions::serve(SessionEntry& entry, Call& call) {
   if (slot.call != nullptr) slot.call->session = nullptr;
   if (!HolderNotes::also_describe(slot, call)) notes_.on_ended(slot);
   slot.session.serve(call.setup);
-  slot.note = call.note;
-  slot.value = call.value;
+  slot.note.text = call.note;
+  slot.note.value = call.value;
   slot.call = &call;
   call.session = &entry;
 }
 
 Granted Sessions::grant(SessionEntry& entry, core::Instant now) {
   SessionSlot& slot = entry.value;
-  slot.order = slot.call->order;
-  slot.part = slot.call->part;
-  slot.events = std::move(slot.call->events);
-  slot.granted_at = now.boot;
+  slot.holder.order = slot.call->order;
+  slot.holder.part = slot.call->part;
+  slot.holder.events = std::move(slot.call->events);
+  slot.note.granted_at = now.boot;
   if (slot.session.adopted()) notes_.on_extended(slot, now);
   notes_.on_granted(slot, now);
   return {{entry.slot, entry.generation},
@@ -62,10 +62,10 @@ Granted Sessions::grant(SessionEntry& entry, core::Instant now) {
 Granted Sessions::pass_on(SessionEntry& entry, Call& next, core::Instant now) {
   SessionSlot& slot = entry.value;
   answer_extension(slot, unexpected<Error>(Error{ErrorCode::lost, "", {}, {}}));
-  if (auto done = std::exchange(slot.released, nullptr))
+  if (auto done = std::exchange(slot.holder.released, nullptr))
     scheduler_.call_back([done = std::move(done)] { done(Released::released, {}); });
   ++entry.generation;
-  slot.note.swap(next.note);
+  slot.note.text.swap(next.note);
   slot.call = &next;
   next.session = &entry;
   scheduler_.set_timer({Machine::session, entry.slot}, slot.session.deadline(now));
@@ -89,11 +89,11 @@ core::Arrival Sessions::arrival_at(core::Instant then) const {
 expected<void, Error> Sessions::extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done) {
   if (closed_) return unexpected<Error>(Error{ErrorCode::closed, "", {}, {}});
   Entry* now_held = find(lease);
-  if (now_held && now_held->value.extended)
+  if (now_held && now_held->value.holder.extended)
     return unexpected<Error>(Error{ErrorCode::overloaded, "this lease is already being extended", {}, {}});
   // Give the callback to the session now. If the lease ends before the extension starts, the session can then
   // still answer the caller.
-  if (now_held) now_held->value.extended = std::exchange(done, nullptr);
+  if (now_held) now_held->value.holder.extended = std::exchange(done, nullptr);
   scheduler_.begin_later([this, lease, ttl, done = std::move(done)]() mutable {
     if (Entry* entry = find(lease)) {
       const core::Millis wanted = ttl.value_or(entry->value.session.setup().ttl);
@@ -111,8 +111,8 @@ void Sessions::release(CallId lease, ReleaseCallback done, bool at_once, TokenIs
   scheduler_.begin_later([this, lease, at_once, token, wait, done = std::move(done)]() mutable {
     Entry* entry = find(lease);
     if (entry && entry->value.holds()) {
-      entry->value.released = std::move(done);
-      entry->value.release_wait = wait;
+      entry->value.holder.released = std::move(done);
+      entry->value.holder.release_wait = wait;
       if (closed_ || !listener_.pass_on(*entry, token, at_once))
         step(*entry, {.kind = EventKind::release, .at_once = at_once});
       return;
@@ -136,7 +136,7 @@ const SessionSlot* Sessions::held(CallId lease) {
 }
 
 void Sessions::leave_keys(CallId lease) {
-  if (held(lease) != nullptr) find(lease)->value.detached = true;
+  if (held(lease) != nullptr) find(lease)->value.holder.detached = true;
 }
 
 void Sessions::forget(CallId lease) {
@@ -144,7 +144,7 @@ void Sessions::forget(CallId lease) {
   if (entry == nullptr) return;
   // Do not store a note with a value again. The nodes have it already, and another process may have replaced
   // it with a newer one.
-  if (entry->value.value.empty())
+  if (entry->value.note.value.empty())
     notes_.store(entry->value, scheduler_.now(), entry->value.session.setup().ttl);
   drop(*entry);
 }
@@ -152,7 +152,7 @@ void Sessions::forget(CallId lease) {
 core::Instant Sessions::join(CallId lease, const core::CommonLease& common, std::shared_ptr<KeyFate> keys) {
   Entry& entry = *find(lease);
   const core::Instant now = scheduler_.now();
-  entry.value.events.keys = std::move(keys);
+  entry.value.holder.events.keys = std::move(keys);
   entry.value.session.join(common, now);
   scheduler_.set_timer({Machine::session, entry.slot}, entry.value.session.deadline(now));
   return entry.value.session.valid_until();
@@ -216,7 +216,7 @@ void Sessions::on_subscription(core::Node node, bool subscribed) {
 void Sessions::invalidate() {
   slots_.each([&](Entry& entry) {
     const core::Session& session = entry.value.session;
-    entry.value.clock_failed = session.phase() == Phase::held;
+    entry.value.holder.clock_failed = session.phase() == Phase::held;
     if (session.phase() == Phase::held || session.waits_in_queue())
       step(entry, {.kind = EventKind::invalidate});
   });
@@ -303,7 +303,7 @@ void Sessions::run(Entry& entry, core::Instant now) {
   log_.check(entry.value, now);
   if (entry.value.session.phase() == Phase::ended) return drop(entry);
   if (entry.value.call != nullptr) listener_.on_waiting(entry, now);
-  if (entry.value.events.watchdog) report_watchdog(entry.value, now, false);
+  if (entry.value.holder.events.watchdog) report_watchdog(entry.value, now, false);
   entry.value.awaits_hand_over = entry.value.session.waits_in_queue();
   if (entry.value.awaits_hand_over) context_.subscriptions.start();
   scheduler_.set_timer({Machine::session, entry.slot}, entry.value.session.deadline(now));
@@ -333,7 +333,7 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
       answer_extension(slot, action.end);
       break;
     case ActionKind::extend_failed:
-      slot.failed_extension = slot.session.extension().round();
+      slot.holder.failed_extension = slot.session.extension().round();
       answer_extension(
           slot, unexpected<Error>(action.error == ErrorCode::lost
                                       ? context_.reporter.loss(slot.session, slot.messages, now)
@@ -342,22 +342,23 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
       break;
     case ActionKind::renewed:
       notes_.on_extended(slot, now);
-      if (slot.events.watchdog) report_watchdog(slot, now, true);
-      if (slot.events.extended)
+      if (slot.holder.events.watchdog) report_watchdog(slot, now, true);
+      if (slot.holder.events.extended)
         scheduler_.call_back([this, call = CallId{entry.slot, entry.generation}, end = action.end] {
-          if (const Entry* held = find(call); held && held->value.events.extended)
-            held->value.events.extended(end);
+          if (const Entry* held = find(call); held && held->value.holder.events.extended)
+            held->value.holder.events.extended(end);
         });
       break;
     case ActionKind::lost:
-      if (slot.begin_removal() && slot.events.lost)
-        scheduler_.call_back([lost = std::move(slot.events.lost),
-                              why = slot.clock_failed ? context_.reporter.clock_loss()
-                                                      : context_.reporter.loss(slot.session, slot.messages,
-                                                                               now)] { lost(why); });
+      if (slot.begin_removal() && slot.holder.events.lost)
+        scheduler_.call_back(
+            [lost = std::move(slot.holder.events.lost),
+             why = slot.holder.clock_failed
+                       ? context_.reporter.clock_loss()
+                       : context_.reporter.loss(slot.session, slot.messages, now)] { lost(why); });
       break;
     case ActionKind::clean:
-      if (slot.removes_until && core::passed(*slot.removes_until, now)) break;
+      if (slot.holder.removes_until && core::passed(*slot.holder.removes_until, now)) break;
       if (slot.session.phase() != Phase::ended || slot.begin_removal()) remove_keys(entry, action);
       break;
     case ActionKind::want_attempt:
@@ -374,13 +375,15 @@ void Sessions::report_watchdog(SessionSlot& slot, core::Instant now, bool extend
   const core::Extend& extension = session.extension();
   std::optional<ErrorCode> failure;
   if (!extended) {
-    if (!session.fails_to_extend() || slot.extended || slot.failed_extension == extension.round()) return;
-    slot.failed_extension = extension.round();
+    if (!session.fails_to_extend() || slot.holder.extended ||
+        slot.holder.failed_extension == extension.round())
+      return;
+    slot.holder.failed_extension = extension.round();
     failure = extension.reason();
   }
   const WatchdogExtension report{slot.key, session.valid_until(), core::elapsed(extension.t0(), now),
                                  failure};
-  slot.events.watchdog(report);
+  slot.holder.events.watchdog(report);
 }
 
 void Sessions::remove_keys(Entry& entry, const core::Action& action) {
@@ -404,12 +407,12 @@ void Sessions::remove_keys(Entry& entry, const core::Action& action) {
   // it had expired, its keys are removed as after a failed attempt, and release() reports already_gone.
   const bool released = action.hand_over == core::HandOver::ours_or_free;
   releases_.start({acquired, session.raise_round()}, entry.value.key, action, waiter,
-                  released ? std::exchange(entry.value.released, nullptr) : nullptr,
-                  entry.value.release_wait);
+                  released ? std::exchange(entry.value.holder.released, nullptr) : nullptr,
+                  entry.value.holder.release_wait);
 }
 
 void Sessions::answer_extension(SessionSlot& slot, expected<core::Instant, Error> result) {
-  if (auto done = std::exchange(slot.extended, nullptr))
+  if (auto done = std::exchange(slot.holder.extended, nullptr))
     scheduler_.call_back([done = std::move(done), result = std::move(result)] { done(result); });
 }
 
@@ -417,10 +420,10 @@ void Sessions::answer_extension(SessionSlot& slot, expected<core::Instant, Error
 // node after those that remove the keys of this session.
 void Sessions::drop(Entry& entry) {
   scheduler_.clear_timer({Machine::session, entry.slot});
-  if (entry.value.extended)
+  if (entry.value.holder.extended)
     answer_extension(entry.value, unexpected<Error>(Error{ErrorCode::lost, "", {}, {}}));
   // remove_keys() has taken this callback unless the lease was already lost.
-  if (auto done = std::exchange(entry.value.released, nullptr))
+  if (auto done = std::exchange(entry.value.holder.released, nullptr))
     scheduler_.call_back([done = std::move(done)] { done(Released::already_gone, {}); });
   listener_.on_ended(entry);
   if (!in_queue_.empty()) in_queue_.erase(entry.value.session.token());

@@ -34,7 +34,6 @@
 // then on_node_up. When the connection ends, it calls on_node_down before any later event of that node.
 #pragma once
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -104,9 +103,7 @@ class Host {
  public:
   virtual ~Host() = default;
 
-  [[nodiscard]] NodeInterface& link(core::Node node) const {
-    return *links_[static_cast<std::size_t>(core::index(node))];
-  }
+  [[nodiscard]] NodeInterface& link(core::Node node) const { return *links_[node]; }
 
   // Reads the clocks. Must not return a time that the event loop has cached, since that may be too old.
   [[nodiscard]] virtual core::Instant now() = 0;
@@ -128,7 +125,7 @@ class Host {
   [[nodiscard]] virtual Random random() = 0;
 
  protected:
-  std::array<NodeInterface*, core::kMaxNodes> links_{};
+  core::PerNode<NodeInterface*> links_{};
 };
 
 }  // namespace redlock::client

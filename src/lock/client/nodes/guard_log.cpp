@@ -34,9 +34,7 @@ std::string why_it_settles(const core::GuardOrder& order) {
 }  // namespace
 
 void GuardLog::write(LogLevel level, core::Node node, const std::string& text) const {
-  if (config_.log)
-    config_.log(level,
-                "node " + config_.node_labels[static_cast<std::size_t>(core::index(node))] + ": " + text);
+  if (config_.log) config_.log(level, "node " + config_.node_labels[core::position(node)] + ": " + text);
 }
 
 void GuardLog::order(core::Node node, const core::GuardOrder& order, core::Instant now) {
@@ -45,7 +43,7 @@ void GuardLog::order(core::Node node, const core::GuardOrder& order, core::Insta
                  order.of_slot ? "the slot's master received another slot, gained a replica or had its "
                                  "statistics reset; no data was lost"
                                : "the node gained a replica or had its statistics reset; no data was lost");
-  auto& logged_at = node_logged_at_[static_cast<std::size_t>(core::index(node))];
+  auto& logged_at = node_logged_at_[node];
   if (order.why == core::Why::again && !claim_log_turn(logged_at, now)) return;
   write(LogLevel::warning, node,
         why_it_settles(order) + "; it will not vote for " +
@@ -82,8 +80,7 @@ std::string explain_mismatch(const ClientConfig& config, const core::Marks& mark
            text_of(config.guard.settings);
   std::string others;
   (marks.conflicts() | marks.corrupt()).each([&](core::Node other) {
-    (others += others.empty() ? "" : ", ") +=
-        config.node_labels[static_cast<std::size_t>(core::index(other))];
+    (others += others.empty() ? "" : ", ") += config.node_labels[core::position(other)];
   });
   return "this node's settings match the client's, but another deployment's settings were found on " +
          (others.empty() ? "another node" : others);

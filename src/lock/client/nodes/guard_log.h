@@ -2,7 +2,6 @@
 // minute.
 #pragma once
 
-#include <array>
 #include <optional>
 #include <string>
 
@@ -25,7 +24,7 @@ class GuardLog {
   void write(LogLevel level, core::Node node, const std::string& text) const;
 
   const ClientConfig& config_;
-  std::array<std::optional<core::Instant>, core::kMaxNodes> node_logged_at_{};
+  core::PerNode<std::optional<core::Instant>> node_logged_at_{};
   std::optional<core::Instant> clock_logged_at_;
   core::NodeSet unusable_;
 };

@@ -30,7 +30,7 @@ void NodeGuard::on_verified(core::Node node, const core::Verification* found) {
   const core::Instant now = scheduler_.now();
   rereads_.remove(node);
   if (found == nullptr) return guard_.not_verified(node, now);
-  answered_at_[static_cast<std::size_t>(core::index(node))] = now;
+  answered_at_[node] = now;
   const core::Reading& reading = found->reading;
   const bool readable = config_.guard.on && reading.failed == Cause::none;
   if (readable) {
@@ -43,7 +43,7 @@ void NodeGuard::on_verified(core::Node node, const core::Verification* found) {
     } else {
       voters_.read(node, found->server, found->voters, reading.master && marked);
     }
-    read_at_[static_cast<std::size_t>(core::index(node))] = reading.sent;
+    read_at_[node] = reading.sent;
     found->voters == "" && reading.settling ? emptied_.add(node) : emptied_.remove(node);
     evicted_.set(node, core::has_evicted(*found));
     at_error_limit_.set(node, found->at_error_limit);
@@ -76,7 +76,7 @@ void NodeGuard::drop_order(core::Node node) {
 }
 
 void NodeGuard::on_voters(core::Node node, const std::string* stored) {
-  const auto wanted = std::exchange(writing_[static_cast<std::size_t>(core::index(node))], std::nullopt);
+  const auto wanted = std::exchange(writing_[node], std::nullopt);
   if (stored == nullptr) return;
   voters_.written(node, *stored);
   // If the node has another list than we sent, another client wrote first. Then write again only after the
@@ -100,7 +100,7 @@ void NodeGuard::write_lists() {
   // A server with two addresses might be told that it is the wrong node.
   const core::NodeSet skipped = strangers_ | guard_.duplicates();
   (all_nodes() - skipped).each([&](core::Node node) {
-    auto& writing = writing_[static_cast<std::size_t>(core::index(node))];
+    auto& writing = writing_[node];
     const auto write = writing ? std::nullopt : voters_.write(node);
     if (!write || !may_write(node, voters_.server(node))) return;
     writing = write->text;
@@ -115,11 +115,11 @@ void NodeGuard::on_repaired(core::Node node, core::RepairResult result) {
 
 void NodeGuard::on_check(core::Node node, const core::Reading& reading) {
   const core::Instant now = scheduler_.now();
-  answered_at_[static_cast<std::size_t>(core::index(node))] = now;
+  answered_at_[node] = now;
   age_lists(reading.sent);
-  checks_[static_cast<std::size_t>(core::index(node))] = guard_.checked(node, reading, now, commands_);
+  checks_[node] = guard_.checked(node, reading, now, commands_);
   // A renewed vote outlasts the settling, so it needs a list of nodes that was read behind it.
-  const bool has_read_list = read_at_[static_cast<std::size_t>(core::index(node))] == reading.sent;
+  const bool has_read_list = read_at_[node] == reading.sent;
   list_follows_vote_.set(node, has_read_list || voters_.list() == nullptr);
   if (!guard_.aliases().has(node) && marks_.checked(node, reading, latest_verdict(node).cause == Cause::none))
     guard_.verify(node, commands_);
@@ -146,7 +146,7 @@ void NodeGuard::on_timer(core::Instant now, bool in_use) {
 void NodeGuard::age_lists(core::Instant as_of) {
   lists_as_of_ = as_of;
   voters_.set_outdated(all_nodes().where([&](core::Node node) {
-    const core::Instant read_at = read_at_[static_cast<std::size_t>(core::index(node))];
+    const core::Instant read_at = read_at_[node];
     return core::elapsed(read_at, as_of) > core::Guard::kVerifiedFor;
   }));
 }
@@ -171,7 +171,7 @@ core::Guarded::Settings NodeGuard::settings(core::Node node, bool is_extension) 
   if (marks_.decide(voters_, is_extension) != Decision::refuse)
     return marks_.conflicts().has(node) ? Settings::awaits_repair : Settings::accepted;
   const core::NodeSet answering = (marks_.conflicts() | marks_.corrupt()).where([&](core::Node other) {
-    const core::Instant answered_at = answered_at_[static_cast<std::size_t>(core::index(other))];
+    const core::Instant answered_at = answered_at_[other];
     return core::elapsed(answered_at, scheduler_.now()) <= core::Guard::kVerifiedFor;
   });
   return answering.empty() ? Settings::refused_by_silent : Settings::refused;
@@ -198,7 +198,7 @@ core::Reply NodeGuard::check_vote(core::Node node, const core::Reply& reply, boo
   const auto duplicate = reject_duplicate_vote(node);
   if (!config_.guard.on) return core::judge_vote(reply, core::Unguarded{duplicate});
   if (duplicate) return core::judge_vote(reply, core::Guarded{.duplicate = duplicate});
-  core::Guarded known = evidence(node, checks_[static_cast<std::size_t>(core::index(node))], is_extension);
+  core::Guarded known = evidence(node, checks_[node], is_extension);
   if (known.check.only_settles)
     known.may_renew = list_follows_vote_.has(node) && voters_.allows_renewal(node) &&
                       marks_.decide(voters_, true) == Decision::serve;
@@ -253,7 +253,7 @@ std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
   if (cause == Cause::unverified && !guard_.missing(node).empty())
     return core::describe_missing(guard_.missing(node)) + "; " + std::string(core::kMissingRemedy);
   if (cause == Cause::not_listed) {
-    const std::string& label = config_.node_labels[static_cast<std::size_t>(core::index(node))];
+    const std::string& label = config_.node_labels[core::position(node)];
     for (const core::VoterNode& listed : voters_.list()->nodes)
       if (core::without_host(listed.successor, config_.machine) == label)
         return "it will vote once 'redlock replace' has finished";
@@ -309,8 +309,7 @@ void NodeGuard::log_unlisted() {
   reported_ = voters_.unlisted();
   if (!config_.log) return;
   fresh.each([&](core::Node node) {
-    config_.log(LogLevel::warning, "node " +
-                                       config_.node_labels[static_cast<std::size_t>(core::index(node))] +
+    config_.log(LogLevel::warning, "node " + config_.node_labels[core::position(node)] +
                                        " does not vote: " + why_uncounted(node, Cause::not_listed));
   });
 }

@@ -4,7 +4,6 @@
 // node settle. It knows nothing about calls and leases.
 #pragma once
 
-#include <array>
 #include <optional>
 #include <string>
 #include <utility>
@@ -61,7 +60,7 @@ class NodeGuard {
   // ---- verdicts
   [[nodiscard]] core::NodeVerdict verdict(core::Node node, const core::Reading& reading) const;
   [[nodiscard]] const core::NodeVerdict& latest_verdict(core::Node node) const {
-    return checks_[static_cast<std::size_t>(core::index(node))].verdict;
+    return checks_[node].verdict;
   }
   // Whether the node's votes would count if they had been requested together with this reading.
   [[nodiscard]] bool votes(core::Node node, const core::Reading& reading) const {
@@ -142,15 +141,15 @@ class NodeGuard {
   core::GuardCommands
       deferred_;             // orders to mark empty nodes; they wait until other nodes confirm our settings
   core::NodeSet strangers_;  // servers with foreign marks: their lists of nodes say nothing about this node
-  std::array<core::CheckResult, core::kMaxNodes> checks_{};  // the result of each node's latest check
+  core::PerNode<core::CheckResult> checks_{};  // the result of each node's latest check
   core::NodeSet list_follows_vote_;  // nodes whose list was read with that check, unless there is none
   core::GuardCommands commands_;
   core::Voters voters_;
   // For each node, the list that was sent to it and is not confirmed yet.
-  std::array<std::optional<std::string>, core::kMaxNodes> writing_;
-  std::array<core::Instant, core::kMaxNodes> read_at_{};  // when each node's list was asked for
+  core::PerNode<std::optional<std::string>> writing_;
+  core::PerNode<core::Instant> read_at_{};  // when each node's list was asked for
   // When each node last answered a check or a verification.
-  std::array<core::Instant, core::kMaxNodes> answered_at_{};
+  core::PerNode<core::Instant> answered_at_{};
   core::Instant lists_as_of_;
   core::NodeSet emptied_;   // settling nodes without a list; another client may still restore it
   core::NodeSet rereads_;   // those of them whose settling is over, and whose list is being read again

@@ -5,7 +5,6 @@
 // This is only a hint. Whether a vote counts is decided by the check that follows it.
 #pragma once
 
-#include <array>
 #include <cstddef>
 
 #include "lock/core/base/node.h"
@@ -19,21 +18,18 @@ class SettlingNodes {
   // A node that has yet to begin settling may be refusing writes. Only a real attempt shows its error.
   void record(core::Node node, const core::NodeVerdict& verdict, const core::Reading& check) {
     nodes_.set(node, verdict.cause == Cause::settling && check.settling);
-    if (nodes_.has(node))
-      until_[static_cast<std::size_t>(core::index(node))] = check.sent + verdict.time_left;
+    if (nodes_.has(node)) until_[node] = check.sent + verdict.time_left;
   }
 
   // If this is true, at() is empty at any time, so the caller need not read the clock.
   [[nodiscard]] bool empty() const { return nodes_.empty(); }
   [[nodiscard]] core::NodeSet at(core::Instant now) const {
-    return nodes_.where([&](core::Node node) {
-      return !core::passed(until_[static_cast<std::size_t>(core::index(node))], now);
-    });
+    return nodes_.where([&](core::Node node) { return !core::passed(until_[node], now); });
   }
 
  private:
   core::NodeSet nodes_;
-  std::array<core::Instant, core::kMaxNodes> until_{};
+  core::PerNode<core::Instant> until_{};
 };
 
 }  // namespace redlock::client

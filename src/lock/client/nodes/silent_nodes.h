@@ -6,7 +6,6 @@
 // asking.
 #pragma once
 
-#include <array>
 #include <optional>
 
 #include "lock/client/loop/scheduler.h"
@@ -73,9 +72,7 @@ class SilentNodes {
     outage_ = {silent, tolerated, since, describe()};
     outage_->why.detail = "the nodes have been silent for as long as a try waits";
   }
-  std::optional<core::Instant>& heard_at(core::Node node) {
-    return heard_at_.at(static_cast<std::size_t>(core::index(node)));
-  }
+  std::optional<core::Instant>& heard_at(core::Node node) { return heard_at_[node]; }
   void on_heard(core::Node node) {
     heard_at(node) = scheduler_.now();
     if (!outage_) return;
@@ -85,7 +82,7 @@ class SilentNodes {
 
   const Scheduler& scheduler_;
   // When each node last replied. It is not updated while all nodes are prompt.
-  std::array<std::optional<core::Instant>, core::kMaxNodes> heard_at_{};
+  core::PerNode<std::optional<core::Instant>> heard_at_{};
   core::NodeSet connected_;
   core::NodeSet overdue_;  // a request has timed out, and no reply has come since
   std::optional<Outage> outage_;

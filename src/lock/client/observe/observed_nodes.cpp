@@ -36,7 +36,7 @@ void ObservedNodes::on_verified(core::Node node, bool votes, std::optional<core:
 void ObservedNodes::report(core::Node node, std::optional<core::Micros> round_trip) {
   const State& state = at(node);
   NodeEvent event;
-  event.node = config_.node_labels[static_cast<std::size_t>(core::index(node))];
+  event.node = config_.node_labels[core::position(node)];
   event.connected = state.connected;
   event.votes = state.votes;
   event.connects = state.connects;

@@ -1,7 +1,6 @@
 // Tells the user's observer the state of the nodes: NodeEvent in observer.h.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 
@@ -29,11 +28,11 @@ class ObservedNodes {
     std::uint64_t connects = 0;
   };
 
-  State& at(core::Node node) { return states_[static_cast<std::size_t>(core::index(node))]; }
+  State& at(core::Node node) { return states_[node]; }
   void report(core::Node node, std::optional<core::Micros> round_trip = {});
 
   const ClientConfig& config_;
-  std::array<State, core::kMaxNodes> states_{};
+  core::PerNode<State> states_{};
 };
 
 }  // namespace redlock::client

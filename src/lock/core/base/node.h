@@ -3,6 +3,7 @@
 
 #include <array>
 #include <bit>
+#include <cstddef>
 #include <cstdint>
 
 namespace redlock::core {
@@ -18,6 +19,19 @@ constexpr int index(Node node) {
 constexpr Node node_at(int i) {
   return static_cast<Node>(i);
 }
+
+// For containers that have one element for each configured node.
+constexpr std::size_t position(Node node) {
+  return static_cast<std::size_t>(node);
+}
+
+// One value for each node.
+template <class T>
+struct PerNode : std::array<T, kMaxNodes> {
+  using std::array<T, kMaxNodes>::operator[];
+  constexpr T& operator[](Node node) { return (*this)[position(node)]; }
+  constexpr const T& operator[](Node node) const { return (*this)[position(node)]; }
+};
 
 // A set of nodes. Iterates in the order of the configured list.
 class NodeSet {

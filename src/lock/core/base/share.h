@@ -5,7 +5,6 @@
 // count together. So a client needs a majority for one permit, and two clients never have the same permit.
 #pragma once
 
-#include <array>
 #include <cstdint>
 
 #include "lock/core/base/node.h"
@@ -42,13 +41,13 @@ class Shares {
     Share share = Share::whole;
   };
 
-  constexpr void set(Node node, Share share) { shares_[at(node)] = share; }
+  constexpr void set(Node node, Share share) { shares_[node] = share; }
   // Returns the nodes in `voted` whose votes are for `share`. A vote for the whole lock counts for every
   // share: clients of older versions hand over the whole lock, even to a client that wants only a share.
   [[nodiscard]] constexpr Group group_for(Share share, NodeSet voted) const {
     Group group{{}, share};
     voted.each([&](Node node) {
-      const Share other = shares_[at(node)];
+      const Share other = shares_[node];
       if (other == share || other == Share::whole) group.nodes.add(node);
     });
     return group;
@@ -58,7 +57,7 @@ class Shares {
   [[nodiscard]] constexpr Group largest(NodeSet voted) const {
     Group best;
     voted.each([&](Node candidate) {
-      const Share share = shares_[at(candidate)];
+      const Share share = shares_[candidate];
       if (share == best.share && !best.nodes.empty()) return;
       const Group group = group_for(share, voted);
       if (group.nodes.count() > best.nodes.count()) best = group;
@@ -68,13 +67,12 @@ class Shares {
 
   template <class V>
   constexpr void visit(NodeSet voted, V&& v) {
-    voted.each([&](Node node) { visit_node(v, node, [&] { v(shares_[at(node)]); }); });
+    voted.each([&](Node node) { visit_node(v, node, [&] { v(shares_[node]); }); });
   }
   friend constexpr bool operator==(const Shares&, const Shares&) = default;
 
  private:
-  static constexpr std::size_t at(Node node) { return static_cast<std::size_t>(index(node)); }
-  std::array<Share, kMaxNodes> shares_{};
+  PerNode<Share> shares_{};
 };
 
 // Returns the share that a client keeps after it has won the lock with votes for `won`. If all nodes gave it

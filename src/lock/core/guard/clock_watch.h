@@ -11,7 +11,6 @@
 // A failure of either starts an *inquiry*: the client samples all nodes again, and then assigns the blame.
 #pragma once
 
-#include <array>
 #include <optional>
 #include <vector>
 
@@ -88,10 +87,8 @@ class ClockWatch {
     friend bool operator==(const Inquiry&, const Inquiry&) = default;
   };
 
-  NodeClock& at(Node node) { return clocks_[static_cast<std::size_t>(index(node))]; }
-  [[nodiscard]] const NodeClock& at(Node node) const {
-    return clocks_[static_cast<std::size_t>(index(node))];
-  }
+  NodeClock& at(Node node) { return clocks_[node]; }
+  [[nodiscard]] const NodeClock& at(Node node) const { return clocks_[node]; }
   [[nodiscard]] static std::size_t pair_index(Node a, Node b);
   [[nodiscard]] Skew skew_from_us(Node node, Instant now) const;
   [[nodiscard]] Skew skew_between(Node node, Node other) const;
@@ -108,7 +105,7 @@ class ClockWatch {
 
   NodeSet all_;
   Micros quarantine_{0};
-  std::array<NodeClock, kMaxNodes> clocks_{};
+  PerNode<NodeClock> clocks_{};
   std::vector<Pair> pairs_;
   NodeSet suspects_;  // they have disagreed with our clocks since the last inquiry
   NodeSet stepped_;   // those of them that moved further than a wrong clock rate could explain

@@ -18,7 +18,6 @@
 #pragma once
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <vector>
@@ -165,10 +164,8 @@ class Guard {
     friend bool operator==(const Former&, const Former&) = default;
   };
 
-  NodeState& at(Node node) { return states_[static_cast<std::size_t>(index(node))]; }
-  [[nodiscard]] const NodeState& at(Node node) const {
-    return states_[static_cast<std::size_t>(index(node))];
-  }
+  NodeState& at(Node node) { return states_[node]; }
+  [[nodiscard]] const NodeState& at(Node node) const { return states_[node]; }
   [[nodiscard]] NodeSet all() const { return NodeSet::first(setup_.settings.nodes); }
   template <class Predicate>
   [[nodiscard]] NodeSet where(Predicate&& predicate) const {
@@ -198,7 +195,7 @@ class Guard {
   void investigate(Instant now, GuardCommands& out);
 
   Setup setup_;
-  std::array<NodeState, kMaxNodes> states_{};
+  PerNode<NodeState> states_{};
   NodeSet duplicates_;
   NodeSet aliases_;
   NodeSet renewing_;

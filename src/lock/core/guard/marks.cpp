@@ -13,22 +13,21 @@ bool shares_majorities(const Verification& found, const VoterList* ours) {
 
 bool Marks::checked(Node node, const Reading& reading, bool votes) {
   if (reading.failed != Cause::none) return false;
-  const auto i = static_cast<std::size_t>(index(node));
   const bool marked = reading.mark_state == MarkState::present;
   const bool matches = marked && reading.mark.settings == ours_;
   // A replica votes for nobody, whichever deployment its data come from.
   const bool conflict = marked && !matches && reading.master;
-  const bool is_new = conflict && (!conflicts_.has(node) || nodes_[i].reading.mark != reading.mark);
+  const bool is_new = conflict && (!conflicts_.has(node) || nodes_[node].reading.mark != reading.mark);
   read_.add(node);
-  read_at_[i] = reading.sent;
+  read_at_[node] = reading.sent;
   matching_.set(node, matches);
   voting_.set(node, votes);
   corrupt_.set(node, reading.mark_state == MarkState::garbled);
   conflicts_.set(node, conflict);
   if (marked) rejecting_.set(node, conflict && reading.mark.settings.deployment.view() != kBeingReconfigured);
-  if (conflict) nodes_[i].reading = reading;
+  if (conflict) nodes_[node].reading = reading;
   if (is_new) {
-    nodes_[i].voters.reset();
+    nodes_[node].voters.reset();
     unverified_.add(node);
     failed_.remove(node);
   }
@@ -39,8 +38,7 @@ void Marks::verified(Node node, const Verification& found, bool votes) {
   checked(node, found.reading, votes);
   unverified_.remove(node);
   failed_.remove(node);
-  if (conflicts_.has(node) && found.reading.failed == Cause::none)
-    nodes_[static_cast<std::size_t>(index(node))] = found;
+  if (conflicts_.has(node) && found.reading.failed == Cause::none) nodes_[node] = found;
 }
 
 void Marks::forget(Node node) {
@@ -52,9 +50,7 @@ void Marks::repair_failed(Node node) {
 }
 
 NodeSet Marks::recent(Instant now) const {
-  return read_.where([&](Node node) {
-    return elapsed(read_at_[static_cast<std::size_t>(index(node))], now) <= Guard::kVerifiedFor;
-  });
+  return read_.where([&](Node node) { return elapsed(read_at_[node], now) <= Guard::kVerifiedFor; });
 }
 
 bool Marks::may_mark_empty_nodes(Instant now) const {

@@ -6,7 +6,6 @@
 // can repair the node before that other client gets its first vote.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -42,9 +41,7 @@ class Marks {
   // No client of any version counts a node whose mark it cannot parse, so such a node only loses its vote.
   [[nodiscard]] NodeSet corrupt() const { return corrupt_; }
   // Only for a conflict.
-  [[nodiscard]] const Verification& found(Node node) const {
-    return nodes_[static_cast<std::size_t>(index(node))];
-  }
+  [[nodiscard]] const Verification& found(Node node) const { return nodes_[node]; }
 
   [[nodiscard]] Decision decide(const Voters& voters, bool is_extension) const {
     return (conflicts_ | corrupt_).empty() ? Decision::serve : decide_on_conflicts(voters, is_extension);
@@ -60,8 +57,8 @@ class Marks {
   [[nodiscard]] NodeSet recent(Instant now) const;
 
   DeploymentSettings ours_;
-  std::array<Verification, kMaxNodes> nodes_{};
-  std::array<Instant, kMaxNodes> read_at_{};
+  PerNode<Verification> nodes_{};
+  PerNode<Instant> read_at_{};
   NodeSet read_;
   NodeSet matching_;  // marked with our settings
   NodeSet voting_;

@@ -10,7 +10,7 @@ namespace redlock::core {
 
 void Voters::read(Node node, ServerId server, const std::optional<std::string>& text, bool writable) {
   if (setup_.names.size() < 2) return;
-  Copy& copy = copies_[static_cast<std::size_t>(index(node))];
+  Copy& copy = copies_[node];
   if (!text) {
     copy.fresh = true;  // this node will never report a list, so do not wait for one
     return count_fresh();
@@ -32,7 +32,7 @@ void Voters::read(Node node, ServerId server, const std::optional<std::string>& 
 }
 
 void Voters::expire(Node node) {
-  if (std::exchange(copies_[static_cast<std::size_t>(index(node))].fresh, false)) count_fresh();
+  if (std::exchange(copies_[node].fresh, false)) count_fresh();
 }
 
 void Voters::set_outdated(NodeSet nodes) {
@@ -40,7 +40,7 @@ void Voters::set_outdated(NodeSet nodes) {
 }
 
 void Voters::forget(Node node) {
-  copies_[static_cast<std::size_t>(index(node))] = {};
+  copies_[node] = {};
   count_fresh();
   find_list();
 }
@@ -83,7 +83,7 @@ bool Voters::is_current(const Copy& copy) const {
 void Voters::find_list() {
   std::array<const VoterRecord*, kMaxNodes> records{};
   all().each([&](Node node) {
-    if (at(node).record) records[static_cast<std::size_t>(index(node))] = &*at(node).record;
+    if (at(node).record) records[position(node)] = &*at(node).record;
   });
   // Nodes may lose their copies, or get old ones back. So remember the newest list.
   const VoterList* const newest = newest_list(records);
@@ -100,7 +100,7 @@ void Voters::find_list() {
     // counts that server's votes.
     if (!here && !at(node).record && has_other_names()) return;
     if (!here || list_->nodes[*here].leaving) unlisted_.add(node);
-    Copy& copy = copies_[static_cast<std::size_t>(index(node))];
+    Copy& copy = copies_[node];
     if (is_current(copy) && here) copy.was = list_->nodes[*here];
   });
 }
@@ -199,7 +199,7 @@ VoterList Voters::with_our_names() const {
 // another list. The first node that both clients have decides.
 std::optional<Voters::Write> Voters::first_write(Node node) const {
   if (!in_turn(node)) return std::nullopt;
-  VoterRecord record{at(node).server, static_cast<std::size_t>(index(node)), setup_.deployment, {}};
+  VoterRecord record{at(node).server, position(node), setup_.deployment, {}};
   record.list.id = at(node).server.high ^ at(node).server.low;  // random, like all ids of servers
   for (const std::string& name : setup_.names) record.list.nodes.push_back({{name}, false});
   return Write{at(node).text, format_voters(record)};

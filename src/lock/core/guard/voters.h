@@ -85,10 +85,8 @@ class Voters {
     std::optional<VoterNode> was;
   };
 
-  [[nodiscard]] const Copy& at(Node node) const { return copies_[static_cast<std::size_t>(index(node))]; }
-  [[nodiscard]] const std::string& name(Node node) const {
-    return setup_.names[static_cast<std::size_t>(index(node))];
-  }
+  [[nodiscard]] const Copy& at(Node node) const { return copies_[node]; }
+  [[nodiscard]] const std::string& name(Node node) const { return setup_.names[position(node)]; }
   [[nodiscard]] NodeSet all() const { return NodeSet::first(static_cast<int>(setup_.names.size())); }
   template <class Predicate>
   [[nodiscard]] NodeSet where(Predicate&& predicate) const {
@@ -109,7 +107,7 @@ class Voters {
   [[nodiscard]] std::optional<Write> first_write(Node node) const;
 
   Setup setup_;
-  std::array<Copy, kMaxNodes> copies_;
+  PerNode<Copy> copies_;
   std::optional<VoterList> list_;
   NodeSet unlisted_;
   NodeSet outdated_;

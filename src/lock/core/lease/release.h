@@ -14,7 +14,6 @@
 // the keys: they set them to expire at its end.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 
@@ -89,10 +88,8 @@ class Release {
     friend bool operator==(const Cleanup&, const Cleanup&) = default;
   };
 
-  Cleanup& at(Node node) { return cleanups_[static_cast<std::size_t>(index(node))]; }
-  [[nodiscard]] const Cleanup& at(Node node) const {
-    return cleanups_[static_cast<std::size_t>(index(node))];
-  }
+  Cleanup& at(Node node) { return cleanups_[node]; }
+  [[nodiscard]] const Cleanup& at(Node node) const { return cleanups_[node]; }
   [[nodiscard]] NodeSet all() const { return NodeSet::first(votes_.tally().nodes()); }
   void send(NodeSet nodes, Instant now, Actions& out);
   void settle(Node node, const Reply& reply, Instant now);
@@ -116,7 +113,7 @@ class Release {
   Instant answer_by_;   // when the result is reported, even if too few nodes have answered
   bool decided_ = false;
   bool had_ = false;  // at least one node still had our key when it was released
-  std::array<Cleanup, kMaxNodes> cleanups_{};
+  PerNode<Cleanup> cleanups_{};
 };
 
 }  // namespace redlock::core

@@ -11,7 +11,7 @@ void WriteSet::sent(NodeSet nodes, Millis ttl, Instant now) {
   last_send_ = now;
   ttl_ = std::max(ttl_, ttl);
   nodes.each([&](Node node) {
-    auto& n = in_flight_[static_cast<std::size_t>(index(node))];
+    auto& n = in_flight_[node];
     // `n` counts the node's unanswered requests. If a node hangs for hours, the watchdog may send it more
     // requests than `n` can count. Then `n` stays at its largest value, and the node counts as unanswered for
     // good.
@@ -26,7 +26,7 @@ void WriteSet::sent_again(NodeSet nodes, Millis ttl, Instant now) {
 
 void WriteSet::answered(Node node, KeyRequest kind, const Reply& reply) {
   if (!reply.final()) return;
-  auto& n = in_flight_[static_cast<std::size_t>(index(node))];
+  auto& n = in_flight_[node];
   if (n > 0 && n < UINT8_MAX) --n;
   if (reply.kind == ReplyKind::unknown && !reply.never_sent()) {
     broken_.add(node);
@@ -47,7 +47,7 @@ void WriteSet::answered(Node node, KeyRequest kind, const Reply& reply) {
 NodeSet WriteSet::unanswered() const {
   NodeSet nodes;
   touched_.each([&](Node node) {
-    if (in_flight_[static_cast<std::size_t>(index(node))] > 0) nodes.add(node);
+    if (in_flight_[node] > 0) nodes.add(node);
   });
   return nodes;
 }

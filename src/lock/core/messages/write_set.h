@@ -4,7 +4,6 @@
 // the server only hangs, it may still execute the request later.
 #pragma once
 
-#include <array>
 #include <cstdint>
 
 #include "lock/core/base/time.h"
@@ -40,9 +39,7 @@ class WriteSet {
     if (!again_.empty()) v(again_);
     if (!touched_.empty()) v(last_send_);
     v(ttl_);
-    NodeSet::first(kMaxNodes).each([&](Node node) {
-      visit_node(v, node, [&] { v(in_flight_[static_cast<std::size_t>(index(node))]); });
-    });
+    NodeSet::first(kMaxNodes).each([&](Node node) { visit_node(v, node, [&] { v(in_flight_[node]); }); });
   }
 
   friend bool operator==(const WriteSet&, const WriteSet&) = default;
@@ -53,7 +50,7 @@ class WriteSet {
   NodeSet again_;  // nodes that were sent the same request twice
   Instant last_send_;
   Millis ttl_{0};
-  std::array<std::uint8_t, kMaxNodes> in_flight_{};
+  PerNode<std::uint8_t> in_flight_{};
 };
 
 }  // namespace redlock::core

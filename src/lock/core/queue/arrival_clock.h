@@ -23,7 +23,7 @@ class ArrivalClock {
 
   // Adds a sample: the node's clock showed `node_time` at some moment between `sent` and `received`.
   constexpr void sample(Node node, Instant sent, Instant received, Micros node_time) {
-    Sample& best = samples_[static_cast<std::size_t>(index(node))];
+    Sample& best = samples_[node];
     const Micros took = received.boot - sent.boot;
     if (best.known && took > best.took && received.boot - best.at < kGoodFor) return;
     best = {true, took, received.boot, node_time - sent.boot - took / 2};
@@ -60,7 +60,7 @@ class ArrivalClock {
     Micros at{0};
     Micros offset{0};
   };
-  std::array<Sample, kMaxNodes> samples_{};
+  PerNode<Sample> samples_{};
 };
 
 }  // namespace redlock::core

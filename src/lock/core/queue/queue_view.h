@@ -81,12 +81,10 @@ class QueueView {
   };
   // The owner whose live keys on `nodes` reach `quorum` together with the nodes in `assumed`, or 0.
   [[nodiscard]] std::uint64_t majority_owner(int quorum, NodeSet nodes, NodeSet assumed, Instant now) const;
-  NodeReport& at(Node node) { return answers_[static_cast<std::size_t>(index(node))]; }
-  [[nodiscard]] const NodeReport& at(Node node) const {
-    return answers_[static_cast<std::size_t>(index(node))];
-  }
+  NodeReport& at(Node node) { return answers_[node]; }
+  [[nodiscard]] const NodeReport& at(Node node) const { return answers_[node]; }
 
-  std::array<NodeReport, kMaxNodes> answers_{};
+  PerNode<NodeReport> answers_{};
 };
 
 }  // namespace redlock::core

@@ -168,9 +168,7 @@ class QueueWait {
   }
   [[nodiscard]] NodeSet others() const { return NodeSet::first(setup_.nodes) - voted_; }
   [[nodiscard]] int quorum() const { return quorum_of(setup_.nodes); }
-  [[nodiscard]] Round& vote_answers(Node node) {
-    return vote_answers_[static_cast<std::size_t>(index(node))];
-  }
+  [[nodiscard]] Round& vote_answers(Node node) { return vote_answers_[node]; }
 
   Setup setup_;
   EnterRequest request_;  // sent again with each heartbeat
@@ -186,7 +184,7 @@ class QueueWait {
   Shares shares_;       // the share of the lock that each node in voted_ has given us
   Share share_ = Share::whole;
   VoteEnds ends_;
-  std::array<Round, kMaxNodes> vote_answers_{};  // for each node, the heartbeat that its vote answers
+  PerNode<Round> vote_answers_{};  // for each node, the heartbeat that its vote answers
   Counters counters_;
   Fencing fencing_ = kNoFencing;  // the value to which the counters were last raised
   NodeSet subscribed_;

@@ -57,35 +57,33 @@ class Counters {
   constexpr void counted(Node node, Fencing value, std::uint16_t skipped = 0) {
     REDLOCK_ASSERT(usable(value));
     counted_.add(node);
-    values_[at(node)] = value;
-    skipped_[at(node)] = std::min(skipped, kMaxSkipped);
-    stored_[at(node)] = std::max(stored_[at(node)], value);
+    values_[node] = value;
+    skipped_[node] = std::min(skipped, kMaxSkipped);
+    stored_[node] = std::max(stored_[node], value);
   }
   // Records that the node has our key, and that its counter has at least this value.
-  constexpr void confirmed(Node node, Fencing value) {
-    stored_[at(node)] = std::max(stored_[at(node)], value);
-  }
+  constexpr void confirmed(Node node, Fencing value) { stored_[node] = std::max(stored_[node], value); }
   // Forgets the values of a node whose vote no longer counts: the node may have lost its counter.
   constexpr void forget(Node node) {
     counted_.remove(node);
-    values_[at(node)] = stored_[at(node)] = kNoFencing;
-    skipped_[at(node)] = 0;
+    values_[node] = stored_[node] = kNoFencing;
+    skipped_[node] = 0;
   }
 
   // The lock's fencing token: the q-th smallest counter value. Further grants can only lower it.
   [[nodiscard]] constexpr Fencing token(int q) const {
-    return kth_smallest(q, [this](Node node) { return values_[at(node)]; });
+    return kth_smallest(q, [this](Node node) { return values_[node]; });
   }
   // The smallest token that is certainly larger than all former ones. It is at most token().
   [[nodiscard]] constexpr Fencing first_unused(int q) const {
-    return kth_smallest(
-        q, [this](Node node) { return std::max(values_[at(node)] - skipped_[at(node)], Fencing{1}); });
+    return kth_smallest(q,
+                        [this](Node node) { return std::max(values_[node] - skipped_[node], Fencing{1}); });
   }
   // The nodes that are known to have stored a value of at least `token`.
   [[nodiscard]] constexpr NodeSet reached(Fencing token) const {
     NodeSet nodes;
     NodeSet::first(kMaxNodes).each([&](Node node) {
-      if (stored_[at(node)] >= token) nodes.add(node);
+      if (stored_[node] >= token) nodes.add(node);
     });
     return nodes;
   }
@@ -95,9 +93,9 @@ class Counters {
     v(counted_);
     NodeSet::first(kMaxNodes).each([&](Node node) {
       visit_node(v, node, [&] {
-        v(values_[at(node)]);
-        v(stored_[at(node)]);
-        v(skipped_[at(node)]);
+        v(values_[node]);
+        v(stored_[node]);
+        v(skipped_[node]);
       });
     });
   }
@@ -105,7 +103,6 @@ class Counters {
   friend constexpr bool operator==(const Counters&, const Counters&) = default;
 
  private:
-  static constexpr std::size_t at(Node node) { return static_cast<std::size_t>(index(node)); }
   template <class Fn>
   [[nodiscard]] constexpr Fencing kth_smallest(int k, Fn&& value_of) const {
     REDLOCK_ASSERT(k >= 1 && counted_.count() >= k);
@@ -117,9 +114,9 @@ class Counters {
   }
 
   NodeSet counted_;
-  std::array<std::uint16_t, kMaxNodes> skipped_{};
-  std::array<Fencing, kMaxNodes> values_{};
-  std::array<Fencing, kMaxNodes> stored_{};
+  PerNode<std::uint16_t> skipped_{};
+  PerNode<Fencing> values_{};
+  PerNode<Fencing> stored_{};
 };
 
 }  // namespace redlock::core

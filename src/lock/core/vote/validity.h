@@ -53,8 +53,8 @@ class VoteEnds {
   // For votes that answer the same request. They all expire at the same time.
   constexpr explicit VoteEnds(Instant end) { ends_.fill(end); }
 
-  constexpr void set(Node node, Instant end) { ends_[static_cast<std::size_t>(index(node))] = end; }
-  [[nodiscard]] constexpr Instant of(Node node) const { return ends_[static_cast<std::size_t>(index(node))]; }
+  constexpr void set(Node node, Instant end) { ends_[node] = end; }
+  [[nodiscard]] constexpr Instant of(Node node) const { return ends_[node]; }
 
   [[nodiscard]] constexpr Instant kth_largest(NodeSet counted, int k, Instant now) const {
     REDLOCK_ASSERT(k >= 1 && counted.count() >= k);
@@ -69,14 +69,13 @@ class VoteEnds {
   // Visits only the entries of `nodes`. The other entries are not used.
   template <class V>
   constexpr void visit(NodeSet nodes, V&& v) {
-    nodes.each(
-        [&](Node node) { visit_node(v, node, [&] { v(ends_[static_cast<std::size_t>(index(node))]); }); });
+    nodes.each([&](Node node) { visit_node(v, node, [&] { v(ends_[node]); }); });
   }
 
   friend constexpr bool operator==(const VoteEnds&, const VoteEnds&) = default;
 
  private:
-  std::array<Instant, kMaxNodes> ends_{};
+  PerNode<Instant> ends_{};
 };
 
 }  // namespace redlock::core

@@ -11,10 +11,10 @@ void Votes::record(Node node, const Reply& reply, bool is_grant, Instant now) {
 }
 
 void Votes::store(Node node, const Reply& reply, bool is_grant, Instant now) {
-  Cause& cause = causes_[at(node)];
+  Cause& cause = causes_[node];
   cause = is_grant ? Cause::none : reply.cause;
-  time_left_[at(node)] = TimeLeft(std::min<Millis>(reply.time_left, TimeLeft::max()));
-  elapsed_[at(node)] = Elapsed(std::clamp(elapsed(t0_, now), Micros{0}, Micros{Elapsed::max()}));
+  time_left_[node] = TimeLeft(std::min<Millis>(reply.time_left, TimeLeft::max()));
+  elapsed_[node] = Elapsed(std::clamp(elapsed(t0_, now), Micros{0}, Micros{Elapsed::max()}));
   if (is_grant) {
     tally_.grant(node);
     shares_.set(node, reply.share);
@@ -32,15 +32,15 @@ Votes Votes::again(NodeSet nodes, Round round) const {
   second.round_ = round;
   nodes.each([&](Node node) {
     second.tally_.reopen(node);
-    second.causes_[at(node)] = Cause::none;
-    second.time_left_[at(node)] = TimeLeft{kNoTimeLeft};
-    second.elapsed_[at(node)] = Elapsed{0};
+    second.causes_[node] = Cause::none;
+    second.time_left_[node] = TimeLeft{kNoTimeLeft};
+    second.elapsed_[node] = Elapsed{0};
   });
   return second;
 }
 
 NodeSet Votes::with(Cause cause) const {
-  return (tally_.refused() | tally_.unknown()).where([&](Node node) { return causes_[at(node)] == cause; });
+  return (tally_.refused() | tally_.unknown()).where([&](Node node) { return causes_[node] == cause; });
 }
 
 NodeSet Votes::late() const {

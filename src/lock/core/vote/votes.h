@@ -32,7 +32,7 @@ class Votes {
   // together.
   [[nodiscard]] Shares::Group alike() const { return shares_.largest(tally_.granted()); }
   [[nodiscard]] NodeAnswer answer(Node node) const {
-    return {causes_[at(node)], time_left_[at(node)], elapsed_[at(node)]};
+    return {causes_[node], time_left_[node], elapsed_[node]};
   }
 
   // Counts a reply. `is_grant` says whether the caller accepts it as a grant.
@@ -80,8 +80,8 @@ class Votes {
     v(t0_);
     NodeSet::first(tally_.nodes()).each([&](Node node) {
       visit_node(v, node, [&] {
-        v(causes_[at(node)]);
-        v(time_left_[at(node)]);
+        v(causes_[node]);
+        v(time_left_[node]);
       });
     });
     shares_.visit(tally_.granted(), v);
@@ -93,9 +93,8 @@ class Votes {
   void store(Node node, const Reply& reply, bool is_grant, Instant now);
   using TimeLeft = std::chrono::duration<std::int32_t, std::milli>;
   using Elapsed = std::chrono::duration<std::uint32_t, std::micro>;
-  static constexpr std::size_t at(Node node) { return static_cast<std::size_t>(index(node)); }
-  static constexpr std::array<TimeLeft, kMaxNodes> unknown_times() {
-    std::array<TimeLeft, kMaxNodes> times{};
+  static constexpr PerNode<TimeLeft> unknown_times() {
+    PerNode<TimeLeft> times{};
     times.fill(TimeLeft{kNoTimeLeft});
     return times;
   }
@@ -106,9 +105,9 @@ class Votes {
   Shares shares_;
   // Separate arrays of small types save memory: every lease stores two rounds of votes for 15 nodes. A value
   // that is too large for its type is stored as the largest possible one.
-  std::array<Cause, kMaxNodes> causes_{};
-  std::array<TimeLeft, kMaxNodes> time_left_ = unknown_times();
-  std::array<Elapsed, kMaxNodes> elapsed_{};
+  PerNode<Cause> causes_{};
+  PerNode<TimeLeft> time_left_ = unknown_times();
+  PerNode<Elapsed> elapsed_{};
 };
 
 }  // namespace redlock::core
