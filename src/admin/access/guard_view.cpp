@@ -99,19 +99,19 @@ void weigh_mismatches(std::vector<NodeProbe>& probes, const core::DeploymentSett
   for (std::size_t i = 0; i < probes.size(); ++i) {
     const NodeProbe& probe = probes[i];
     if (probe.unguarded) continue;
-    // A node that does not answer is no help with a repair, just like an empty one.
+    // A node that does not answer is no help in reclaiming another, just like an empty one.
     core::Verification found =
         probe.known() && probe.state != GuardState::same_server ? probe.found : core::Verification{};
     found.reading.sent = {};
     marks.verified(core::node_at(static_cast<int>(i)), found, probe.state == GuardState::ready);
   }
   const bool refused = marks.decide(voters, false) == core::Marks::Decision::refuse;
-  const core::NodeSet repairable = marks.to_repair(voters, {});
+  const core::NodeSet reclaimable = marks.to_reclaim(voters, {});
   const core::NodeSet culprits = marks.conflicts().empty() ? marks.corrupt() : marks.conflicts();
   culprits.each([&](core::Node node) {
     NodeProbe& probe = probes[core::position(node)];
-    probe.repairable = repairable.has(node);
-    probe.stops_clients = refused && !probe.repairable;
+    probe.reclaimable = reclaimable.has(node);
+    probe.stops_clients = refused && !probe.reclaimable;
   });
 }
 
@@ -137,11 +137,11 @@ GuardState state_of(const NodeProbe& probe, const ClientOptions& options) {
   core::GuardCommands commands;
   guard.connected(node, probe.found.server, reading.received);
   guard.verified(node, probe.found, reading.received, commands);
-  const auto repair =
-      std::ranges::find(commands, core::GuardCommand::Kind::repair, &core::GuardCommand::kind);
-  const bool must_settle = repair != commands.end() && repair->order.settle;
+  const auto command =
+      std::ranges::find(commands, core::GuardCommand::Kind::order, &core::GuardCommand::kind);
+  const bool must_settle = command != commands.end() && command->order.settle;
   // A node that needs only a new mark gets it from the next client, and votes at once.
-  if (repair != commands.end() && !must_settle) reading.mark = repair->order.mark;
+  if (command != commands.end() && !must_settle) reading.mark = command->order.mark;
   const Cause verdict = guard.judge(node, reading, reading.received).cause;
   if (verdict == Cause::none) return GuardState::ready;
   if (verdict == Cause::evicting) return GuardState::evicting;

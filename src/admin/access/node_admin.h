@@ -77,8 +77,8 @@ struct ClockAnswer {
 
 // The arguments of NodeAdmin::write_mark().
 struct MarkOrder {
-  // If set, only this order of core::Why::repair is carried out. Only Redis servers can be repaired.
-  std::optional<core::GuardOrder> repair;
+  // If set, only this order of core::Why::reclaim is carried out. Only Redis servers can be reclaimed.
+  std::optional<core::GuardOrder> reclaim;
   core::Mark mark;
   std::string expected;  // the mark that the node has now, as NodeProbe::mark; empty if it has none
   // If true, overwrite the mark whatever deployment settings it has, and make the node settle. If false, the
@@ -97,7 +97,7 @@ MarkOrder mark_order(const NodeProbe& probe, const ClientOptions& options);
 struct MarkAnswer {
   // `unneeded` if the node has another mark than expected. Then nothing was written. Not set if the node
   // answered with an error, or not at all.
-  std::optional<core::RepairResult> result;
+  std::optional<core::OrderResult> result;
   bool answered = false;  // if false, it is unknown whether the mark was written
   Cause cause = Cause::none;
   std::string text;

@@ -93,9 +93,9 @@ std::string mismatch_text(const NodeProbe& probe, const core::DeploymentSettings
     return "the node's stored state is corrupt: the " + probe.mark_name + " contains an invalid value";
   return "the node was initialized with " + text_of(reading.mark.settings) + ", but this client uses " +
          text_of(ours) +
-         (probe.repairable ? "; any client configured like this one will correct the node's settings if it "
-                             "connects before the node's quarantine ends"
-                           : "") +
+         (probe.reclaimable ? "; any client configured like this one will correct the node's settings if it "
+                              "connects before the node's quarantine ends"
+                            : "") +
          (probe.stranger ? "; this node is missing from the deployment's stored node list" : "");
 }
 

@@ -60,7 +60,7 @@ struct NodeProbe {
   std::string leaving, joining;  // the node of the deployment that is being replaced, and its successor
   std::string same_as;           // another node that is the same server, if there is one
   bool stops_clients = false;    // because of this node, clients refuse all calls
-  bool repairable = false;       // it has other settings, but the next client repairs that
+  bool reclaimable = false;      // it has other settings, but the next client reclaims it
   [[nodiscard]] bool known() const { return cause == Cause::none; }
 };
 

@@ -248,18 +248,18 @@ class RedisAdmin final : public NodeAdmin {
     const redis::Tag& tag = link_.tag();
     std::string resp;
     int replies = 1;
-    if (order.repair) {
-      redis::append_repair(resp, tag, *order.repair);
+    if (order.reclaim) {
+      redis::append_order(resp, tag, *order.reclaim);
     } else if (order.reconfigure) {
-      core::GuardOrder repair;
-      repair.mark = order.mark;
-      repair.grace = order.grace;
-      repair.receipt = order.receipt;
-      redis::append_repair(resp, tag, repair, true);
+      core::GuardOrder settling;
+      settling.mark = order.mark;
+      settling.grace = order.grace;
+      settling.receipt = order.receipt;
+      redis::append_order(resp, tag, settling, true);
       if (order.settles_anew) {
-        repair.settle = true;
-        repair.why = core::Why::endless;
-        redis::append_repair(resp, tag, repair, false);
+        settling.settle = true;
+        settling.why = core::Why::endless;
+        redis::append_order(resp, tag, settling, false);
         ++replies;
       }
       // The set of nodes may have changed, so replace or delete the stored list of the nodes that vote.
@@ -272,8 +272,8 @@ class RedisAdmin final : public NodeAdmin {
     send(resp, replies, [done = std::move(done)](const net::RawAnswer& answer) {
       if (answer.cause != Cause::none) return done({{}, false, answer.cause, redis::clean_text(answer.text)});
       const redis::Value& value = answer.values.front();
-      const auto result = redis::read_repair(value);
-      if (result == core::RepairResult::done || result == core::RepairResult::unneeded)
+      const auto result = redis::read_order_result(value);
+      if (result == core::OrderResult::done || result == core::OrderResult::unneeded)
         return done({result, true, Cause::none, {}});
       done({{}, true, redis::cause_of_error(value.text), redis::clean_text(value.text)});
     });

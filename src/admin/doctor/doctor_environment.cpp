@@ -132,8 +132,8 @@ void check_unknown(const NodeFacts& node, Findings& out) {
 void check_keys(const NodeFacts& node, Findings& out) {
   std::vector<std::string> endless, lasting, forgotten;
   const Millis max_lifetime = core::max_key_lifetime(out.options.max_ttl);
-  for (const auto& [key, left, owner, renewed_for, of_agent] : node.keys) {
-    if (renewed_for > std::chrono::hours(1)) forgotten.push_back(key);
+  for (const auto& [key, left, owner, refreshed_for, of_agent] : node.keys) {
+    if (refreshed_for > std::chrono::hours(1)) forgotten.push_back(key);
     if (!left)
       endless.push_back(key);
     else if (*left > max_lifetime && !of_agent)

@@ -22,7 +22,7 @@ struct KeyTtl {
   std::optional<core::Millis> left;  // empty if the key never expires
   Token owner{};
   // Set if this lock of an agent lasts until somebody releases it: how long the lock has been held.
-  std::optional<core::Millis> renewed_for{};
+  std::optional<core::Millis> refreshed_for{};
   bool of_agent = false;  // so it may be a long lock
 };
 

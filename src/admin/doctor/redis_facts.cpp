@@ -162,7 +162,7 @@ class Gathering {
         const auto holder = core::read_holder_text(answer.values[k].text);
         node.keys[k].of_agent = holder && holder->value;
         if (holder && holder->note == core::kWithoutEnd)
-          node.keys[k].renewed_for =
+          node.keys[k].refreshed_for =
               std::chrono::floor<core::Millis>(std::chrono::system_clock::now() - holder->since);
       }
   }

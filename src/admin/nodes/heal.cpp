@@ -7,7 +7,7 @@
 //    one.
 // 3. Write our mark. The node is then like one that restarted empty: it settles, and clients store their list
 //    on it.
-// If clients could still repair the node, there is no such lease, and the call repairs it in the same way.
+// If clients could still reclaim the node, there is no such lease, and the call does so in the same way.
 #include <algorithm>
 #include <chrono>
 #include <optional>
@@ -61,14 +61,14 @@ class HealCall {
     const core::Voters voters = voters_of(probes_, options_, shot_.engine());
     std::vector<core::Verification> strays;
     core::Millis wait{0};
-    bool all_repairable = true;
+    bool all_reclaimable = true;
     for (std::size_t i = 0; i < probes_.size(); ++i) {
       if (!named_[i]) continue;
-      all_repairable = all_repairable && probes_[i].repairable;
+      all_reclaimable = all_reclaimable && probes_[i].reclaimable;
       strays.push_back(probes_[i].found);
       wait = std::max(wait, core::wait_before_healing(probes_[i].found, ours_, voters.list()));
     }
-    if (wait == core::Millis{0} || all_repairable) return true;
+    if (wait == core::Millis{0} || all_reclaimable) return true;
     const core::DeploymentSettings closed = core::closed_settings(ours_, strays);
     if (!mark(closed) || !are_marked(closed) || !keeps_long_locks(wait)) return false;
     if (call_.on_wait) call_.on_wait(wait);
@@ -117,18 +117,18 @@ class HealCall {
       MarkOrder anew = mark_order(probes_[i], options_);
       anew.mark.settings = settings;
       anew.reconfigure = true;
-      if (const core::Verification& found = probes_[i].found; probes_[i].repairable && settings == ours_)
-        anew.repair = {.why = core::Why::repair,
-                       .expected = found.reading.mark,
-                       .mark = anew.mark,
-                       .grace = anew.grace,
-                       .voters = *found.voters};
+      if (const core::Verification& found = probes_[i].found; probes_[i].reclaimable && settings == ours_)
+        anew.reclaim = {.why = core::Why::reclaim,
+                        .expected = found.reading.mark,
+                        .mark = anew.mark,
+                        .grace = anew.grace,
+                        .voters = *found.voters};
       shot_.node(i).write_mark(anew, std::move(done));
     });
     bool all = true;
     for (std::size_t i = 0; i < probes_.size(); ++i) {
       if (!named_[i]) continue;
-      if (answers[i].result != core::RepairResult::done) {
+      if (answers[i].result != core::OrderResult::done) {
         fail(i, answers[i].cause, answers[i].text);
         all = false;
         continue;

@@ -294,7 +294,7 @@ void InitCall::write(OneShot& shot) {
 
 void InitCall::read(std::size_t i, const MarkAnswer& answer) {
   NodeInit& node = result_.nodes[i];
-  if (answer.result == core::RepairResult::done) {
+  if (answer.result == core::OrderResult::done) {
     node.outcome = InitOutcome::marked;
     if (call_.reconfigure) node.settling = settling_[i];
     result_.written = true;

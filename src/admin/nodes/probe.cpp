@@ -50,7 +50,7 @@ std::string refusal_of_state(const std::vector<NodeProbe>& probes, std::size_t o
                              const ClientOptions& options) {
   const NodeProbe& node = probes[ours];
   if (!node.known()) return message_of(node.cause, node.text);
-  if (node.state == GuardState::mismatched && !node.repairable)
+  if (node.state == GuardState::mismatched && !node.reclaimable)
     return mismatch_text(node, settings_of(options));
   if (node.state == GuardState::not_listed) return "the node is not listed: " + node.list_text;
   if (node.state == GuardState::replica) return "the node is a replica";

@@ -243,7 +243,7 @@ class DatabaseAdmin final : public NodeAdmin {
           Refusal refusal = refusal_of(outcome);
           MarkAnswer answer{{}, outcome.end != Outcome::End::unknown, refusal.cause, std::move(refusal.text)};
           if (answer.cause == Cause::none)
-            answer.result = outcome.changed == 1 ? core::RepairResult::done : core::RepairResult::unneeded;
+            answer.result = outcome.changed == 1 ? core::OrderResult::done : core::OrderResult::unneeded;
           done(std::move(answer));
         });
   }

@@ -33,7 +33,7 @@ class DatabaseNode final : public net::NodeLink {
   void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
             core::Micros timeout_cap) override;
   void verify() override;
-  void repair(const core::GuardOrder& order) override;
+  void carry_out(const core::GuardOrder& order) override;
   void trim(std::string_view key, const core::DeploymentSettings& ours) override;
   void note_holder(const core::HolderNote& note) override;
   void subscribe(core::Waiter waiter) override;
@@ -98,7 +98,7 @@ class DatabaseNode final : public net::NodeLink {
   // Executes a statement whose outcome nobody needs.
   void execute(const Statement& statement, Parameters parameters);
   void settle(const core::GuardOrder& order, int tries);
-  void repaired(core::RepairResult result);
+  void order_ended(core::OrderResult result);
   void check(const core::Verification& facts);
   void later(std::function<void()> event);
   void arm(std::optional<core::Micros> at);

@@ -335,8 +335,8 @@ void Client::on_clock_read(core::Node node, const core::Reading* reading) {
   scheduler_.finish_event();
 }
 
-void Client::on_repaired(core::Node node, core::RepairResult result) {
-  guard_.on_repaired(node, result);
+void Client::on_order_result(core::Node node, core::OrderResult result) {
+  guard_.on_order_result(node, result);
   run_guard_commands();
   scheduler_.finish_event();
   deliver_early_votes(Discard::none);

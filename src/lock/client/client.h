@@ -99,13 +99,14 @@ class Client {
   [[nodiscard]] std::optional<core::Reply> withheld(core::Node node, const core::Request& request) const;
   void on_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text);
   void on_identified(core::Node node, core::ServerId server) { guard_.on_identified(node, server); }
-  // Delivers the answer to Host::verify(). `found` is null if the node did not answer.
+  // Delivers the answer to NodeInterface::verify(). `found` is null if the node did not answer.
   void on_verified(core::Node node, const core::Verification* found);
-  void on_repaired(core::Node node, core::RepairResult result);
-  // Delivers the answer to Host::write_voters(): the list that the node has now. It is null if the node did
-  // not answer, or refused.
+  void on_order_result(core::Node node, core::OrderResult result);
+  // Delivers the answer to NodeInterface::write_voters(): the list that the node has now. It is null if the
+  // node did not answer, or refused.
   void on_voters(core::Node node, const std::string* stored) { guard_.on_voters(node, stored); }
-  // Delivers the answer to Host::read_clock(): only the times are set. It is null if the node did not answer.
+  // Delivers the answer to NodeInterface::read_clock(): only the times are set. It is null if the node did
+  // not answer.
   void on_clock_read(core::Node node, const core::Reading* reading);
   void on_check(core::Node node, const core::Reading& reading);
   // Handles a hand-over message: another client released `key`, and the node gave it to a call of this

@@ -12,7 +12,7 @@ namespace redlock::redis {
 namespace {
 
 constexpr core::Millis kMaxDuration = std::chrono::hours(10000);
-// The error code that repair.lua returns as a receipt. The number of the lock space follows.
+// The error code that order.lua returns as a receipt. The number of the lock space follows.
 constexpr std::string_view kReceipt = "REDLOCK_WATCH_";
 // The secondary replication id of a server that was never promoted. One comparison is faster than a search.
 constexpr std::string_view kNoHistory = "0000000000000000000000000000000000000000";
@@ -330,7 +330,7 @@ std::optional<core::Verification> read_verification(const Value* values) {
   return facts;
 }
 
-void append_repair(std::string& out, const Tag& tag, const core::GuardOrder& order, bool reconfigure) {
+void append_order(std::string& out, const Tag& tag, const core::GuardOrder& order, bool reconfigure) {
   const std::string mark = format_mark(order.mark);
   const std::string nodes = std::to_string(order.mark.settings.nodes);
   const std::string max_ttl = std::to_string(order.mark.settings.max_ttl.count());
@@ -340,10 +340,10 @@ void append_repair(std::string& out, const Tag& tag, const core::GuardOrder& ord
                                 : !order.settle                   ? "remark"
                                 : order.why == core::Why::again   ? "again"
                                 : order.why == core::Why::endless ? "endless"
-                                : order.why == core::Why::repair  ? "repair"
+                                : order.why == core::Why::reclaim ? "reclaim"
                                                                   : "settle";
   append_command(
-      out, {"EVAL", kRepairScript.for_node(tag).text(), "2", tag.key(kGuardKey), tag.key(kSettlingKey), mark,
+      out, {"EVAL", kOrderScript.for_node(tag).text(), "2", tag.key(kGuardKey), tag.key(kSettlingKey), mark,
             what, nodes, max_ttl, order.mark.settings.deployment.view(), grace, expected, order.voters,
             format_receipt(order.receipt)});
 }
@@ -367,21 +367,21 @@ void append_trim(std::string& out, const Tag& tag, std::string_view key,
 void append_init(std::string& out, const Tag& tag, const core::Mark& mark, std::string_view instead_of,
                  const std::optional<core::Receipt>& receipt) {
   append_command(out,
-                 {"EVAL", kRepairScript.for_node(tag).text(), "2", tag.key(kGuardKey), tag.key(kSettlingKey),
+                 {"EVAL", kOrderScript.for_node(tag).text(), "2", tag.key(kGuardKey), tag.key(kSettlingKey),
                   format_mark(mark), "init", "", "", "", "", instead_of, "", format_receipt(receipt)});
 }
 
-std::optional<core::RepairResult> read_repair(const Value& value) {
+std::optional<core::OrderResult> read_order_result(const Value& value) {
   if (is_error(value))
-    return value.text.starts_with(kReceipt) ? core::RepairResult::done : core::RepairResult::failed;
+    return value.text.starts_with(kReceipt) ? core::OrderResult::done : core::OrderResult::failed;
   if (value.type != Value::Type::integer) return std::nullopt;
   switch (value.integer) {
     case 1:
-      return core::RepairResult::done;
+      return core::OrderResult::done;
     case 0:
-      return core::RepairResult::unneeded;
+      return core::OrderResult::unneeded;
     case -1:
-      return core::RepairResult::mismatched;
+      return core::OrderResult::mismatched;
     default:
       return std::nullopt;
   }

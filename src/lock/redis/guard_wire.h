@@ -91,18 +91,18 @@ std::vector<std::uint32_t> receipted_spaces(std::string_view errors);
 // The caller must call set_lock_space() on the result.
 std::optional<core::Verification> read_verification(const Value* values);
 
-// ---- repairing -------------------------------------------------------------------------------------------
+// ---- orders ----------------------------------------------------------------------------------------------
 
 // Appends the script that carries out `order`: it makes the node settle, or only replaces its mark. The
 // script has one reply. It leaves a mark with other deployment settings unchanged, unless `reconfigure` is
 // set.
-void append_repair(std::string& out, const Tag& tag, const core::GuardOrder& order, bool reconfigure = false);
+void append_order(std::string& out, const Tag& tag, const core::GuardOrder& order, bool reconfigure = false);
 // Appends a script that marks the node ready without settling. The script does so only if the guard's key
 // still has the value `instead_of`. If `instead_of` is empty, there must be no such key.
 void append_init(std::string& out, const Tag& tag, const core::Mark& mark, std::string_view instead_of,
                  const std::optional<core::Receipt>& receipt = {});
 // Returns nothing on a protocol error.
-std::optional<core::RepairResult> read_repair(const Value& value);
+std::optional<core::OrderResult> read_order_result(const Value& value);
 
 // Appends a script that replaces the node's list of the nodes that vote. Its one reply is the list that is
 // stored afterwards.

@@ -49,7 +49,7 @@ extern const Script &kCountScript, &kRaiseScript, &kExtendFencedScript;
 // The wait queue, and shared locks.
 extern const Script &kEnterScript, &kLookScript, &kJoinScript, &kExtendShareScript;
 // The guard.
-extern const Script &kRepairScript, &kTrimScript, &kVotersScript, &kOtherDatabasesScript, &kErrorListScript;
+extern const Script &kOrderScript, &kTrimScript, &kVotersScript, &kOtherDatabasesScript, &kErrorListScript;
 
 // What most scripts return: "done", "there is no key", or "another token has the key". In the last case,
 // `extend` returns -2 - PTTL, so that the client learns in how many ms the key expires. If the key never

@@ -103,12 +103,12 @@ struct IndexRange {
   friend constexpr bool operator==(const IndexRange&, const IndexRange&) = default;
 };
 
-// A *long lock* is one that lasts longer than max_ttl. An agent that renews it does so after renewal_due().
-// If it has not done so after renewal_overdue(), another agent takes the lock over.
-constexpr Millis renewal_due(Millis max_ttl) {
+// A *long lock* is one that lasts longer than max_ttl. An agent that refreshes it does so after
+// refresh_due(). If it has not done so after refresh_overdue(), another agent takes the lock over.
+constexpr Millis refresh_due(Millis max_ttl) {
   return max_ttl / 5;
 }
-constexpr Millis renewal_overdue(Millis max_ttl) {
+constexpr Millis refresh_overdue(Millis max_ttl) {
   return max_ttl / 4;
 }
 

@@ -31,14 +31,14 @@ struct ValueRequest {
     // Marks the name as a counter (Found::is_counter) for `ttl`, and reads. With `shortens` and no `ttl`,
     // removes the marker.
     mark_counter,
-    // Lists the long locks (value.h) whose renewal is overdue. The text of the reply has their keys in
+    // Lists the long locks (value.h) whose refresh is overdue. The text of the reply has their keys in
     // hexadecimal digits, one per line.
     overdue,
     index  // reads a page of the index of long locks (long_index.h); the request's key is the prefix of the
            // locks
   };
-  // Whether the node adds the lock to its list of renewed locks, or removes it from that list. Unless this is
-  // `none`, the node also updates its index: that has the lock after a write with a `rest`, and otherwise
+  // Whether the node adds the lock to its list of refreshed locks, or removes it from that list. Unless this
+  // is `none`, the node also updates its index: that has the lock after a write with a `rest`, and otherwise
   // does not.
   enum class Listing : std::uint8_t { none, add, remove };
 
@@ -49,7 +49,7 @@ struct ValueRequest {
   bool shortens = false;                // write, mark_counter: the TTL may become shorter
   bool sets_key = false;                // write: a missing key is set
   // For a write that no majority has confirmed yet: a node that settles refuses to lengthen the key's TTL, or
-  // to renew a long lock.
+  // to refresh a long lock.
   bool unconfirmed = false;
   bool tombstone = false;  // release: the record stays, and refuses earlier writes
   bool announces = false;  // index: the node notes that an agent is running, and drops expired entries

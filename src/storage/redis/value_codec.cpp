@@ -51,7 +51,7 @@ void append_value(const core::GuestRequest& guest, const Target& to) {
           to, script, token, version, Digits(request.ttl), flag(request.shortens),
           request.sets_key ? Text(Digits(request.sets_until)) : Text(), stay, request.texts->body,
           request.texts->note, bucket_of(request), request.listing == Listing::add ? core::hex(to.name) : "",
-          Digits(core::renewal_overdue(request.max_ttl)), flag(request.unconfirmed), Digits(request.rest),
+          Digits(core::refresh_overdue(request.max_ttl)), flag(request.unconfirmed), Digits(request.rest),
           request.rest > core::Millis{0} ? version + ' ' + core::escape_key(to.name) : "");
     case ValueStep::release:
       return append_script(to, script, token, to.excluded(core::kNobody), Digits(request.proposal),

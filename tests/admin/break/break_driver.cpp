@@ -112,7 +112,7 @@ class LinkInMemory : public net::NodeLink {
   void deliver() override {}
   void flush() override {}
   void verify() override {}
-  void repair(const core::GuardOrder&) override {}
+  void carry_out(const core::GuardOrder&) override {}
   void trim(std::string_view, const core::DeploymentSettings&) override {}
   void note_holder(const core::HolderNote&) override {}
 

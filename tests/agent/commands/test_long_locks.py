@@ -44,7 +44,7 @@ class LongLockTest(support.OwnNodesTest, AgentTest):
         return [node.get("time_left_ms") or 0 for node in seen["nodes"]]
 
     def empty_first_node(self) -> None:
-        """Returns when it has settled. By then the lock has left the list of renewed locks, so only an audit finds it."""
+        """Returns when it has settled. By then the lock has left the list of refreshed locks, so only an audit finds it."""
         self.cluster.nodes[0].command("FLUSHALL")
         self.expect(self.redlock("probe", self.urls[0]), 69, "settling")
         support.eventually(lambda: not self.cluster.nodes[0].command("EXISTS", "redlock:settling"), "it has settled")

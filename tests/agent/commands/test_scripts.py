@@ -31,7 +31,7 @@ class Scripts(AgentTest):
         self.assertEqual(one.ask("EVAL", HASH_RELEASE, "2", self.name, "latch-2", "me"), 1)
         self.assertEqual(other.ask("HGETALL", self.name), ["you", "1"])
 
-    def test_client_that_waits_for_a_hash_asks_after_probe_soon(self) -> None:
+    def test_client_that_waits_for_a_hash_asks_after_dry_run_soon(self) -> None:
         one, other = self.two_agents()
         self.assertIsNone(one.ask("EVAL", HASH_TAKE, "1", self.name, "me", "25000"))
         self.assertIn(other.ask("EVAL", HASH_TAKE, "1", self.name, "you", "25000"), range(1, 1001))

@@ -72,21 +72,21 @@ TEST(KeeperValue, TheKeyOutlastsTheClientsTtlByDriftAndMargin) {  // A1
   EXPECT_EQ(value.left(10ms), 1ms) << "a lock that exists has some time left";
 }
 
-TEST(KeeperValue, RenewalsOfALongLockDoNotMoveItsEnd) {
+TEST(KeeperValue, RefreshesOfALongLockDoNotMoveItsEnd) {
   Value value;
   EXPECT_EQ(value.plan(99s, 47ms, 30s), 30s);
   EXPECT_TRUE(value.is_long());
   EXPECT_EQ(value.full_ttl(30s), 100'050ms);
-  EXPECT_EQ(value.renew(20s, 30s), 30s);  // 10 s later
+  EXPECT_EQ(value.refresh(20s, 30s), 30s);  // 10 s later
   EXPECT_EQ(value.left(30s), 89s);
-  EXPECT_EQ(value.renew(-40s, 30s), 20'050ms);  // another 70 s later
+  EXPECT_EQ(value.refresh(-40s, 30s), 20'050ms);  // another 70 s later
   EXPECT_FALSE(value.is_long());
 }
 
 TEST(KeeperValue, ALockWithoutExpiryStaysSo) {
   Value value;
   EXPECT_EQ(value.plan(kEndless, 50ms, 30s), 30s);
-  EXPECT_EQ(value.renew(-1h, 30s), 30s);
+  EXPECT_EQ(value.refresh(-1h, 30s), 30s);
   EXPECT_EQ(value.left(1s), kEndless);
   EXPECT_EQ(value.full_ttl(1s), std::chrono::years(100));
 }

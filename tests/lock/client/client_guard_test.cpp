@@ -102,7 +102,7 @@ TEST_F(ClientGuardTest, ANodeThatForgotLocksIsMadeToSettleOnce) {
   EXPECT_TRUE(host.orders[0].second.settle);
   host.event([&](Client& client) { client.on_verified(node_at(0), &found); });
   EXPECT_EQ(host.orders.size(), 1U) << "the first order is still under way";
-  host.event([&](Client& client) { client.on_repaired(node_at(0), core::RepairResult::done); });
+  host.event([&](Client& client) { client.on_order_result(node_at(0), core::OrderResult::done); });
   EXPECT_FALSE(host.verifications.empty());
 }
 

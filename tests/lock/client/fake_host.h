@@ -98,7 +98,9 @@ class FakeHost final : public redlock::test::NodeHost {
   void note_holder(core::Node node, const core::HolderNote& note) override {
     notes.push_back({node, note.token, std::string(note.text), note.ttl});
   }
-  void repair(core::Node node, const core::GuardOrder& order) override { orders.emplace_back(node, order); }
+  void carry_out(core::Node node, const core::GuardOrder& order) override {
+    orders.emplace_back(node, order);
+  }
 
   // ---- functions with which a test makes something happen
   // Ends the loop iteration, and further ones while the client has work that needs no time to pass.

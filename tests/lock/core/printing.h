@@ -22,8 +22,8 @@ inline const char* name_of(ActionKind kind) {
       return "extended";
     case ActionKind::extend_failed:
       return "extend_failed";
-    case ActionKind::renewed:
-      return "renewed";
+    case ActionKind::auto_extended:
+      return "auto_extended";
     case ActionKind::lost:
       return "lost";
     case ActionKind::clean:
@@ -158,7 +158,7 @@ inline std::ostream& operator<<(std::ostream& out, const Action& action) {
       return out << " round=" << static_cast<std::uint32_t>(action.round) << ' ' << action.request;
     case ActionKind::granted:
     case ActionKind::extended:
-    case ActionKind::renewed:
+    case ActionKind::auto_extended:
       return out << " until=" << action.end.boot.count() << "us";
     case ActionKind::failed:
     case ActionKind::extend_failed:

@@ -28,7 +28,7 @@ void guard(const std::uint8_t* data, std::size_t size) {
   redis::Value value;
   while (values.size() < redis::kVerificationReplies && decoder.next(value) == redis::Decoder::Status::value)
     values.push_back(value);
-  if (!values.empty()) (void)redis::read_repair(values.front());
+  if (!values.empty()) (void)redis::read_order_result(values.front());
   values.resize(redis::kVerificationReplies);
   const auto found = redis::read_verification(values.data());
   FUZZ_CHECK(!found || redis::read_check(values.data(), redis::Sections::apart));

@@ -245,7 +245,7 @@ void Stage::acquire(const std::string& who, const Words& words) {
     }
   }
   client::LeaseEvents events;
-  events.extended = [this, who](core::Instant end) { say(who + ": renewed, " + left(end) + " left"); };
+  events.extended = [this, who](core::Instant end) { say(who + ": auto-extended, " + left(end) + " left"); };
   events.lost = [this, who](const Error& error) { fail(who, "", error); };
   auto done = [this, who](expected<client::Granted, Error> result) {
     --callers_[who].open_calls;

@@ -184,7 +184,7 @@ void Model::execute(State& state, int client, int n, const Request& request, boo
     }
     send_hand_overs(state, n, handed);
   }
-  if (request.ask == Ask::repair) answer.repaired = node.repair(request.order, bounds_);
+  if (request.ask == Ask::order) answer.result = node.carry_out(request.order, bounds_);
   if (!answers) return;
   const bool observes = request.ask == Ask::check || request.ask == Ask::verify || (vote && bounds_.guard);
   if (observes) answer.observed = node.observe(request.sent, read_clock(state));
@@ -277,7 +277,7 @@ bool Model::matters(const State& state, int client, const Answer& answer) const 
 }
 
 void Model::hear(State& state, int client, int node, const Answer& answer) const {
-  if (answer.ask == Ask::verify || answer.ask == Ask::repair) return hear_guard(state, client, node, answer);
+  if (answer.ask == Ask::verify || answer.ask == Ask::order) return hear_guard(state, client, node, answer);
   auto& link = state.callers[at(client)].links[at(node)];
   if (!link.unanswered.empty() && link.unanswered.first() == answer.asker) link.unanswered.pop();
   if (answer.verifies) hear_guard(state, client, node, answer);
@@ -308,7 +308,7 @@ void Model::deliver(State& state, int client, int node, const Asker& asker, cons
 void Model::keep_orphans(Link& link) {
   link.orphans.count = 0;
   link.to_node.each([&](const Request& request) {
-    if (request.ask == Ask::request || request.ask == Ask::repair) link.orphans.push(request);
+    if (request.ask == Ask::request || request.ask == Ask::order) link.orphans.push(request);
   });
 }
 

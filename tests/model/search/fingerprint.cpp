@@ -41,8 +41,9 @@ class Hasher {
     const Micros left = std::max(at.boot - now_.boot, -3 * Micros{kTtl});
     here().mix(static_cast<std::uint64_t>(left.count()));
   }
-  // Only the causes `held` and `missing` affect how a refused vote is counted. All other causes appear only
-  // in error messages, so they have the same hash.
+  // Only the causes `held` and `missing` affect how a refused vote is counted, so the others share a hash.
+  // Some, such as `timed_out`, do decide whether a round waits or asks again. Of two states that differ only
+  // in that, the search follows one; the simulator covers both.
   void operator()(const Cause& cause) {
     here().mix(cause == Cause::held ? 1 : cause == Cause::missing ? 2 : 0);
   }
@@ -176,7 +177,7 @@ void mix(Hasher& h, const Answer& answer) {
   h(answer.ask);
   mix(h, answer.asker);
   h(answer.kind);
-  h(answer.repaired);
+  h(answer.result);
   h(answer.verifies);
   mix(h, answer.position);
   mix(h, answer.observed);
@@ -197,7 +198,7 @@ void mix_requests(Hasher& h, const Requests& requests) {
     h(request.owner.call);
     h(request.heartbeat);
     h(request.arrival);
-    if (request.ask != Ask::repair) return;
+    if (request.ask != Ask::order) return;
     h(request.order.settle);
     h(request.order.again);
     h(request.order.expected);

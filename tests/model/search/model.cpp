@@ -178,7 +178,7 @@ bool Model::may_be_repaired(const State& state, int n) const {
   const auto& node = state.at.nodes[at(n)];
   if (!bounds_.guard || bounds_.repaired_at_once || bounds_.alone || !node.wants_remedy()) return false;
   Node after = node;
-  after.repair(node.remedy(), bounds_);
+  after.carry_out(node.remedy(), bounds_);
   const bool changes = after.settling != node.settling || after.mark != node.mark;
   return changes && state.at.tick + after.settling <= bounds_.ticks;
 }
@@ -258,11 +258,11 @@ void Model::node_step(State& state, const Step& step) const {
       (step.extra == 0 ? node.ticks : node.shares[at(step.client)].ticks) = 0;
       break;
     case StepKind::repair:
-      node.repair(node.remedy(), bounds_);
+      node.carry_out(node.remedy(), bounds_);
       break;
     case StepKind::alarm:
       ++state.at.alarms;
-      node.repair({true, true, node.mark, node.self}, bounds_);
+      node.carry_out({true, true, node.mark, node.self}, bounds_);
       break;
     case StepKind::jump:
       ++state.at.jumps;
@@ -286,7 +286,7 @@ void Model::node_step(State& state, const Step& step) const {
 void Model::lose(State& state, int n, LossKind kind) const {
   auto& node = state.at.nodes[at(n)];
   node.lose(kind);
-  if (bounds_.repaired_at_once) node.repair(node.remedy(), bounds_);
+  if (bounds_.repaired_at_once) node.carry_out(node.remedy(), bounds_);
   if (kind != LossKind::restart) return;
   for (int c = 0; c < kMaxClients; ++c) {
     if (!takes_part(c)) continue;

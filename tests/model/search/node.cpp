@@ -5,7 +5,7 @@
 namespace redlock::search {
 
 using core::HandOver;
-using core::RepairResult;
+using core::OrderResult;
 using core::ReplyKind;
 
 void Node::tick(const Bounds& bounds) {
@@ -151,20 +151,20 @@ Observed Node::observe(std::uint8_t asked, std::uint8_t now) const {
   return {true, settling > 0, promoted, ahead, asked, now, self, mark};
 }
 
-RepairResult Node::repair(const Order& order, const Bounds& bounds) {
+OrderResult Node::carry_out(const Order& order, const Bounds& bounds) {
   const bool marked = mark != Identity{};
   if (!order.settle) {
-    if (!marked || mark != order.expected) return RepairResult::unneeded;
+    if (!marked || mark != order.expected) return OrderResult::unneeded;
     mark = order.mark;
-    return RepairResult::done;
+    return OrderResult::done;
   }
-  if (marked && !order.again && mark == order.mark) return RepairResult::unneeded;
+  if (marked && !order.again && mark == order.mark) return OrderResult::unneeded;
   const bool shorter = bounds.restart_shorter && settling > 0;
   const auto ttl = static_cast<std::uint8_t>(shorter ? bounds.settle_ticks / 2 : bounds.settle_ticks);
   settling = shorter ? ttl : std::max(settling, ttl);
   mark = order.mark;
   stepped = false;
-  return RepairResult::done;
+  return OrderResult::done;
 }
 
 void Node::lose(LossKind kind) {

@@ -130,7 +130,7 @@ struct Node {
   core::ReplyKind enter(const EnterRequest& request, const Bounds& bounds, HandOvers& handed,
                         QueuePosition& position);
   [[nodiscard]] Observed observe(std::uint8_t asked, std::uint8_t now) const;
-  core::RepairResult repair(const Order& order, const Bounds& bounds);
+  core::OrderResult carry_out(const Order& order, const Bounds& bounds);
   void lose(LossKind kind);
   void step_clock(std::uint8_t by);
 

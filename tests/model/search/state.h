@@ -52,7 +52,7 @@ struct Asker {
   friend bool operator==(const Asker&, const Asker&) = default;
 };
 
-enum class Ask : std::uint8_t { request, check, verify, repair };
+enum class Ask : std::uint8_t { request, check, verify, order };
 struct Request {
   Ask ask = Ask::request;
   Asker asker;
@@ -71,7 +71,7 @@ struct Answer {
   Ask ask = Ask::request;
   Asker asker;
   core::ReplyKind kind = core::ReplyKind::unknown;
-  core::RepairResult repaired = core::RepairResult::failed;
+  core::OrderResult result = core::OrderResult::failed;
   bool verifies = false;
   QueuePosition position;  // only in reply to Kind::enter
   Observed observed;

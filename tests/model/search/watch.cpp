@@ -110,7 +110,7 @@ void Model::command(State& state, int client, const core::GuardCommands& command
     auto& link = state.callers[at(client)].links[at(n)];
     if (bounds_.verifications == 0 || link.dead) continue;
     Request request;
-    request.ask = verifies ? Ask::verify : Ask::repair;
+    request.ask = verifies ? Ask::verify : Ask::order;
     request.asker.machine = Machine::guard;
     request.sent = read_clock(state);
     if (!verifies) request.order = small(command.order);
@@ -136,7 +136,7 @@ void Model::hear_guard(State& state, int client, int n, const Answer& answer) co
     guard.verified(core::node_at(n), verification(bounds_.nodes, n, answer.observed, now(state)), now(state),
                    commands);
   } else {
-    guard.repaired(core::node_at(n), answer.repaired, now(state), commands);
+    guard.order_ended(core::node_at(n), answer.result, now(state), commands);
   }
   command(state, client, commands);
 }

@@ -217,16 +217,16 @@ core::GuardOrder order_for(RedisModel& node, core::Micros at) {
 }
 
 TEST(RedisModel, SettlesOncePerServerRunAndAgainOnRequest) {
-  using core::RepairResult;
+  using core::OrderResult;
   RedisModel node(SkewedClock{});
   auto order = order_for(node, 0ms);
   EXPECT_EQ(node.verify(0ms).reading.mark_state, core::MarkState::missing);
-  EXPECT_EQ(node.repair(0ms, order), RepairResult::done);
+  EXPECT_EQ(node.carry_out(0ms, order), OrderResult::done);
   EXPECT_EQ(node.verify(5ms).reading.settling_left, 1007ms);
   EXPECT_EQ(node.verify(5ms).reading.mark, order.mark);
-  EXPECT_EQ(node.repair(500ms, order), RepairResult::unneeded);
+  EXPECT_EQ(node.carry_out(500ms, order), OrderResult::unneeded);
   order.why = core::Why::again;
-  EXPECT_EQ(node.repair(500ms, order), RepairResult::done);
+  EXPECT_EQ(node.carry_out(500ms, order), OrderResult::done);
   EXPECT_TRUE(node.settling(1512ms));
   EXPECT_FALSE(node.settling(1513ms));
 }
@@ -237,7 +237,7 @@ TEST(RedisModel, ACheckCanBeSplitInTwo) {
   for (const auto cut : {RedisModel::time, RedisModel::info_replication, RedisModel::info_rest}) {
     RedisModel node(SkewedClock{});
     auto order = order_for(node, 0ms);
-    node.repair(0ms, order);
+    node.carry_out(0ms, order);
     core::Verification found;
     node.read(5ms, RedisModel::mget, cut, found);
     node.data = {};
@@ -256,35 +256,35 @@ TEST(RedisModel, ARunningSettlingIsNeverShortened) {
   RedisModel node(SkewedClock{});
   auto order = order_for(node, 0ms);
   order.grace = 500ms;
-  node.repair(0ms, order);
+  node.carry_out(0ms, order);
   order.grace = 0ms;
   order.why = core::Why::again;
-  node.repair(1ms, order);
+  node.carry_out(1ms, order);
   EXPECT_EQ(node.verify(1ms).reading.settling_left, 1511ms);
 }
 
 TEST(RedisModel, ReplacesTheMarkOnlyIfItIsTheExpectedOne) {
-  using core::RepairResult;
+  using core::OrderResult;
   RedisModel node(SkewedClock{});
   auto order = order_for(node, 0ms);
   order.settle = false;
-  EXPECT_EQ(node.repair(0ms, order), RepairResult::unneeded);
+  EXPECT_EQ(node.carry_out(0ms, order), OrderResult::unneeded);
   order.settle = true;
-  node.repair(0ms, order);
+  node.carry_out(0ms, order);
   auto benign = order_for(node, 2s);
   benign.mark.history = {9, 9};
   benign.settle = false;
-  EXPECT_EQ(node.repair(2s, benign), RepairResult::done);
-  EXPECT_EQ(node.repair(2s, benign), RepairResult::unneeded);
+  EXPECT_EQ(node.carry_out(2s, benign), OrderResult::done);
+  EXPECT_EQ(node.carry_out(2s, benign), OrderResult::unneeded);
   EXPECT_FALSE(node.settling(2s));
 }
 
 TEST(RedisModel, KeepsTheMarkOfOtherDeploymentSettings) {
   RedisModel node(SkewedClock{});
   auto order = order_for(node, 0ms);
-  node.repair(0ms, order);
+  node.carry_out(0ms, order);
   order.mark.settings.nodes = 5;
-  EXPECT_EQ(node.repair(2s, order), core::RepairResult::mismatched);
+  EXPECT_EQ(node.carry_out(2s, order), core::OrderResult::mismatched);
   EXPECT_FALSE(node.settling(2s));
 }
 

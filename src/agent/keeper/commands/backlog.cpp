@@ -9,7 +9,7 @@
 namespace redlock::keeper {
 namespace {
 
-constexpr std::size_t kBytesOfAnAccount = 1024;
+constexpr std::size_t kBytesPerLock = 1024;
 // The pause between two passes for a lock. It grows with their number, which bounds the load on the nodes.
 constexpr Micros kPause{250'000};
 constexpr Micros kPauseForEachLock{200};
@@ -33,7 +33,7 @@ bool concerns_a_held_lock(const Change& change) {
 
 }  // namespace
 
-std::shared_ptr<void> Backlog::charge(std::size_t bytes, Program::Script script) {
+std::shared_ptr<void> Backlog::count_memory(std::size_t bytes, Program::Script script) {
   usage_->bytes += bytes;
   auto& [programs, counted] = usage_->scripts[script.id];
   if (programs++ == 0) usage_->bytes += counted = script.bytes;
@@ -44,24 +44,24 @@ std::shared_ptr<void> Backlog::charge(std::size_t bytes, Program::Script script)
 }
 
 void Backlog::add(FailedProgram failed, std::function<void()> answer) {
-  auto charged =
-      charge(failed.program.bytes + failed.names.size() * kBytesOfAnAccount, failed.program.script);
+  auto memory =
+      count_memory(failed.program.bytes + failed.names.size() * kBytesPerLock, failed.program.script);
   if (usage_->bytes > kMaxBytes) {
     if (!failed.acquires && gave_up) gave_up(*failed.names.begin());
     return nodes_.later(std::move(answer));
   }
   const auto entry = std::make_shared<Entry>(
-      Entry{std::move(failed), ++entries_, nodes_.now(), nodes_.clock_stops(), std::move(charged)});
+      Entry{std::move(failed), ++entries_, nodes_.now(), nodes_.clock_stops(), std::move(memory)});
   for (const std::string& name : entry->failed.names) {
     if (auto written = store_.last_write(name)) entry->earlier.push_back(*written);
-    accounts_.try_emplace(name, nodes_).first->second.entries.push_back(entry);
+    queues_.try_emplace(name, nodes_).first->second.entries.push_back(entry);
   }
   catch_up(entry->failed.names, std::move(answer));
 }
 
 bool Backlog::has_any(const std::set<std::string>& names) const {
-  return !accounts_.empty() &&
-         std::ranges::any_of(names, [this](const std::string& name) { return accounts_.contains(name); });
+  return !queues_.empty() &&
+         std::ranges::any_of(names, [this](const std::string& name) { return queues_.contains(name); });
 }
 
 void Backlog::catch_up(const std::set<std::string>& names, std::function<void()> then) {
@@ -77,96 +77,97 @@ void Backlog::catch_up(const std::set<std::string>& names, std::function<void()>
   // What the nodes show afterwards may be the result of a later command.
   const auto seal = [this, names, last = entries_, then = std::move(then)] {
     for (const std::string& name : names)
-      if (accounts_.contains(name)) accounts_.at(name).sealed = std::max(accounts_.at(name).sealed, last);
+      if (queues_.contains(name)) queues_.at(name).sealed = std::max(queues_.at(name).sealed, last);
     then();
   };
   const std::shared_ptr<Wait> wait(new Wait{Nodes::Alarm(nodes_), seal});
   wait->alarm.set(nodes_.now() + kMarginsToWait * nodes_.margin(), [wait] { wait->end(); });
   for (const std::string& name : names) {
-    const auto account = accounts_.find(name);
-    if (account == accounts_.end()) continue;
+    const auto queue = queues_.find(name);
+    if (queue == queues_.end()) continue;
     ++wait->passes;
-    account->second.awaiting.emplace_back([wait] { --wait->passes == 0 ? wait->end() : void(); });
+    queue->second.awaiting.emplace_back([wait] { --wait->passes == 0 ? wait->end() : void(); });
     pass(name);
   }
 }
 
 void Backlog::give_up() const {
-  for (const auto& [name, account] : accounts_) {
-    const bool releases = account.debt && account.debt->change.kind == Change::Kind::release;
-    if (gave_up && (releases || !account.entries.empty())) gave_up(name);
+  for (const auto& [name, queue] : queues_) {
+    const bool releases = queue.deferred && queue.deferred->change.kind == Change::Kind::release;
+    if (gave_up && (releases || !queue.entries.empty())) gave_up(name);
   }
 }
 
 // ---- passes
 
 void Backlog::pass(const std::string& name) {
-  Account& account = accounts_.at(name);
-  account.is_due = std::exchange(account.is_passing, true);
-  if (account.is_due) return;
-  account.alarm.clear();
-  const auto peeked = [this, name, &account, count = account.entries.size(),
-                       awaiting = std::exchange(account.awaiting, {})](const Peek& peek) {
+  LockQueue& queue = queues_.at(name);
+  queue.is_due = std::exchange(queue.is_passing, true);
+  if (queue.is_due) return;
+  queue.alarm.clear();
+  const auto peeked = [this, name, &queue, count = queue.entries.size(),
+                       awaiting = std::exchange(queue.awaiting, {})](const Peek& peek) {
     run_entries(name, count, std::make_shared<const Peek>(peek));
-    const std::shared_ptr<Debt> debt = account.debt;
-    if (!debt) return end_pass(name, awaiting);
-    debt->pay(nodes_, store_, peek, [=, this, &account](Debt::Result result) {
-      if (result != Debt::Result::open && account.debt == debt) {
-        account.debt = nullptr;
-        account.charge = nullptr;
+    const std::shared_ptr<DeferredChange> deferred = queue.deferred;
+    if (!deferred) return end_pass(name, awaiting);
+    deferred->advance(nodes_, store_, peek, [=, this, &queue](DeferredChange::Result result) {
+      if (result != DeferredChange::Result::open && queue.deferred == deferred) {
+        queue.deferred = nullptr;
+        queue.memory = nullptr;
       }
-      if (result == Debt::Result::dropped && gave_up) gave_up(name);
-      if (result == Debt::Result::released && publish) std::ranges::for_each(debt->messages, publish);
+      if (result == DeferredChange::Result::dropped && gave_up) gave_up(name);
+      if (result == DeferredChange::Result::released && publish)
+        std::ranges::for_each(deferred->messages, publish);
       end_pass(name, awaiting);
     });
   };
-  store_.peek(name, account.debt ? account.debt->change.token : Token{}, peeked);
+  store_.peek(name, queue.deferred ? queue.deferred->change.token : Token{}, peeked);
 }
 
 void Backlog::end_pass(const std::string& name, const std::vector<std::function<void()>>& awaiting) {
-  Account& account = accounts_.at(name);
-  account.is_passing = false;
-  if (account.is_due) {
+  LockQueue& queue = queues_.at(name);
+  queue.is_passing = false;
+  if (queue.is_due) {
     pass(name);
-  } else if (account.debt || !account.entries.empty()) {
-    const Micros pause = std::max(kPause, kPauseForEachLock * static_cast<std::int64_t>(accounts_.size()));
-    account.alarm.set(nodes_.now() + pause, [this, name] { pass(name); });
+  } else if (queue.deferred || !queue.entries.empty()) {
+    const Micros pause = std::max(kPause, kPauseForEachLock * static_cast<std::int64_t>(queues_.size()));
+    queue.alarm.set(nodes_.now() + pause, [this, name] { pass(name); });
   } else {
-    accounts_.erase(name);
+    queues_.erase(name);
   }
   for (const auto& then : awaiting) then();
 }
 
-// ---- from programs to debts
+// ---- from programs to deferred changes
 
 // Only the first `count` entries were there when the peek was sent.
 void Backlog::run_entries(const std::string& name, std::size_t count,
                           const std::shared_ptr<const Peek>& peek) {
-  Account& account = accounts_.at(name);
+  LockQueue& queue = queues_.at(name);
   int runs = 0;
   for (std::size_t at = 0; at < count; ++at) {
-    Entry& entry = *account.entries[at];
+    Entry& entry = *queue.entries[at];
     if (entry.is_over) continue;
     auto& seen = entry.peeks[name];
     const bool is_new = !seen || !is_same(seen->state, peek->state) || seen->is_decided != peek->is_decided;
-    if (is_new && entry.number > account.sealed)
+    if (is_new && entry.number > queue.sealed)
       entry.earlier.insert(entry.earlier.end(), peek->sightings.begin(), peek->sightings.end());
     if (runs >= kRunsInAPass) {
-      account.is_due = true;
+      queue.is_due = true;
       continue;
     }
     seen = peek;
     if (!is_new || entry.is_in_lane || entry.peeks.size() < entry.failed.names.size()) continue;
     if (const std::uint64_t rank = slow_.rank_of(entry.failed.program.rank); rank != 0) {
-      run_in_lane(rank, account.entries[at]);
+      run_in_lane(rank, queue.entries[at]);
     } else if (run(entry)) {
       ++runs;
     }
   }
-  std::erase_if(account.entries, [](const auto& entry) { return entry->is_over; });
-  while (!account.is_due && account.entries.size() > kMaxWaitingEntries) {
-    account.entries.front()->is_over = true;
-    account.entries.pop_front();
+  std::erase_if(queue.entries, [](const auto& entry) { return entry->is_over; });
+  while (!queue.is_due && queue.entries.size() > kMaxWaitingEntries) {
+    queue.entries.front()->is_over = true;
+    queue.entries.pop_front();
   }
 }
 
@@ -197,7 +198,7 @@ bool Backlog::run(Entry& entry) {
   entry.is_over = changes || is_decided || failed.acquires;
   if (entry.is_over)
     for (const Change& change : effects.changes)
-      if (concerns_a_held_lock(change)) owe(entry, change, effects);
+      if (concerns_a_held_lock(change)) defer(entry, change, effects);
   return runs;
 }
 
@@ -226,22 +227,22 @@ States Backlog::presumed(const Entry& entry) const {
   for (const auto& [name, peek] : entry.peeks) {
     KeyState& state = states.try_emplace(name, peek->state).first->second;
     if (state.left != kEndless) state.left += age;
-    const Debt* const debt = accounts_.at(name).debt.get();
-    if (debt != nullptr && debt->concerns(state.token, state.change))
-      state = debt->applied_to(state, entry.received);
+    const DeferredChange* const deferred = queues_.at(name).deferred.get();
+    if (deferred != nullptr && deferred->concerns(state.token, state.change))
+      state = deferred->applied_to(state, entry.received);
   }
   return states;
 }
 
-void Backlog::owe(const Entry& entry, const Change& change, const FailedProgram::Effects& effects) {
-  const auto account = accounts_.find(change.name);
+void Backlog::defer(const Entry& entry, const Change& change, const FailedProgram::Effects& effects) {
+  const auto queue = queues_.find(change.name);
   const bool releases = change.kind == Change::Kind::release;
   const bool is_new_value = !releases && change.value != change.before;
   const bool was_sent = !entry.failed.sent.changes.empty();
   const bool has_latch =
       std::ranges::any_of(effects.changes, [](const Change& one) { return one.kind == Change::Kind::take; });
-  if (account == accounts_.end() || (releases && entry.failed.acquires)) return;
-  const Debt* earlier = account->second.debt.get();
+  if (queue == queues_.end() || (releases && entry.failed.acquires)) return;
+  const DeferredChange* earlier = queue->second.deferred.get();
   if (earlier != nullptr && !earlier->concerns(change.token, *change.change)) earlier = nullptr;
   if (earlier != nullptr && earlier->change.kind == Change::Kind::release) return;
   // A hash counts the levels of a reentrant lock. A client that repeats its command after the error would be
@@ -252,27 +253,28 @@ void Backlog::owe(const Entry& entry, const Change& change, const FailedProgram:
       gave_up)
     gave_up(change.name);
   if (!releases && change.keeps_ttl && (counts || !is_new_value || earlier != nullptr)) return;
-  const auto debt = std::make_shared<Debt>(change, entry.received);
-  if (was_sent && !counts) debt->bases.insert(*change.change);
+  const auto deferred = std::make_shared<DeferredChange>(change, entry.received);
+  if (was_sent && !counts) deferred->bases.insert(*change.change);
   // Once a new value may have taken effect, the old one may be back through a later command.
   if (!counts && !(was_sent && is_new_value)) {
-    debt->clock_stops = entry.clock_stops;
+    deferred->clock_stops = entry.clock_stops;
     if (earlier != nullptr && earlier->change.before == change.before)
-      debt->bases.insert(earlier->bases.begin(), earlier->bases.end());
+      deferred->bases.insert(earlier->bases.begin(), earlier->bases.end());
     for (const Sighting& one : entry.earlier)
-      if (one == Sighting(change.token, one.change, change.before)) debt->bases.insert(one.change);
+      if (one == Sighting(change.token, one.change, change.before)) deferred->bases.insert(one.change);
   }
-  debt->has_latch = has_latch;
+  deferred->has_latch = has_latch;
   if (const KeyState& shown = entry.peeks.at(change.name)->state; shown.token == change.token)
-    debt->may_shorten = shown.left - 2 * nodes_.margin() >
-                        change.ttl - std::chrono::floor<Millis>(core::elapsed(entry.received, nodes_.now()));
+    deferred->may_shorten =
+        shown.left - 2 * nodes_.margin() >
+        change.ttl - std::chrono::floor<Millis>(core::elapsed(entry.received, nodes_.now()));
   if (earlier != nullptr && (earlier->may_shorten || earlier->change.ttl - 2 * nodes_.margin() > change.ttl))
-    debt->may_shorten = true;
-  debt->messages = effects.messages;
-  account->second.debt = debt;
-  account->second.charge = charge(kBytesOfAnAccount + change.value.size() + change.before.size() +
-                                  debt->messages.size() * Message::kMaxBytes);
-  if (entry.failed.names.size() > 1 || !account->second.is_passing) pass(change.name);
+    deferred->may_shorten = true;
+  deferred->messages = effects.messages;
+  queue->second.deferred = deferred;
+  queue->second.memory = count_memory(kBytesPerLock + change.value.size() + change.before.size() +
+                                      deferred->messages.size() * Message::kMaxBytes);
+  if (entry.failed.names.size() > 1 || !queue->second.is_passing) pass(change.name);
 }
 
 }  // namespace redlock::keeper

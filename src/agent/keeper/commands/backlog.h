@@ -2,8 +2,8 @@
 // docs/internals/agent-protocol.md). Lock libraries send a release only once.
 //
 // A failed program is kept until the nodes show its locks, even if they only settle. It then runs in memory,
-// and what it would change becomes a debt (debt.h). For each lock, a *pass* peeks at the nodes, runs the
-// programs that have become possible, and takes one step to pay the debt.
+// and what it would change becomes a deferred change (deferred_change.h). For each lock, a *pass* peeks at
+// the nodes, runs the programs that have become possible, and takes one step to apply the deferred change.
 #pragma once
 
 #include <cstddef>
@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-#include "agent/keeper/commands/debt.h"
+#include "agent/keeper/commands/deferred_change.h"
 #include "agent/keeper/commands/failed_program.h"
 
 namespace redlock::keeper {
@@ -50,17 +50,17 @@ class Backlog {
     std::uint64_t number;
     Instant received;
     std::uint32_t clock_stops;
-    std::shared_ptr<void> charge;
+    std::shared_ptr<void> memory;
     bool is_in_lane = false;
     bool is_over = false;
     std::vector<Sighting> earlier{};  // states that existed before the client got its answer
     std::map<std::string, std::shared_ptr<const Peek>> peeks{};
   };
-  struct Account {
-    explicit Account(Nodes& nodes) : alarm(nodes) {}
+  struct LockQueue {
+    explicit LockQueue(Nodes& nodes) : alarm(nodes) {}
     std::deque<std::shared_ptr<Entry>> entries;
-    std::shared_ptr<Debt> debt;
-    std::shared_ptr<void> charge;                 // for the debt
+    std::shared_ptr<DeferredChange> deferred;
+    std::shared_ptr<void> memory;                 // for the deferred change
     std::vector<std::function<void()>> awaiting;  // the end of the next pass
     std::uint64_t sealed = 0;                     // the entries up to this number may have been answered
     bool is_passing = false;
@@ -75,7 +75,7 @@ class Backlog {
   };
 
   // Counts this memory until the result is destroyed.
-  std::shared_ptr<void> charge(std::size_t bytes, Program::Script script = {});
+  std::shared_ptr<void> count_memory(std::size_t bytes, Program::Script script = {});
   void pass(const std::string& name);
   void end_pass(const std::string& name, const std::vector<std::function<void()>>& awaiting);
   void run_entries(const std::string& name, std::size_t count, const std::shared_ptr<const Peek>& peek);
@@ -83,14 +83,14 @@ class Backlog {
   bool run(Entry& entry);
   [[nodiscard]] FailedProgram::Effects effects_of(const Entry& entry) const;
   [[nodiscard]] States presumed(const Entry& entry) const;
-  void owe(const Entry& entry, const Change& change, const FailedProgram::Effects& effects);
+  void defer(const Entry& entry, const Change& change, const FailedProgram::Effects& effects);
 
   Nodes& nodes_;
   Store& store_;
   SlowLane& slow_;
   std::shared_ptr<Usage> usage_ = std::make_shared<Usage>();
   std::uint64_t entries_ = 0;                // numbers them
-  std::map<std::string, Account> accounts_;  // by the name of the lock
+  std::map<std::string, LockQueue> queues_;  // by the name of the lock
 };
 
 }  // namespace redlock::keeper

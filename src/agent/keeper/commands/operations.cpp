@@ -179,7 +179,7 @@ void Operations::confirm(const Shared& one) {
     one->is_refused = !transaction.wanted().empty() || changes.size() != one->made.size() ||
                       !std::ranges::all_of(changes, is_made);
   }
-  settle(one);
+  on_all_made(one);
 }
 
 // ---- what the nodes say
@@ -269,10 +269,10 @@ void Operations::make(const Shared& one, const std::vector<Change>& changes, con
                   hear(change.name, is_taken || is_down ? asked_for : 0,
                        outcome.map([](const Outcome&) { return KeyState{Kind::taken}; }));
                   on_made(*one, change, before, outcome);
-                  if (--one->missing == 0) settle(one);
+                  if (--one->missing == 0) on_all_made(one);
                 });
   }
-  if (one->missing == 0) settle(one);
+  if (one->missing == 0) on_all_made(one);
 }
 
 void Operations::on_made(Operation& one, const Change& change, const KeyState& before,
@@ -301,7 +301,7 @@ void Operations::on_made(Operation& one, const Change& change, const KeyState& b
 
 // Called when all changes that were sent have a result. Goes on with the next step, or lets the program run
 // again.
-void Operations::settle(const Shared& one) {
+void Operations::on_all_made(const Shared& one) {
   if (!one->error && !one->is_refused) {
     if (!one->second.empty()) {
       one->is_second = true;

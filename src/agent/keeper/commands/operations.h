@@ -73,7 +73,7 @@ class Operations {
   void make(const Shared& one, const std::vector<Change>& changes, const States& states);
   void on_made(Operation& one, const Change& change, const KeyState& before,
                const expected<Outcome, std::string>& outcome);
-  void settle(const Shared& one);
+  void on_all_made(const Shared& one);
   void give_back_takes(Operation& one);
   void leave_queues(const Operation& one);
   void finish(const Shared& one, Reply reply);

@@ -32,7 +32,7 @@ void AcquireJob::send(Token token) {
   attempt_ = lock_.write(token, is_seen_ ? kSeen : kTaken, value_, key_ttl_);
   // A lock that is hardly longer than max_ttl is not worth a second round. That includes the common TTL of 30
   // s.
-  if (value_.rest > core::renewal_due(nodes_.config().max_ttl))
+  if (value_.rest > core::refresh_due(nodes_.config().max_ttl))
     attempt_->request.ttl -= std::exchange(attempt_->request.rest, {});
   attempt_->request.shortens = true;  // the key of a lock that was kept may last longer
   ask(attempt_, [this](const Round& round, bool last) { return on_take(round, last); },

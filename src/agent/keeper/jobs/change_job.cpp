@@ -94,7 +94,7 @@ void UpdateJob::send_change() {
   Millis key_ttl = change_.ttl;
   if (!is_lease_)
     key_ttl =
-        change_.keeps_ttl ? value.renew(left, max_ttl) : value.plan(change_.ttl, nodes_.margin(), max_ttl);
+        change_.keeps_ttl ? value.refresh(left, max_ttl) : value.plan(change_.ttl, nodes_.margin(), max_ttl);
   known.key_end = now + key_ttl;
   known.shortens = !change_.keeps_ttl && !is_lease_;
   pending_.shortens = pending_.shortens || value.full_ttl(key_ttl) < ttl_before - Millis{1};

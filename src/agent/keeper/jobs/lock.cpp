@@ -16,8 +16,8 @@ constexpr std::size_t kMaxKnownBytes = 96U << 20U;
 constexpr std::size_t kBytesOfALock = 1536;
 constexpr Micros kFirstRepair{5'000};
 constexpr Micros kSeldomRepair{1'000'000};
-// After so many tries, a long lock that is not renewed is left to the audit, whose rate is limited.
-constexpr int kMaxUnrenewedRepairs = 3;
+// After so many tries, a long lock that is not refreshed is left to the audit, whose rate is limited.
+constexpr int kMaxUnrefreshedRepairs = 3;
 
 }  // namespace
 
@@ -83,7 +83,7 @@ SharedRound Lock::write(Token token, core::Version version, const Value& value, 
   if (value.is_long()) {
     using Listing = core::ValueRequest::Listing;
     round->request.rest = round->request.ttl - key_ttl;
-    round->request.listing = context_.renews() ? Listing::add : Listing::remove;
+    round->request.listing = context_.refreshes() ? Listing::add : Listing::remove;
   }
   round->texts.body = body_of(value);
   const std::string& holder = nodes().config().holder;
@@ -140,14 +140,14 @@ void Lock::on_written(const Round& round, Node node) {
 
 // ---- between the jobs
 
-std::optional<Instant> Lock::renewal() const {
-  if (!has_time_left() || !context_.renews()) return std::nullopt;
-  const Millis due = core::renewal_due(nodes().config().max_ttl);
+std::optional<Instant> Lock::next_refresh() const {
+  if (!has_time_left() || !context_.refreshes()) return std::nullopt;
+  const Millis due = core::refresh_due(nodes().config().max_ttl);
   // A repair writes without moving `key_end`.
-  const Instant renewed =
+  const Instant refreshed =
       core::sooner(known->written, known->key_end - nodes().config().max_ttl, known->written);
-  // A lock that is only a little longer than max_ttl is renewed as soon as that makes it an ordinary one.
-  const Instant at = renewed + (known->value.rest < due ? known->value.rest + Millis{2} : due);
+  // A lock that is only a little longer than max_ttl is refreshed as soon as that makes it an ordinary one.
+  const Instant at = refreshed + (known->value.rest < due ? known->value.rest + Millis{2} : due);
   return core::later(known->confirmed ? at : known->written, not_before_, at);
 }
 
@@ -155,9 +155,9 @@ void Lock::count() {
   context_.known_bytes -= bytes_;
   bytes_ = known ? kBytesOfALock + name_.size() + known->value.text.size() : 0;
   context_.known_bytes += bytes_;
-  context_.long_locks -= is_renewed_ ? 1 : 0;
-  is_renewed_ = known && known->value.is_long();
-  context_.long_locks += is_renewed_ ? 1 : 0;
+  context_.long_locks -= is_refreshed_ ? 1 : 0;
+  is_refreshed_ = known && known->value.is_long();
+  context_.long_locks += is_refreshed_ ? 1 : 0;
 }
 
 void Lock::plan() {
@@ -170,13 +170,13 @@ void Lock::plan() {
   }
   const Instant now = nodes().now();
   const bool is_left_to_audit =
-      known->value.is_long() && !context_.renews() && known->repairs >= kMaxUnrenewedRepairs;
+      known->value.is_long() && !context_.refreshes() && known->repairs >= kMaxUnrefreshedRepairs;
   if (known->lacking.empty() || is_left_to_audit || !leads(known->token)) {
     next_repair_.reset();
   } else if (!next_repair_) {
     next_repair_ = now + std::min(kFirstRepair * (1 << std::min(known->repairs, 8)), kSeldomRepair);
   }
-  Instant next = renewal().value_or(known->valid_until);
+  Instant next = next_refresh().value_or(known->valid_until);
   if (next_repair_) next = core::sooner(next, *next_repair_, now);
   alarm_.set(next, [this] { care(); });
 }
@@ -185,13 +185,13 @@ void Lock::care() {
   if (!jobs_.empty()) return;  // plan() runs when the last job ends
   const auto self = shared_from_this();
   const Instant now = nodes().now();
-  // A renewal that comes after the lease has ended gets a new epoch, and so finds out whether the lock is
+  // A refresh that comes after the lease has ended gets a new epoch, and so finds out whether the lock is
   // still held.
-  if (known && !leads(known->token) && !renewal()) forget();
+  if (known && !leads(known->token) && !next_refresh()) forget();
   if (!known) return plan();
-  if (const auto due = renewal(); due && core::passed(*due, now)) {
+  if (const auto due = next_refresh(); due && core::passed(*due, now)) {
     not_before_ = now + std::min(Micros{nodes().config().max_ttl} / 30, kSeldomRepair);
-    return add(std::make_shared<RepairJob>(*this, RepairJob::Aim::renew, known->token));
+    return add(std::make_shared<RepairJob>(*this, RepairJob::Aim::refresh, known->token));
   }
   if (next_repair_ && core::passed(*next_repair_, now) && leads(known->token)) {
     next_repair_.reset();

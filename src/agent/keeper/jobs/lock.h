@@ -1,7 +1,7 @@
 // The agent's state for one lock: the jobs that wait for their turn, and the agent's latest write if no other
 // agent is known to have written since. Between jobs, this class sets the key again on nodes that lack it,
-// and renews a *long lock*, which is one that lasts longer than max_ttl. Its keys do not depend on that: a
-// renewal only keeps the agent's lease, which allows quick repairs, and restores keys that clients of version
+// and refreshes a *long lock*, which is one that lasts longer than max_ttl. Its keys do not depend on that: a
+// refresh only keeps the agent's lease, which allows quick repairs, and restores keys that clients of version
 // 0.3 have trimmed.
 #pragma once
 
@@ -34,10 +34,12 @@ struct LockContext {
   std::size_t long_locks = 0;         // of how many long locks this agent remembers its write
   std::size_t stored_long_locks = 0;  // how many the nodes have, as the audit estimates
 
-  // A renewal costs a node about twenty times as much as the audit of a lock. So with more locks, there are
+  // A refresh costs a node about twenty times as much as the audit of a lock. So with more locks, there are
   // none.
-  static constexpr std::size_t kMaxRenewedLocks = 1000;
-  [[nodiscard]] bool renews() const { return std::max(long_locks, stored_long_locks) <= kMaxRenewedLocks; }
+  static constexpr std::size_t kMaxRefreshedLocks = 1000;
+  [[nodiscard]] bool refreshes() const {
+    return std::max(long_locks, stored_long_locks) <= kMaxRefreshedLocks;
+  }
 };
 
 // The agent's latest write. Its epoch lets the agent write again in one round, until another agent has a
@@ -112,17 +114,17 @@ class Lock : public std::enable_shared_from_this<Lock> {
   void care();
   void count();
   [[nodiscard]] bool has_time_left() const;
-  [[nodiscard]] std::optional<Instant> renewal() const;
+  [[nodiscard]] std::optional<Instant> next_refresh() const;
 
   LockContext& context_;
   const std::string name_;
   std::deque<std::shared_ptr<Job>> jobs_;  // the first one runs
   Nodes::Alarm alarm_;
   std::optional<Instant> next_repair_;
-  bool is_probing_ = false;  // the lacking nodes were asked; if one is free, the repair follows at once
-  Instant not_before_{};     // the earliest time to try a failed renewal again
-  std::size_t bytes_ = 0;    // its part of LockContext::known_bytes
-  bool is_renewed_ = false;  // it is one of LockContext::long_locks
+  bool is_probing_ = false;    // the lacking nodes were asked; if one is free, the repair follows at once
+  Instant not_before_{};       // the earliest time to try a failed refresh again
+  std::size_t bytes_ = 0;      // its part of LockContext::known_bytes
+  bool is_refreshed_ = false;  // it is one of LockContext::long_locks
 };
 
 }  // namespace redlock::keeper

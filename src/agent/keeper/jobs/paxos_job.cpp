@@ -59,7 +59,7 @@ void PaxosJob::lead(const Round& round, Instant valid_until) {
   LastWrite& known = lock_.known.emplace(LastWrite{token_, round.request.version, std::move(*value)});
   known.listed = known.value.is_long();
   known.key_end =
-      nodes_.now() + (known.listed ? known.value.renew(key_ttl, nodes_.config().max_ttl) : key_ttl);
+      nodes_.now() + (known.listed ? known.value.refresh(key_ttl, nodes_.config().max_ttl) : key_ttl);
   known.valid_until = valid_until;
   known.affirmed = round.t0;
   known.touched = round.all();

@@ -49,7 +49,7 @@ Seen seen_in(const Round& round) {
     const Millis max_ttl = round.request.max_ttl;
     state.left = value->left(ttls.back());
     seen.is_long = true;
-    seen.is_due = ttls.front() <= max_ttl - core::renewal_due(max_ttl);
+    seen.is_due = ttls.front() <= max_ttl - core::refresh_due(max_ttl);
   }
   if (value && value->kind == Value::Kind::stored) state.value = value->text;
   if (!value || value->kind == Value::Kind::noted) {
@@ -83,7 +83,7 @@ bool ReadJob::on_read(const Round& round, bool last) {
       break;
     case ReadVerdict::cut_short:
       // The agent of a take is about to lengthen it. Otherwise this needs a new epoch: an agent of version
-      // 0.3 that went on renewing the lock would let its record expire before its keys.
+      // 0.3 that went on refreshing the lock would let its record expire before its keys.
       if (!round.with(kTaken).empty() && retries() < kRetriesBeforeEpoch) {
         restart();
       } else {

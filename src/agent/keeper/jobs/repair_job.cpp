@@ -14,10 +14,10 @@ void RepairJob::begin() {
     return nodes_.later([this] { answer(false); });
   }
   LastWrite& known = *lock_.known;
-  if (aim_ != Aim::renew || !known.confirmed) return write_again();
+  if (aim_ != Aim::refresh || !known.confirmed) return write_again();
   const Instant now = nodes_.now();
   const auto left = std::chrono::ceil<Millis>(core::remaining(known.key_end, now));
-  known.key_end = now + known.value.renew(left, nodes_.config().max_ttl);
+  known.key_end = now + known.value.refresh(left, nodes_.config().max_ttl);
   write_next();
 }
 
@@ -68,7 +68,7 @@ void RepairJob::on_interrupted(const Round& round) {
   if (aim_ == Aim::lengthen) return PaxosJob::on_interrupted(round);
   const NodeSet holders = round.owned_by(token_);
   // A promise reads the tombstone, which tells whether a long lock was released or lost.
-  if (aim_ == Aim::renew && round.blocks(round.counted - holders)) return PaxosJob::on_interrupted(round);
+  if (aim_ == Aim::refresh && round.blocks(round.counted - holders)) return PaxosJob::on_interrupted(round);
   // If another agent has written a newer version, it looks after the lock from now on.
   if (!round.ahead().empty() && round.version_at(round.newest(round.ahead())) > round.request.version) {
     lock_.forget();

@@ -14,7 +14,7 @@ class RepairJob final : public PaxosJob {
     // ---- if this agent wrote last
     lengthen,  // give the keys of a long lock that was just taken their full TTL; a client waits for that
     repeat,    // repeat the latest write, and set missing keys
-    renew,     // get a new lease for a long lock
+    refresh,   // get a new lease for a long lock
     // ---- under a new epoch
     take_over,  // write the newest record
     restore     // do so on all nodes, or remove the lock's keys if it has ended

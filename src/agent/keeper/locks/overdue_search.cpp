@@ -9,7 +9,7 @@
 namespace redlock::keeper {
 namespace {
 
-// A lock is overdue a quarter of max_ttl after its last renewal, so it is found within a third of max_ttl.
+// A lock is overdue a quarter of max_ttl after its last refresh, so it is found within a third of max_ttl.
 constexpr int kSearchesInMaxTtl = 15;
 // Of more overdue locks, an agent takes a random sample of this size, and soon searches again. So agents
 // share the work.

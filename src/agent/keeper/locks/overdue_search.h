@@ -1,4 +1,4 @@
-// Finds long locks whose agent no longer renews them. If that agent was of version 0.3, their keys expire
+// Finds long locks whose agent no longer refreshes them. If that agent was of version 0.3, their keys expire
 // soon unless another agent takes them over.
 #pragma once
 

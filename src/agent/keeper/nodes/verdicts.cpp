@@ -16,7 +16,7 @@ ReadVerdict judge_holder(const Round& round, NodeSet holders, bool is_own) {
   return round.is_quorum(lasting) && is_firm ? ReadVerdict::held : ReadVerdict::unstable;
 }
 
-// Whether the lock had ended before this write or release (I4).
+// Whether the lock had ended before this write or release (V4).
 bool had_ended(const Round& round, const PendingChange& change, Instant now) {
   // The request may have ended the lock on one node, long before the keys expired on those that were slow. If
   // they can have expired, a release may also have done so on a node that has not answered it.

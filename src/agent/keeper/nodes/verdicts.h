@@ -1,11 +1,11 @@
 // What the answers of a round mean. These are pure functions; the jobs act on their results. They keep these
 // invariants:
 //
-//   I1  Only answers that count prove anything. A silent or settling node may have any key and any record.
-//   I2  A lock is held only if a majority has its key, and has ended only if no majority can have it.
-//   I3  A client is told of a version only when a majority has it, with keys that last as long as the lock.
-//   I4  A change is reported as not made only if no client can have seen it, and none ever will.
-//   I5  No verdict is `wait` if `last` is true, that is, if a majority has answered and no node is awaited.
+//   V1  Only answers that count prove anything. A silent or settling node may have any key and any record.
+//   V2  A lock is held only if a majority has its key, and has ended only if no majority can have it.
+//   V3  A client is told of a version only when a majority has it, with keys that last as long as the lock.
+//   V4  A change is reported as not made only if no client can have seen it, and none ever will.
+//   V5  No verdict is `wait` if `last` is true, that is, if a majority has answered and no node is awaited.
 #pragma once
 
 #include <cstdint>

@@ -32,10 +32,10 @@ Millis Value::full_ttl(Millis key_ttl) const {
 Millis Value::plan(Millis ttl, Millis margin, Millis max_ttl) {
   slack = ttl == kEndless ? Millis{0} : drift_allowance(ttl) + margin;
   rest = ttl == kEndless ? kEndless : ttl + slack;
-  return renew(Millis{0}, max_ttl);
+  return refresh(Millis{0}, max_ttl);
 }
 
-Millis Value::renew(Millis key_ttl, Millis max_ttl) {
+Millis Value::refresh(Millis key_ttl, Millis max_ttl) {
   if (rest == kEndless) return max_ttl;
   const Millis whole = key_ttl + rest;
   rest = std::max(whole - max_ttl, Millis{0});

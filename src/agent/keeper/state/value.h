@@ -57,7 +57,7 @@ struct Value {
   // Sets `rest` and `slack` for a lock that a client relies on for `ttl`. Returns `key_ttl`.
   Millis plan(Millis ttl, Millis margin, Millis max_ttl);
   // Moves as much time from `rest` to `key_ttl` as max_ttl allows, and returns the new `key_ttl`.
-  Millis renew(Millis key_ttl, Millis max_ttl);
+  Millis refresh(Millis key_ttl, Millis max_ttl);
 
   friend bool operator==(const Value&, const Value&) = default;
 };

@@ -21,7 +21,7 @@ struct Statistics {
       250, 500, 1'000, 2'500, 5'000, 10'000, 25'000, 50'000, 100'000, 250'000, 500'000, 1'000'000};
 
   Count clients{0};
-  Count long_locks{0};  // locks longer than max_ttl, which this agent renews
+  Count long_locks{0};  // locks longer than max_ttl, which this agent refreshes
   Count leases{0};      // locks that are held through REDLOCK.ACQUIRE
   Count lost{0};        // long locks and leases that the agent could not keep
   Count buffered{0};    // bytes of commands and answers

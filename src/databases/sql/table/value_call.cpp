@@ -64,7 +64,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
 
   void read() {
     if (request_.step == Step::overdue)
-      return execute(dialect_.overdue, {(stay() - core::renewal_overdue(request_.max_ttl)).count()},
+      return execute(dialect_.overdue, {(stay() - core::refresh_overdue(request_.max_ttl)).count()},
                      &ValueCall::on_overdue);
     if (request_.step == Step::index)
       return execute(dialect_.index,

@@ -29,7 +29,7 @@ Adoptions::Adoption* Adoptions::find(CallId id) {
 }
 
 LeaseEvents Adoptions::events_for(CallId id) {
-  return {[this, id](core::Instant) { on_renewed(id); },
+  return {[this, id](core::Instant) { on_new_end(id); },
           [this, id](Error why) { on_lost(id, std::move(why)); }};
 }
 
@@ -158,7 +158,7 @@ bool Adoptions::update_end(Adoption& adoption) {
   return true;
 }
 
-void Adoptions::on_renewed(CallId id) {
+void Adoptions::on_new_end(CallId id) {
   Adoption* const adoption = find(id);
   if (adoption == nullptr || adoption->done) return;
   const core::Instant before = adoption->grant.valid_until;
@@ -182,7 +182,7 @@ expected<void, Error> Adoptions::extend(CallId id, std::optional<core::Millis> t
 }
 
 void Adoptions::on_extended(CallId id, expected<core::Instant, Error> result) {
-  on_renewed(id);
+  on_new_end(id);
   Adoption* const adoption = find(id);
   if (adoption == nullptr) return;
   if (!result) adoption->error = std::move(result.error());

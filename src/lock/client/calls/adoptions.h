@@ -63,7 +63,7 @@ class Adoptions {
   void fail(CallId id, Error why);
 
   [[nodiscard]] bool update_end(Adoption& adoption);
-  void on_renewed(CallId id);
+  void on_new_end(CallId id);
   void on_extended(CallId id, expected<core::Instant, Error> result);
   void on_lost(CallId id, Error why);
   void allow_removal(CallId session, std::optional<core::Instant> until);

@@ -340,7 +340,7 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
                                       : context_.reporter.error(
                                             action.error, slot.session.extension().votes(), slot.messages)));
       break;
-    case ActionKind::renewed:
+    case ActionKind::auto_extended:
       notes_.on_extended(slot, now);
       if (slot.holder.events.watchdog) report_watchdog(slot, now, true);
       if (slot.holder.events.extended)

@@ -84,8 +84,8 @@ class NodeInterface {
   // call. If reading it costs as much as a verification, the link may verify the node instead.
   virtual void read_clock() = 0;
   // Makes the node settle, or stores a new mark on it, as `order` says. The link answers once through
-  // Client::on_repaired, and never from inside the call. The client uses this only if the guard is on.
-  virtual void repair(const core::GuardOrder& order) = 0;
+  // Client::on_order_result, and never from inside the call. The client uses this only if the guard is on.
+  virtual void carry_out(const core::GuardOrder& order) = 0;
   // Replaces the node's list of the nodes that vote (lock/core/guard/voters.h). The link answers once through
   // Client::on_voters, and never from inside the call. Only nodes that report a list get this request.
   virtual void write_voters(const core::Voters::Write& /*write*/) {}

@@ -278,13 +278,13 @@ void MultiCalls::finish(CallEntry& entry) {
   Call& call = entry.value;
   const core::Instant now = scheduler_.now();
   const core::Micros least = std::max(core::Micros{call.options.min_validity}, core::kSignalMargin);
-  const bool renews_all = call.machine.waited() && !call.options.watchdog;
+  const bool extends_all = call.machine.waited() && !call.options.watchdog;
   call.rounds = 0;
   call.fencing = core::kNoFencing;
   each_part(call, [&](PartEntry& part) { call.fencing = std::max(call.fencing, part.value.fencing); });
   each_part(call, [&](PartEntry& part) {
     if (part.value.fencing < call.fencing) begin_raise(part, call);
-    if (!renews_all && core::remaining(part.value.valid_until, now) > least) return;
+    if (!extends_all && core::remaining(part.value.valid_until, now) > least) return;
     const PartId id{part.slot, part.generation};
     const auto begun = sessions_.extend(
         part.value.session, std::nullopt, [this, id](const expected<core::Instant, Error>& end) {

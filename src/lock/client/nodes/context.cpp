@@ -45,9 +45,9 @@ void send(const Context& context, const core::Action& action, const std::string&
   // The token has no key to extend. But the guard's check follows, and shows whether the node still settles.
   const core::NodeSet spared = action.nodes & spared_nodes(context, request);
   spared.each([&](core::Node node) {
-    const core::ExtendRequest probe{
+    const core::ExtendRequest dry_run{
         .token = core::token_of(request), .ttl = action.ttl, .share = core::Share::any};
-    context.host.link(node).send(tag, probe, key, timeout_cap);
+    context.host.link(node).send(tag, dry_run, key, timeout_cap);
   });
   (action.nodes - spared).each([&](core::Node node) {
     if (enter != nullptr) enter->polls = !context.subscriptions.nodes().has(node);

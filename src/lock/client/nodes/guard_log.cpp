@@ -16,7 +16,7 @@ bool claim_log_turn(std::optional<core::Instant>& logged_at, core::Instant now) 
 }
 
 std::string why_it_settles(const core::GuardOrder& order) {
-  if (order.why == core::Why::repair)
+  if (order.why == core::Why::reclaim)
     return "the node is being repaired because another client initialized it with different settings (" +
            text_of(order.expected.settings) + ")";
   if (order.why == core::Why::endless)

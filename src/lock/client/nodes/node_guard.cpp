@@ -62,7 +62,7 @@ void NodeGuard::on_verified(core::Node node, const core::Verification* found) {
 }
 
 void NodeGuard::act_on_marks(core::Instant now) {
-  marks_.to_repair(voters_, now).each([&](core::Node node) {
+  marks_.to_reclaim(voters_, now).each([&](core::Node node) {
     guard_.replace_mark(node, marks_.found(node), commands_);
   });
   // send_order() defers these again if it is still too early.
@@ -72,7 +72,7 @@ void NodeGuard::act_on_marks(core::Instant now) {
 // Gives up the node's deferred order, if it has one. To the guard it looks like an order that got no answer.
 void NodeGuard::drop_order(core::Node node) {
   if (std::erase_if(deferred_, [node](const GuardCommand& command) { return command.node == node; }) > 0)
-    on_repaired(node, core::RepairResult::failed);
+    on_order_result(node, core::OrderResult::failed);
 }
 
 void NodeGuard::on_voters(core::Node node, const std::string* stored) {
@@ -85,7 +85,7 @@ void NodeGuard::on_voters(core::Node node, const std::string* stored) {
 }
 
 bool NodeGuard::undecided() const {
-  return marks_.decide(voters_, false) == Decision::await_repair || lacks_lists();
+  return marks_.decide(voters_, false) == Decision::await_reclaim || lacks_lists();
 }
 
 bool NodeGuard::lacks_lists() const {
@@ -108,9 +108,9 @@ void NodeGuard::write_lists() {
   });
 }
 
-void NodeGuard::on_repaired(core::Node node, core::RepairResult result) {
-  if (result == core::RepairResult::failed) marks_.repair_failed(node);
-  guard_.repaired(node, result, scheduler_.now(), commands_);
+void NodeGuard::on_order_result(core::Node node, core::OrderResult result) {
+  if (result == core::OrderResult::failed) marks_.reclaim_failed(node);
+  guard_.order_ended(node, result, scheduler_.now(), commands_);
 }
 
 void NodeGuard::on_check(core::Node node, const core::Reading& reading) {
@@ -162,14 +162,14 @@ core::Guarded NodeGuard::evidence(core::Node node, const core::CheckResult& chec
   const Listing listing = voters_.unlisted().has(node) ? Listing::unlisted : Listing::listed;
   return {.check = check,
           .settings = settings(node, is_extension),
-          .repair_time = core::max_key_lifetime(config_.max_ttl),
+          .reclaim_time = core::max_key_lifetime(config_.max_ttl),
           .listing = undecided() ? Listing::undecided : listing};
 }
 
 core::Guarded::Settings NodeGuard::settings(core::Node node, bool is_extension) const {
   using Settings = core::Guarded::Settings;
   if (marks_.decide(voters_, is_extension) != Decision::refuse)
-    return marks_.conflicts().has(node) ? Settings::awaits_repair : Settings::accepted;
+    return marks_.conflicts().has(node) ? Settings::awaits_reclaim : Settings::accepted;
   const core::NodeSet answering = (marks_.conflicts() | marks_.corrupt()).where([&](core::Node other) {
     const core::Instant answered_at = answered_at_[other];
     return core::elapsed(answered_at, scheduler_.now()) <= core::Guard::kVerifiedFor;
@@ -283,7 +283,7 @@ void NodeGuard::run(const GuardCommand& command) {
       return host_.link(command.node).verify();
     case GuardCommand::Kind::read_clock:
       return host_.link(command.node).read_clock();
-    case GuardCommand::Kind::repair:
+    case GuardCommand::Kind::order:
       return send_order(command);
     case GuardCommand::Kind::clock_stopped:
     case GuardCommand::Kind::clock_fast:
@@ -295,13 +295,13 @@ void NodeGuard::run(const GuardCommand& command) {
 void NodeGuard::send_order(const GuardCommand& command) {
   // A failed order adds no command, so the caller may go on iterating over them.
   if (!may_write(command.node, command.order.mark.server))
-    return guard_.repaired(command.node, core::RepairResult::failed, scheduler_.now(), commands_);
+    return guard_.order_ended(command.node, core::OrderResult::failed, scheduler_.now(), commands_);
   // An owner that filters the writes has asked the other nodes itself.
   const bool is_first_mark = command.order.expected == core::Mark{} && !hooks_.may_write;
   const core::Instant now = scheduler_.now();
   if (is_first_mark && !marks_.may_mark_empty_nodes(now)) return deferred_.push_back(command);
   log_.order(command.node, command.order, now);
-  host_.link(command.node).repair(command.order);
+  host_.link(command.node).carry_out(command.order);
 }
 
 void NodeGuard::log_unlisted() {

@@ -39,11 +39,11 @@ class NodeGuard {
   void set_hooks(GuardHooks hooks) { hooks_ = std::move(hooks); }
 
   // ---- events from the host; see client.h
-  // After on_verified(), on_repaired(), on_check(), on_clock_read() and on_timer(), call run_commands().
+  // After on_verified(), on_order_result(), on_check(), on_clock_read() and on_timer(), call run_commands().
   void on_identified(core::Node node, core::ServerId server);
   void on_node_down(core::Node node);
   void on_verified(core::Node node, const core::Verification* found);
-  void on_repaired(core::Node node, core::RepairResult result);
+  void on_order_result(core::Node node, core::OrderResult result);
   void on_check(core::Node node, const core::Reading& reading);
   // `reading` has only times, or is null if the node did not answer.
   void on_clock_read(core::Node node, const core::Reading* reading);
@@ -67,7 +67,7 @@ class NodeGuard {
     return verdict(node, reading).cause == Cause::none;
   }
   // True if it is not known yet whether this reply counts, because too few nodes have reported the list of
-  // voting nodes, or because a node is being repaired.
+  // voting nodes, or because a node is being reclaimed.
   [[nodiscard]] static bool must_wait(const core::Reply& reply) {
     return reply.is_vote() && reply.standing == core::Standing{};
   }

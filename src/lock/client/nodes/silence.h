@@ -1,7 +1,7 @@
 // Decides when a silent connection counts as dead. A proxy, a load balancer or a NAT may forget a connection
 // but still accept its data. Requests then wait, no reply arrives, and no kernel timer ends the connection.
 //
-// To find out whether a silent connection is dead, the client probes the node on a second one. If the node
+// To find out whether a silent connection is dead, the client tests the node on a second one. If the node
 // answers there, the first connection is dead and is replaced. If it does not, the node itself hangs. The
 // client then keeps its connection, so that it does not flood a slow node with new ones.
 //
@@ -22,14 +22,14 @@ class Silence {
  public:
   enum class Step : std::uint8_t {
     wait,
-    ask,     // probe the node on another connection, then call answered() or unanswered()
+    ask,     // test the node on another connection, then call answered() or unanswered()
     replace  // the connection is dead: open a new one
   };
 
-  // Probe after this many node timeouts without any data from the node. A node timeout is how long the client
+  // Test after this many node timeouts without any data from the node. A node timeout is how long the client
   // waits for one reply.
   static constexpr int kTimeouts = 4;
-  // Each time a connection is replaced, the next one may be silent for twice as long before a probe. This is
+  // Each time a connection is replaced, the next one may be silent for twice as long before a test. This is
   // the limit for that growth. But a silence of kTimeouts node timeouts is always allowed, even if it is
   // longer.
   static constexpr core::Millis kMaxSilenceTimeout{3000};
@@ -38,21 +38,21 @@ class Silence {
   // of the default max_ttl; it doubles twice.
   static constexpr core::Millis kSlowReply{10000};
   // If a connection has lasted this long, the count of replaced connections starts again at zero.
-  static constexpr core::Millis kGoodTtl{30000};
-  // The pause after a probe without an answer. It is random, between half of this and all of it.
+  static constexpr core::Millis kStableAge{30000};
+  // The pause after a test without an answer. It is random, between half of this and all of it.
   static constexpr core::Millis kAskAgain{1000};
 
   void connected(core::Micros now) {
     is_on_trial_ = std::exchange(was_replaced_, false);
-    if (now - connected_ >= kGoodTtl) replaced_ = 0;
+    if (now - connected_ >= kStableAge) replaced_ = 0;
     connected_ = heard_ = now;
     asking_ = false;
     answered_.reset();
     ask_again_ = core::Micros{0};
   }
-  // Call this when any data arrives on the connection itself, not on that of the probe.
+  // Call this when any data arrives on the connection itself, not on that of the test.
   void heard(core::Micros now) {
-    if (is_on_trial_ && now - connected_ >= replaced_after_) slow_until_ = now + kGoodTtl;
+    if (is_on_trial_ && now - connected_ >= replaced_after_) slow_until_ = now + kStableAge;
     heard_ = now;
     is_on_trial_ = false;
     answered_.reset();
@@ -68,16 +68,16 @@ class Silence {
     constexpr auto kHalf = core::Micros{kAskAgain} / 2;
     ask_again_ = now + kHalf + core::Micros{static_cast<std::int64_t>(jitter % kHalf.count())};
   }
-  // Returns how long a probe may take for its handshake. After a failure of the network, many clients probe
+  // Returns how long a test may take for its handshake. After a failure of the network, many clients test
   // at the same time, and the node needs longer for them.
-  [[nodiscard]] core::Millis probe_time(core::Millis usual) const { return usual * (unanswered_ ? 8 : 1); }
+  [[nodiscard]] core::Millis test_timeout(core::Millis usual) const { return usual * (unanswered_ ? 8 : 1); }
 
   // Returns the time at which to call next(). `since` is when the oldest unanswered request was sent.
   // `timeout` is the node timeout.
   [[nodiscard]] core::Micros due(core::Micros since, core::Micros timeout) const {
     if (asking_) return core::Micros::max();
-    // The node has answered the probe. If it was just busy, the replies to the requests may follow, so give
-    // the connection one more timeout. On a slow network, the probe may also have overtaken them.
+    // The node has answered the test. If it was just busy, the replies to the requests may follow, so give
+    // the connection one more timeout. On a slow network, the test may also have overtaken them.
     if (answered_) return *answered_ + std::max(timeout, (*answered_ - asked_) / 2);
     return std::max(std::max(heard_, since) + silence_timeout(timeout), ask_again_);
   }
@@ -114,7 +114,7 @@ class Silence {
   std::optional<core::Micros> answered_;
   core::Micros ask_again_{0};
   int replaced_ = 0;         // number of connections in a row that were replaced
-  bool unanswered_ = false;  // the last probe got no answer
+  bool unanswered_ = false;  // the last test got no answer
 };
 
 }  // namespace redlock::client

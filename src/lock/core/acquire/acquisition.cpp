@@ -80,7 +80,7 @@ void Acquisition::on_reply(const Event& event, Instant now, Actions& out) {
   try_limit_.on_reply(event.node, event.reply, now);
   switch (state_) {
     case State::attempting:
-      if (running<Attempt>().asks_after_probe(event.node, event.round, event.reply, out))
+      if (running<Attempt>().asks_after_dry_run(event.node, event.round, event.reply, out))
         return claim_.write_set.sent(NodeSet::of(event.node), setup_.ttl, now);
       running<Attempt>().on_reply(event.node, event.round, event.reply, now, out);
       claim_.last = running<Attempt>().last_round();

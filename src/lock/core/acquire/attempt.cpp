@@ -28,7 +28,7 @@ void Attempt::ask(NodeSet nodes, Actions& out) const {
 }
 
 // The vote still expires with the others, since T0 precedes this request, too.
-bool Attempt::asks_after_probe(Node node, Round round, const Reply& reply, Actions& out) const {
+bool Attempt::asks_after_dry_run(Node node, Round round, const Reply& reply, Actions& out) const {
   const bool has_settled = reply.kind == ReplyKind::missing && reply.counted();
   if (!has_settled && reply != kSendAgain) return false;
   if (verdict_ != Verdict::pending || round != votes_.round()) return false;

@@ -18,14 +18,14 @@ bool is_marked_ahead(const Reading& reading, ServerId server) {
 void Guard::connected(Node node, ServerId server, Instant now) {
   NodeState& state = at(node);
   state.up = true;
-  state.verified = state.verifying = state.repairing = false;
+  state.verified = state.verifying = state.has_order = false;
   state.missing = {};
   identify(node, server, now);
 }
 
 void Guard::disconnected(Node node, Instant now) {
   NodeState& state = at(node);
-  state.up = state.verified = state.verifying = state.repairing = state.mismatched = false;
+  state.up = state.verified = state.verifying = state.has_order = state.mismatched = false;
   identify(node, {}, now);
 }
 
@@ -110,7 +110,7 @@ void Guard::verified(Node node, const Verification& found, Instant now, GuardCom
   if (!found.reading.master && found.reading.history == kHiddenHistory) require_settling(state);
   note_settings(node, found.reading);
   clock_read(node, found.reading, now, out);
-  if (found.reading.master && !state.mismatched) repair(node, found, listed, now, out);
+  if (found.reading.master && !state.mismatched) order_if_needed(node, found, listed, now, out);
   judge_and_record(node, found.reading, now);
 }
 
@@ -189,14 +189,15 @@ std::optional<GuardOrder> Guard::order_for(const Verification& found) const {
 void Guard::replace_mark(Node node, const Verification& found, GuardCommands& out) {
   auto order = order_for(found);
   if (!order) return;
-  order->why = Why::repair;
+  order->why = Why::reclaim;
   order->voters = found.voters.value_or("");
   this->order(node, *order, out);
 }
 
 // Orders what the node needs before it may vote: to settle, or a new mark. Orders nothing if the node matches
 // its mark.
-void Guard::repair(Node node, const Verification& found, bool listed, Instant now, GuardCommands& out) {
+void Guard::order_if_needed(Node node, const Verification& found, bool listed, Instant now,
+                            GuardCommands& out) {
   auto allowed = order_for(found);
   if (!allowed) return;
   GuardOrder& order = *allowed;
@@ -231,27 +232,27 @@ bool Guard::has_kept_slot(Node node, const Reading& reading, Instant now) const 
 
 void Guard::order(Node node, const GuardOrder& order, GuardCommands& out) {
   NodeState& state = at(node);
-  if (state.repairing) return;
-  state.repairing = true;
+  if (state.has_order) return;
+  state.has_order = true;
   state.must_settle_again = false;
-  out.push_back({.kind = GuardCommand::Kind::repair, .node = node, .order = order});
+  out.push_back({.kind = GuardCommand::Kind::order, .node = node, .order = order});
 }
 
 void Guard::require_settling(NodeState& state) {
   state.must_settle = state.must_settle_again = true;
 }
 
-void Guard::repaired(Node node, RepairResult result, Instant now, GuardCommands& out) {
+void Guard::order_ended(Node node, OrderResult result, Instant now, GuardCommands& out) {
   NodeState& state = at(node);
-  if (!state.repairing) return;
-  state.repairing = false;
-  if (result == RepairResult::done && !state.must_settle_again && state.must_settle) {
+  if (!state.has_order) return;
+  state.has_order = false;
+  if (result == OrderResult::done && !state.must_settle_again && state.must_settle) {
     state.must_settle = false;
-    state.repaired_at = now;
+    state.settling_since = now;
   }
   // Verify the node at once to learn its new state. If the order failed, the next regular verification sends
   // it again.
-  if (result != RepairResult::failed) verify(node, out);
+  if (result != OrderResult::failed) verify(node, out);
 }
 
 // ---- votes -----------------------------------------------------------------------------------------------
@@ -344,7 +345,7 @@ bool Guard::is_fresh(Node node, const Reading& reading) const {
   // After an order to settle, ignore checks that were sent before the node confirmed it. The node may have
   // executed such a check before it began to settle, because replies to checks and to orders can overtake
   // each other.
-  if (state.repaired_at && !passed(*state.repaired_at, reading.sent)) return false;
+  if (state.settling_since && !passed(*state.settling_since, reading.sent)) return false;
   if (clocks_.is_outdated(reading.sent)) return false;
   return state.verified && elapsed(state.verified_at, reading.sent) <= kVerifiedFor;
 }
@@ -394,7 +395,7 @@ void Guard::read_clocks(Instant now, GuardCommands& out) {
 bool Guard::may_rest() const {
   return !clocks_.has_doubts() &&
          where([](const NodeState& p) {
-           return p.up && (!p.verified || p.repairing || p.evicts || p.must_settle || p.mismatched);
+           return p.up && (!p.verified || p.has_order || p.evicts || p.must_settle || p.mismatched);
          }).empty();
 }
 

@@ -10,8 +10,8 @@
 //   - A *verification* follows each connect, and is repeated every second while the client is in use. It
 //     reads more than a check. If the last one is old, the next votes bring a whole verification instead of a
 //     check.
-// If a verification shows that the node must settle or needs a new mark, the client *repairs* the node: it
-// sends a request, called an *order*, that starts the settling or stores the mark.
+// If a verification shows that the node must settle or needs a new mark, the client sends an *order*
+// that starts the settling or stores the mark.
 //
 // When a connection ends, the client forgets what it verified. It still knows how far the node's clock is
 // from its own, whether the node has to settle, and which server it was (succession.h).
@@ -30,7 +30,7 @@
 
 namespace redlock::core {
 
-enum class RepairResult : std::uint8_t {
+enum class OrderResult : std::uint8_t {
   done,        // the node settles now, or has a new mark
   unneeded,    // another client did it first
   mismatched,  // the node's mark belongs to another deployment
@@ -40,7 +40,7 @@ enum class RepairResult : std::uint8_t {
 struct GuardCommand {
   enum class Kind : std::uint8_t {
     verify,         // ask `node` for a Verification
-    repair,         // carry out `order` on `node`
+    order,          // carry out `order` on `node`
     read_clock,     // ask `node` for its time alone
     clock_stopped,  // our own clock stood still or ran slow: every lease of this client may be over
     clock_fast      // our own clock ran fast, which only shortens leases
@@ -89,7 +89,7 @@ class Guard {
   // Replaces the foreign mark that the verification found. marks.h decides when that is allowed.
   void replace_mark(Node node, const Verification& found, GuardCommands& out);
   void verify(Node node, GuardCommands& out);
-  void repaired(Node node, RepairResult result, Instant now, GuardCommands& out);
+  void order_ended(Node node, OrderResult result, Instant now, GuardCommands& out);
   // Call this with each check. The result is evidence for the votes that were requested in the same write.
   CheckResult checked(Node node, const Reading& reading, Instant now, GuardCommands& out);
   // Returns the verdict that checked() would return, but learns nothing from the reading.
@@ -139,7 +139,7 @@ class Guard {
     bool up = false;
     bool verified = false;  // since the current connection began
     bool verifying = false;
-    bool repairing = false;
+    bool has_order = false;
     bool evicts = false;
     bool lacks_receipt = false;
     bool must_settle = false;  // it lost keys, so it has to settle even if its mark looks right
@@ -148,9 +148,9 @@ class Guard {
     bool mismatched = false;  // its mark is corrupt, or has other settings
     InfoLines missing;
     ServerId server;
-    Instant verified_at;                 // when the last successful verification was sent
-    Instant verify_at;                   // when to verify the node, or to read its clock
-    std::optional<Instant> repaired_at;  // when it confirmed that it settles because of lost keys
+    Instant verified_at;                    // when the last successful verification was sent
+    Instant verify_at;                      // when to verify the node, or to read its clock
+    std::optional<Instant> settling_since;  // when it confirmed that it settles because of lost keys
     Succession succession;
     friend bool operator==(const NodeState&, const NodeState&) = default;
   };
@@ -189,7 +189,7 @@ class Guard {
   void follow_migration(Node node, const Verification& found, Instant now, GuardCommands& out);
   void note_settings(Node node, const Reading& reading);
   [[nodiscard]] std::optional<GuardOrder> order_for(const Verification& found) const;
-  void repair(Node node, const Verification& found, bool listed, Instant now, GuardCommands& out);
+  void order_if_needed(Node node, const Verification& found, bool listed, Instant now, GuardCommands& out);
   void order(Node node, const GuardOrder& order, GuardCommands& out);
   void require_settling(NodeState& state);
   void investigate(Instant now, GuardCommands& out);
@@ -214,13 +214,13 @@ void Guard::visit(V&& v) {
     visit_node(v, node, [&] {
       NodeState& state = at(node);
       for (const bool flag :
-           {state.up, state.verified, state.verifying, state.repairing, state.evicts, state.must_settle,
+           {state.up, state.verified, state.verifying, state.has_order, state.evicts, state.must_settle,
             state.must_settle_again, state.mismatched, !state.missing.empty()})
         v(flag);
       v(state.server);
       if (state.verified) v(state.verified_at);
       if (state.up && !state.verifying) v(state.verify_at);
-      if (state.repaired_at) v(*state.repaired_at);
+      if (state.settling_since) v(*state.settling_since);
     });
   });
 }

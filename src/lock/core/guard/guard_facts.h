@@ -226,7 +226,7 @@ enum class Why : std::uint8_t {
   // its clock was set back.
   endless,
   // A client with other settings has marked the node, which still settles (marks.h).
-  repair
+  reclaim
 };
 
 // What a node needs before it may vote. If it may have forgotten votes, it must settle: its votes do not
@@ -234,11 +234,11 @@ enum class Why : std::uint8_t {
 struct GuardOrder {
   bool settle = true;
   Why why = Why::lost;
-  Mark expected;  // without `settle`, and for a repair: replace the mark only if it equals this one
+  Mark expected;  // without `settle`, and to reclaim a node: replace the mark only if it equals this one
   Mark mark;      // the new mark
   Millis grace{0};
   bool of_slot = false;              // the node is a slot of a cluster
-  std::string voters{};              // for a repair: the list of nodes that the node must still have
+  std::string voters{};              // to reclaim a node: the list of nodes that the node must still have
   std::optional<Receipt> receipt{};  // with `settle`
 
   friend bool operator==(const GuardOrder&, const GuardOrder&) = default;

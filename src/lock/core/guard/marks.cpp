@@ -45,7 +45,7 @@ void Marks::forget(Node node) {
   for (NodeSet* set : {&read_, &matching_, &voting_, &corrupt_, &conflicts_}) set->remove(node);
 }
 
-void Marks::repair_failed(Node node) {
+void Marks::reclaim_failed(Node node) {
   failed_.add(node);
 }
 
@@ -69,7 +69,7 @@ bool Marks::may_mark_empty_nodes(Instant now) const {
 
 // While the node still settles, the client that marked it has had no vote there. Facts that are not known yet
 // count as favourable.
-bool Marks::is_repairable(Node node, const Voters& voters) const {
+bool Marks::is_reclaimable(Node node, const Voters& voters) const {
   const Verification& stray = found(node);
   const DeploymentSettings& theirs = stray.reading.mark.settings;
   if (!stray.reading.settling || theirs.deployment.view() == kBeingReconfigured) return false;
@@ -78,11 +78,11 @@ bool Marks::is_repairable(Node node, const Voters& voters) const {
   return stray.voters == "" || (shares_majorities(stray, voters.list()) && theirs.max_ttl <= ours_.max_ttl);
 }
 
-NodeSet Marks::to_repair(const Voters& voters, Instant now) const {
+NodeSet Marks::to_reclaim(const Voters& voters, Instant now) const {
   if (conflicts_.empty()) return {};
   const NodeSet backers = (voting_ & recent(now) & voters.fresh()) - voters.unlisted();
   if (backers.count() < quorum_of(ours_.nodes)) return {};
-  return (conflicts_ - unverified_ - failed_).where([&](Node node) { return is_repairable(node, voters); });
+  return (conflicts_ - unverified_ - failed_).where([&](Node node) { return is_reclaimable(node, voters); });
 }
 
 Marks::Decision Marks::decide_on_conflicts(const Voters& voters, bool is_extension) const {
@@ -92,10 +92,10 @@ Marks::Decision Marks::decide_on_conflicts(const Voters& voters, bool is_extensi
       [&](Node node) { return !is_extension || !shares_majorities(found(node), voters.list()); });
   if (blocking.empty()) return Decision::serve;
   const NodeSet not_voting = (read_ - voting_) | voters.unlisted();
-  const NodeSet repairable =
-      (blocking - failed_).where([&](Node node) { return is_repairable(node, voters); });
-  return repairable == blocking && ours_.nodes - not_voting.count() >= quorum ? Decision::await_repair
-                                                                              : Decision::refuse;
+  const NodeSet reclaimable =
+      (blocking - failed_).where([&](Node node) { return is_reclaimable(node, voters); });
+  return reclaimable == blocking && ours_.nodes - not_voting.count() >= quorum ? Decision::await_reclaim
+                                                                               : Decision::refuse;
 }
 
 }  // namespace redlock::core

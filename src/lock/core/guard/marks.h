@@ -3,7 +3,7 @@
 //
 // A master that is marked with other settings is a *conflict*. It cannot simply lose its vote, because a
 // client with those settings may have a majority of its own there. So the client refuses all calls, unless it
-// can repair the node before that other client gets its first vote.
+// can reclaim the node before that other client gets its first vote.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,7 @@ inline constexpr std::string_view kBeingReconfigured = "being-reconfigured";
 
 class Marks {
  public:
-  enum class Decision : std::uint8_t { serve, await_repair, refuse };
+  enum class Decision : std::uint8_t { serve, await_reclaim, refuse };
 
   explicit Marks(const DeploymentSettings& ours) : ours_(ours) {}
 
@@ -35,7 +35,7 @@ class Marks {
   bool checked(Node node, const Reading& reading, bool votes);
   void verified(Node node, const Verification& found, bool votes);
   void forget(Node node);
-  void repair_failed(Node node);
+  void reclaim_failed(Node node);
 
   [[nodiscard]] NodeSet conflicts() const { return conflicts_; }
   // No client of any version counts a node whose mark it cannot parse, so such a node only loses its vote.
@@ -47,13 +47,13 @@ class Marks {
     return (conflicts_ | corrupt_).empty() ? Decision::serve : decide_on_conflicts(voters, is_extension);
   }
   // The conflicts whose marks this client may replace with its own now.
-  [[nodiscard]] NodeSet to_repair(const Voters& voters, Instant now) const;
+  [[nodiscard]] NodeSet to_reclaim(const Voters& voters, Instant now) const;
   // Whether enough nodes confirm our settings that we may write them to a node without a mark.
   [[nodiscard]] bool may_mark_empty_nodes(Instant now) const;
 
  private:
   [[nodiscard]] Decision decide_on_conflicts(const Voters& voters, bool is_extension) const;
-  [[nodiscard]] bool is_repairable(Node node, const Voters& voters) const;
+  [[nodiscard]] bool is_reclaimable(Node node, const Voters& voters) const;
   [[nodiscard]] NodeSet recent(Instant now) const;
 
   DeploymentSettings ours_;
@@ -66,7 +66,7 @@ class Marks {
   NodeSet conflicts_;
   NodeSet rejecting_;   // their last known mark was a conflict; unlike conflicts_, this outlasts a restart
   NodeSet unverified_;  // conflicts of which only a check is known
-  NodeSet failed_;      // conflicts whose repair has failed since their last verification
+  NodeSet failed_;      // conflicts that could not be reclaimed since their last verification
 };
 
 }  // namespace redlock::core

@@ -135,14 +135,14 @@ void HeldLease::on_wake(Instant now, Actions& out) {
   if (caller_waits() && passed(answer_by_, now)) dismiss_caller(extension_.reason(), out);
   const bool is_due = watches() && passed(term_.extend_at, now);
   if (state_ == State::holding && (is_due || lacks_keys()))
-    begin_extension(setup_.ttl, State::renewing, now, out);
+    begin_extension(setup_.ttl, State::background, now, out);
 }
 
 // The caller learns of slow nodes while it can still finish its work. Their replies extend the lease anyway.
 void HeldLease::on_extend(Millis ttl, Instant now, Actions& out) {
   answer_by_ = now + wait_basis(std::max(ttl, setup_.ttl)) / 2;
   if (state_ == State::holding) return begin_extension(ttl, State::extending, now, out);
-  REDLOCK_ASSERT(state_ == State::renewing && !waiting_extension_);
+  REDLOCK_ASSERT(state_ == State::background && !waiting_extension_);
   waiting_extension_ = ttl;
 }
 
@@ -173,7 +173,7 @@ void HeldLease::after_extension(Instant now, Actions& out) {
       // when the watchdog extends it next.
       term_.extend_at = extension_.t0() + Micros{std::min(setup_.ttl, extension_.ttl())} / 3;
       out.push_back(
-          {.kind = by_caller ? ActionKind::extended : ActionKind::renewed, .end = term_.valid_until});
+          {.kind = by_caller ? ActionKind::extended : ActionKind::auto_extended, .end = term_.valid_until});
       break;
   }
   state_ = State::holding;
@@ -184,7 +184,7 @@ void HeldLease::after_extension(Instant now, Actions& out) {
 void HeldLease::dismiss_caller(ErrorCode why, Actions& out) {
   out.push_back({.kind = ActionKind::extend_failed, .error = why});
   waiting_extension_.reset();
-  state_ = State::renewing;
+  state_ = State::background;
 }
 
 void HeldLease::lose(Actions& out) {

@@ -3,13 +3,13 @@
 // *driver*, lock/client/calls/sessions.h, sends the events and carries out the actions.
 //
 //   state               | event                          | next state | function: what it does
-//   holding             | the watchdog's time has come   | renewing   | begin_extension: asks every node
-//   holding             | an adopted lease lacks a key   | renewing   | begin_extension, which restores it
+//   holding             | the watchdog's time has come   | background | begin_extension: asks every node
+//   holding             | an adopted lease lacks a key   | background | begin_extension, which restores it
 //   holding             | extend                         | extending  | begin_extension, for the caller
-//   renewing            | extend                         | renewing   | on_extend: begins it afterwards
-//   renewing, extending | a majority has extended it     | holding    | after_extension: moves the end
-//   renewing, extending | too many nodes fail            | holding    | after_extension: soon tries again
-//   renewing, extending | the caller has waited too long | renewing   | dismiss_caller: the round goes on
+//   background          | extend                         | background | on_extend: begins it afterwards
+//   either extension    | a majority has extended it     | holding    | after_extension: moves the end
+//   either extension    | too many nodes fail            | holding    | after_extension: soon tries again
+//   either extension    | the caller has waited too long | background | dismiss_caller: the round goes on
 //   any                 | others have too many keys      | ended      | lose: has the keys removed
 //   any                 | validity is nearly over        | ended      | lose, whatever event came
 //   any                 | invalidate (session_input.h)   | ended      | lose
@@ -48,7 +48,7 @@ struct LeaseTerm {
 
 class HeldLease {
  public:
-  enum class State : std::uint8_t { holding, renewing, extending, ended };
+  enum class State : std::uint8_t { holding, background, extending, ended };
 
   // The lease was granted at `now` by `votes`. `extension` is the extension that adopted the lease, or that
   // confirmed it after a hand-over. It is empty if there was none.
@@ -110,7 +110,9 @@ class HeldLease {
   [[nodiscard]] bool must_keep(Instant now) const;
   [[nodiscard]] bool is_fresh_for(const SessionSetup& next, Instant now) const;
   [[nodiscard]] bool is_over(Instant now) const;
-  [[nodiscard]] bool is_extending() const { return state_ == State::renewing || state_ == State::extending; }
+  [[nodiscard]] bool is_extending() const {
+    return state_ == State::background || state_ == State::extending;
+  }
   [[nodiscard]] bool caller_waits() const { return state_ == State::extending || waiting_extension_; }
   [[nodiscard]] bool watches() const;
   // Whether the adoption has found a node without the key. The next extension may come too late to restore

@@ -64,10 +64,10 @@ void Release::on_reply(Node node, Round round, const Reply& reply, Instant now, 
     reply.is_vote() ? votes_.confirm(node, now) : votes_.record(node, reply, false, now);
     decide(false, out);
   }
-  if (reply.final()) settle(node, reply, now);
+  if (reply.final()) on_final_reply(node, reply, now);
 }
 
-void Release::settle(Node node, const Reply& reply, Instant now) {
+void Release::on_final_reply(Node node, const Reply& reply, Instant now) {
   Cleanup& cleanup = at(node);
   if (cleanup.state != State::in_flight) return;
   if (reply.kind == ReplyKind::unknown) {

@@ -92,7 +92,7 @@ class Release {
   [[nodiscard]] const Cleanup& at(Node node) const { return cleanups_[node]; }
   [[nodiscard]] NodeSet all() const { return NodeSet::first(votes_.tally().nodes()); }
   void send(NodeSet nodes, Instant now, Actions& out);
-  void settle(Node node, const Reply& reply, Instant now);
+  void on_final_reply(Node node, const Reply& reply, Instant now);
   void again_later(Node node, Instant last, Instant now);
   void decide(bool timed_out, Actions& out);
   [[nodiscard]] bool key_may_live(Node node, Instant now) const;

@@ -19,7 +19,7 @@ enum class ActionKind : std::uint8_t {
   failed,         // the call failed with `error`
   extended,       // the caller's extension succeeded: valid until `end`
   extend_failed,  // the caller's extension failed; unless `error` is `lost`, the lease goes on
-  renewed,        // the watchdog extended the lease: valid until `end`
+  auto_extended,  // the watchdog extended the lease: valid until `end`
   lost,           // the lease is over; `error` is `lost`
   // Remove the keys of `token` from the nodes in `write_set` (release.h). If `end` is set, it is the end of
   // min_hold: keep the keys until then, so that no other client gets the lock.

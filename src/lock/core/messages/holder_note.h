@@ -33,7 +33,7 @@ constexpr Millis holder_note_ttl(Millis ttl) {
   return std::max(kHolderNoteTtl, 2 * ttl);
 }
 
-// The agent stores this text as the note of a lock that has no expiry. It renews such a lock until it is
+// The agent stores this text as the note of a lock that has no expiry. It refreshes such a lock until it is
 // released.
 inline constexpr std::string_view kWithoutEnd = "has no end";
 

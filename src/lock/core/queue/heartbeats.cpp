@@ -10,8 +10,8 @@ namespace {
 // If the votes are split, the client sends the next heartbeat earlier. It waits four times as long as the
 // slowest node took to reply, within these limits. By then, other clients may have finished short critical
 // sections, and a slow node may have caught up. One that is far behind the majority is not waited for.
-constexpr Micros kMinProbe{20000};
-constexpr Micros kMaxProbe{250000};
+constexpr Micros kMinEarlyDelay{20000};
+constexpr Micros kMaxEarlyDelay{250000};
 // All waiting clients know when the holder's key expires. To keep them from asking all at once, each asks
 // this much later than the client before it in the queue.
 constexpr Micros kSpread{2000};
@@ -44,13 +44,13 @@ void Heartbeats::sent(Round round, Instant t0) {
 
 void Heartbeats::answered(Node node, const Reply& reply, Instant now) {
   const Micros took = elapsed(known_[0].t0, now);
-  const bool is_far_behind = is_answered() && took > round_trip_ + kMinProbe;
+  const bool is_far_behind = is_answered() && took > round_trip_ + kMinEarlyDelay;
   if (reply.kind != ReplyKind::unknown && !is_far_behind) slowest_ = std::max(slowest_, took);
   if (!reply.final() || is_answered()) return;
   (reply.counted() ? answered_ : failed_).add(node);
   if (!is_answered()) return;
   round_trip_ = took;
-  slowest_ = std::min(slowest_, took + kMinProbe);  // a stall that is over does not count
+  slowest_ = std::min(slowest_, took + kMinEarlyDelay);  // a stall that is over does not count
 }
 
 // There can be several reasons to send the next heartbeat; the earliest decides.
@@ -64,18 +64,19 @@ void Heartbeats::plan(const Situation& wait, Instant now) {
   }
   const Instant least = asked + kMinBetween;
   // An exchange of permits waits only for requests in flight, not for a critical section.
-  const Micros probe_timeout = wait.exchanges_permits ? std::clamp(slowest_ * 2, kMinBetween, kMaxProbe)
-                                                      : std::clamp(slowest_ * 4, kMinProbe, kMaxProbe);
+  const Micros early_delay = wait.exchanges_permits
+                                 ? std::clamp(slowest_ * 2, kMinBetween, kMaxEarlyDelay)
+                                 : std::clamp(slowest_ * 4, kMinEarlyDelay, kMaxEarlyDelay);
   next_at_ = asked + heartbeat_pace(wait);
   const auto no_later_than = [&](Instant at) { next_at_ = sooner(next_at_, at, now); };
 
   if (wait.has_votes) no_later_than(asked + half_ttl);
-  if (wait.soon) no_later_than(asked + probe_timeout);
+  if (wait.soon) no_later_than(asked + early_delay);
   if (wait.split_since) {
     // Other clients may learn later than we do that the votes are split, and that they must give keys back.
     // To give them time, the interval between these heartbeats doubles each time.
-    const Instant since = wait.probes == 0 ? *wait.split_since : asked;
-    no_later_than(later(since + probe_timeout * (1 << wait.probes), least, now));
+    const Instant since = wait.early_beats == 0 ? *wait.split_since : asked;
+    no_later_than(later(since + early_delay * (1 << wait.early_beats), least, now));
   }
   if (hurried_ || wait.may_take_free) no_later_than(least);
   if (wait.free_at)

@@ -41,7 +41,7 @@ class Heartbeats {
     bool may_take_free = false;          // there are free keys, which the latest heartbeat left alone
     bool raises_counters = false;        // a request to store a fencing token followed the latest heartbeat
     std::optional<Instant> split_since;  // since when we have some keys but no majority
-    int probes = 0;                      // heartbeats since the last new vote, while the votes are split
+    int early_beats = 0;                 // heartbeats since the last new vote, while the votes are split
     std::optional<Instant> free_at;      // when enough keys of other clients will have expired
   };
 

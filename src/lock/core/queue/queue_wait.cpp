@@ -11,7 +11,7 @@ namespace {
 // that others can win.
 constexpr Micros kTooLong{2000000};
 // Limits how often the interval between heartbeats doubles. By then it exceeds the regular one.
-constexpr int kMaxProbes = 8;
+constexpr int kMaxEarlyBeats = 8;
 
 }  // namespace
 
@@ -81,7 +81,7 @@ void QueueWait::plan(Instant now) {
                     .may_take_free = !request_.take_free && is_free(now),
                     .raises_counters = fencing_ != kNoFencing,
                     .split_since = split_since_,
-                    .probes = probes_,
+                    .early_beats = early_beats_,
                     .free_at = view_.free_at(quorum() - voted_.count(), others(), latest, now)},
                    now);
 }
@@ -95,7 +95,8 @@ void QueueWait::ask_soon(Instant now) {
 bool QueueWait::on_wake(Instant now, Actions& out) {
   decide(now, out);
   if (outcome_ != Outcome::waiting || !passed(heartbeats_.next_at(), now)) return false;
-  probes_ = split_since_ ? static_cast<std::uint8_t>(std::min(probes_ + 1, kMaxProbes)) : std::uint8_t{0};
+  early_beats_ =
+      split_since_ ? static_cast<std::uint8_t>(std::min(early_beats_ + 1, kMaxEarlyBeats)) : std::uint8_t{0};
   send_heartbeat(now, out);
   return true;
 }
@@ -176,7 +177,7 @@ void QueueWait::record_vote(Node node, Round heartbeat, Reply reply, Instant now
   // still has our key, so the next heartbeat gets a new vote with a new T0.
   const auto end = end_of_votes(heartbeat);
   if (!end || passed(*end, now)) return ask_soon(now);
-  if (!voted_.has(node)) probes_ = 0;
+  if (!voted_.has(node)) early_beats_ = 0;
   voted_.add(node);
   shares_.set(node, reply.share);
   uncounted_.remove(node);
@@ -276,7 +277,7 @@ SplitVotes QueueWait::split_votes(Instant now) const {
   const NodeSet voting = others() - votes_.tally().unknown();
   return {
       .reaches_too_few = down > setup_.nodes - quorum(),
-      .probes = probes_,
+      .early_beats = early_beats_,
       .is_overdue = passed(*split_since_ + too_long(), now),
       .has_chosen_permit = has_chosen_permit(),
       .heartbeat_is_due = passed(heartbeats_.next_at(), now),

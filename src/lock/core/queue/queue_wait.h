@@ -110,7 +110,7 @@ class QueueWait {
   // True if some nodes gave us their keys although another client may have a majority. These nodes may have
   // lost the holder's key in a restart, and the holder will set it again.
   [[nodiscard]] bool keys_may_be_the_holders(Instant now) const {
-    return split_since_ && probes_ > 0 &&
+    return split_since_ && early_beats_ > 0 &&
            view_.possible_holder(quorum(), others(), heartbeats_.latest(), now) != 0;
   }
   [[nodiscard]] bool mostly_unsubscribed() const { return subscribed_.count() < quorum(); }
@@ -192,7 +192,7 @@ class QueueWait {
   Heartbeats heartbeats_;
   Instant began_;
   bool handed_over_ = false;            // at least one hand-over message has arrived
-  std::uint8_t probes_ = 0;             // heartbeats sent since the last new vote, while the votes are split
+  std::uint8_t early_beats_ = 0;        // heartbeats sent since the last new vote, while the votes are split
   std::optional<Instant> split_since_;  // we have some keys, but no majority of votes
   std::optional<Instant> unstored_since_;  // we have a majority, but it has not stored the fencing token
   Instant valid_until_;
@@ -209,7 +209,7 @@ void QueueWait::visit(V&& v) {
   if (has_chosen_permit()) v(request_.permit);
   v(outcome_);
   v(handed_over_);
-  v(probes_);
+  v(early_beats_);
   v(subscribed_);
   v(voted_);
   v(uncounted_);

@@ -27,7 +27,7 @@ enum class WaitOutcome : std::uint8_t {
 
 struct SplitVotes {
   bool reaches_too_few = false;
-  int probes = 0;           // heartbeats sent since the last new vote
+  int early_beats = 0;      // heartbeats sent since the last new vote
   bool is_overdue = false;  // the 2 s are over; on a slow network, that takes longer
   bool has_chosen_permit = false;
   bool heartbeat_is_due = false;
@@ -43,19 +43,20 @@ struct SplitVotes {
 [[nodiscard]] inline WaitOutcome resolve(const SplitVotes& split) {
   // How many heartbeats ask for the chosen permit; they take about 0.1 s on a fast network. If it is still
   // taken then, its holder has probably won it on other nodes, or another waiter has chosen it, too.
-  constexpr int kMaxProbesForPermit = 3;
+  constexpr int kMaxEarlyBeatsForPermit = 3;
   // We keep nodes that a holder may need only for so many heartbeats. That is 0.3 s on a fast network, and
   // enough for a later waiter to give its votes back.
-  constexpr int kMaxProbesAgainstRival = 4;
+  constexpr int kMaxEarlyBeatsAgainstRival = 4;
   const auto wait_unless = [&](bool has_asked_enough, WaitOutcome outcome) {
     return split.is_overdue || has_asked_enough ? outcome : WaitOutcome::waiting;
   };
 
   if (split.reaches_too_few) return WaitOutcome::back_off;
-  if (split.probes == 0) return WaitOutcome::waiting;
+  if (split.early_beats == 0) return WaitOutcome::waiting;
   // Without a pause, the nodes would give us the same permits again.
   if (split.has_chosen_permit)
-    return wait_unless(split.probes >= kMaxProbesForPermit && split.heartbeat_is_due, WaitOutcome::pause);
+    return wait_unless(split.early_beats >= kMaxEarlyBeatsForPermit && split.heartbeat_is_due,
+                       WaitOutcome::pause);
   if (split.other_has_majority) return wait_unless(false, WaitOutcome::withdraw);
   // Keys that we have given back once did not reach the rival. So it waits no more, and may hold the lock. Or
   // it has died, and then we need the nodes that have yet to answer.
@@ -63,7 +64,8 @@ struct SplitVotes {
   if (split.has_earlier_waiter && (split.all_answered || (split.prompt_nodes_answered && !has_yielded)))
     return has_yielded ? WaitOutcome::withdraw : WaitOutcome::give_back;
   if (split.rival != 0)
-    return wait_unless(split.all_answered && split.probes >= kMaxProbesAgainstRival, WaitOutcome::withdraw);
+    return wait_unless(split.all_answered && split.early_beats >= kMaxEarlyBeatsAgainstRival,
+                       WaitOutcome::withdraw);
   return wait_unless(false, WaitOutcome::back_off);
 }
 

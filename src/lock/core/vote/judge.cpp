@@ -42,8 +42,8 @@ void assert_rules(const Reply& vote, const Guarded& node) {
 NodeVerdict verdict_on_node(const Guarded& node) {
   if (node.settings == Guarded::Settings::refused) return {Cause::mismatch};
   if (node.settings == Guarded::Settings::refused_by_silent) return {Cause::unverified};
-  if (node.settings == Guarded::Settings::awaits_repair || node.check.verdict.cause == Cause::mismatch)
-    return {Cause::settling, node.repair_time};
+  if (node.settings == Guarded::Settings::awaits_reclaim || node.check.verdict.cause == Cause::mismatch)
+    return {Cause::settling, node.reclaim_time};
   return node.check.verdict;
 }
 

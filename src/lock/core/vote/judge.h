@@ -42,14 +42,14 @@ struct Guarded {
   // What the marks of all nodes say about our settings (guard/marks.h).
   enum class Settings : std::uint8_t {
     accepted,
-    awaits_repair,      // this node has others, but that only costs its own vote
+    awaits_reclaim,     // this node has others, but that only costs its own vote
     refused,            // a client with other settings may have a majority
     refused_by_silent,  // the same, but those nodes have fallen silent, and may have been healed since
   };
   // What the list of voting nodes says about this node (guard/voters.h).
   enum class Listing : std::uint8_t {
     listed,
-    undecided,  // too few lists are known yet, or some node's mark is being repaired
+    undecided,  // too few lists are known yet, or some node's mark is being reclaimed
     unlisted,
     outdated,  // unlisted, according to a copy that has expired
   };
@@ -57,7 +57,7 @@ struct Guarded {
   CheckResult check{};
   std::optional<NodeVerdict> duplicate{};
   Settings settings = Settings::accepted;
-  Millis repair_time = kNoTimeLeft;  // how long a node settles once its mark is replaced
+  Millis reclaim_time = kNoTimeLeft;  // how long a node settles once its mark is replaced
   Listing listing = Listing::listed;
   bool may_renew = false;  // a list that was read behind the vote allows it, and so do the marks
   bool is_hand_over = false;

@@ -53,8 +53,8 @@ Connection::Connection(HostContext& shared, const NodeUrl& url, Events events, S
                        .failed = [this](const StreamError& error) { on_stream_error(error); },
                        .drained = [this] { shared_.iteration_end->request(); }}),
       login_(shared, url_, [this] { renew_login(); }),
-      probe_(shared, locator_.address(), login_,
-             {[this](Micros at) { arm(at); }, [this] { check_timers_soon(); }}) {
+      test_(shared, locator_.address(), login_,
+            {[this](Micros at) { arm(at); }, [this] { check_timers_soon(); }}) {
   if (locator_.has_sentinels()) handshake_.want_master();
   if (shared.allows_cluster_members) handshake_.allow_cluster_member();
   pipeline_.set_tag(slot != nullptr ? slot->tag : redis::Tag());
@@ -125,7 +125,7 @@ void Connection::check_timers() {
       locator_.expire(now);
       if (state_ != State::up) return;
       arm(locator_.deadline());
-      if (probe_.finds_dead(now, pipeline_)) return on_dead();
+      if (test_.finds_dead(now, pipeline_)) return on_dead();
       if (write_failed_) arm(*write_failed_ + kReadAfterFailure);
       arm(pipeline_.next_deadline());
       break;
@@ -256,7 +256,7 @@ void Connection::on_ready() {
   state_ = State::up;
   tried_ = true;
   up_since_ = os::transport_clock();
-  probe_.connected(up_since_);
+  test_.connected(up_since_);
   reconnect_.connected();
   pipeline_.rtt().sample(up_since_ - handshake_sent_);
   pipeline_.ask_by(handshake_.sections());
@@ -284,7 +284,7 @@ void Connection::renew_login() {
 
 void Connection::on_received() {
   const Micros now = os::transport_clock();
-  probe_.heard(now);
+  test_.heard(now);
   while (state_ == State::connecting || state_ == State::up) {
     redis::Value& value = state_ == State::connecting ? value_ : pipeline_.slot();
     switch (stream_.next(value)) {
@@ -361,7 +361,7 @@ void Connection::go_down(Failure failure) {
   tried_ = true;
   stream_.close();
   locator_.cancel();
-  probe_.cancel();
+  test_.cancel();
   if (login_.provider()) login_.provider()->cancel();
   write_failed_.reset();
   up_event_due_ = false;
@@ -393,7 +393,7 @@ void Connection::close() {
   state_ = State::closed;
   stream_.close();
   locator_.cancel();
-  probe_.cancel();
+  test_.cancel();
   login_.close();
   pipeline_.close();
   answers_.clear();

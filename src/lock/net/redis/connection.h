@@ -8,7 +8,7 @@
 //                    +--backoff-- waiting                  (closed, from everywhere, for good)
 //
 // MasterLocator finds the address, from the URL or from Sentinels. The connection is also replaced if nothing
-// arrives on it while the server answers on a new one (probe.h).
+// arrives on it while the server answers on a new one (test_connection.h).
 //
 // If a provider gives the credentials, the connection awaits them between locating and connecting.
 //
@@ -34,7 +34,7 @@
 #include "lock/net/redis/login.h"
 #include "lock/net/redis/master_locator.h"
 #include "lock/net/redis/pipeline.h"
-#include "lock/net/redis/probe.h"
+#include "lock/net/redis/test_connection.h"
 #include "lock/net/socket/stream.h"
 #include "redlock/node_url.h"
 
@@ -160,7 +160,7 @@ class Connection {
   redis::Value value_;  // the current reply in the handshake
   Stream stream_;
   Authenticator login_;
-  Probe probe_;
+  TestConnection test_;
 
   uv_timer_t timer_{};
   std::optional<core::Micros> armed_for_;

@@ -176,13 +176,13 @@ void RedisNode::read_clock() {
   });
 }
 
-void RedisNode::repair(const core::GuardOrder& order) {
+void RedisNode::carry_out(const core::GuardOrder& order) {
   std::string resp;
-  redis::append_repair(resp, tag(), order);
+  redis::append_order(resp, tag(), order);
   raw(resp, 1, core::Guard::kVerifyEvery, [this](const RawAnswer& answer) {
     const auto result =
-        answer.cause == Cause::none ? redis::read_repair(answer.values.front()) : std::nullopt;
-    client().on_repaired(node_, result.value_or(core::RepairResult::failed));
+        answer.cause == Cause::none ? redis::read_order_result(answer.values.front()) : std::nullopt;
+    client().on_order_result(node_, result.value_or(core::OrderResult::failed));
   });
 }
 

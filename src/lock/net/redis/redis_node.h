@@ -33,7 +33,7 @@ class RedisNode final : public NodeLink {
             core::Micros timeout_cap) override;
   void verify() override;
   void read_clock() override;
-  void repair(const core::GuardOrder& order) override;
+  void carry_out(const core::GuardOrder& order) override;
   void write_voters(const core::Voters::Write& write) override;
   void trim(std::string_view key, const core::DeploymentSettings& ours) override;
   void note_holder(const core::HolderNote& note) override;

@@ -1,4 +1,4 @@
--- Returns INFO errorstats if it is short, and otherwise only its receipts (repair.lua). See verifier.h.
+-- Returns INFO errorstats if it is short, and otherwise only its receipts (order.lua). See verifier.h.
 local errors = redis.call('INFO', 'errorstats')
 if #errors <= tonumber(ARGV[1]) then return errors end
 local receipts = '# Errorstats, abridged\r\n'

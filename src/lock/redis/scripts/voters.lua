@@ -10,7 +10,7 @@ local FIELDS_BEFORE_NODES = 7
 
 local stored = redis.call('GET', LIST_KEY) or ''
 if stored ~= EXPECTED_LIST then return stored end
--- The node may have been emptied since the client read its mark. Our list would then prevent the repair of a stray mark.
+-- The node may have been emptied since the client read its mark. Our list would then prevent replacing a stray mark.
 -- So the mark must have the list's number of nodes.
 local nodes = string.match(redis.call('GET', GUARD_KEY) or '', '^redlock1 %x+ %x+ (%d+) ')
 local _, fields = string.gsub(NEW_LIST, '[^ ]+', '')

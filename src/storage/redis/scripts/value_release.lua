@@ -28,6 +28,6 @@ end
 if BUCKET ~= '' then
   --include storage/redis/scripts/parts/long_locks.lua
   update_index(TOKEN, BUCKET, now, STAY, '', 0)
-  update_renewals(TOKEN, BUCKET, now, STAY, '', 0)
+  update_refreshes(TOKEN, BUCKET, now, STAY, '', 0)
 end
 return reply

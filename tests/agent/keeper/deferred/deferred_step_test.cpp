@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "agent/keeper/commands/debt.h"
+#include "agent/keeper/commands/deferred_change.h"
 #include "tests/agent/keeper/deferred/scripted_store.h"
 #include "tests/agent/keeper/keeper_driver.h"
 
@@ -16,8 +16,8 @@ namespace {
 class DeferredStep : public KeeperDriver {
  protected:
   void defer(Change::Kind kind, Millis ttl, Millis left, const std::string& value, bool keeps_ttl = false) {
-    pending = std::make_shared<Debt>(Change{kind, "n", value, ttl, keeps_ttl, ScriptedStore::kToken, 1, "me"},
-                                     first.host.now());
+    pending = std::make_shared<DeferredChange>(
+        Change{kind, "n", value, ttl, keeps_ttl, ScriptedStore::kToken, 1, "me"}, first.host.now());
     pending->bases = {1};
     peek = ScriptedStore::held("me", left);
   }
@@ -27,7 +27,7 @@ class DeferredStep : public KeeperDriver {
   }
   std::string step() {
     run(first, [this] {
-      pending->pay(first.keeper->nodes, store, peek, [this](Debt::Result result) {
+      pending->advance(first.keeper->nodes, store, peek, [this](DeferredChange::Result result) {
         store.made +=
             std::array{"open", "released", "dropped", "closed"}.at(static_cast<std::size_t>(result));
       });
@@ -42,7 +42,7 @@ class DeferredStep : public KeeperDriver {
   }
 
   ScriptedStore store{first.keeper->nodes};
-  std::shared_ptr<Debt> pending;
+  std::shared_ptr<DeferredChange> pending;
   Peek peek;
 };
 

@@ -24,8 +24,8 @@ class RecordingHost final : public redlock::test::NodeHost {
   core::Instant now() override { return time; }
   void verify(core::Node node) override { record("verify", node); }
   void read_clock(core::Node node) override { record("clock", node); }
-  void repair(core::Node node, const core::GuardOrder& sent) override {
-    record("repair", node);
+  void carry_out(core::Node node, const core::GuardOrder& sent) override {
+    record("order", node);
     order = sent;
   }
   void write_voters(core::Node node, const core::Voters::Write& sent) override {
@@ -99,9 +99,9 @@ class NodeGuardTest : public testing::Test {
     report(node).voters = "";
   }
   // A client with another max_ttl has marked the node. That can be repaired while it settles without a list.
-  void mark_foreign(Node node, bool repairable = false) {
+  void mark_foreign(Node node, bool reclaimable = false) {
     report(node).reading.mark.settings.max_ttl = 1h;
-    if (!repairable) return;
+    if (!reclaimable) return;
     settle(node);
     report(node).voters = "";
   }

@@ -122,13 +122,13 @@ TEST_F(NodeGuardRequests, AnEmptyNodeIsMarkedOnlyAfterAMajorityWasRead) {  // I1
   verify(kA);
   EXPECT_EQ(asked(), Lines{});
   connect({kB});
-  EXPECT_EQ(asked(), Lines{"repair a"});
+  EXPECT_EQ(asked(), Lines{"order a"});
   EXPECT_EQ(host.order.mark, (core::Mark{report(kA).server, {}, 0, config.guard.settings}));
   EXPECT_EQ(logged.size(), 1U);
   verify(kB);
   EXPECT_EQ(asked(), Lines{});
   EXPECT_FALSE(guard->has_commands());
-  guard->on_repaired(kA, core::RepairResult::done);
+  guard->on_order_result(kA, core::OrderResult::done);
   run_commands();
   EXPECT_EQ(asked(), Lines{"verify a"});
 }
@@ -142,7 +142,7 @@ TEST_F(NodeGuardRequests, ADeferredMarkIsDroppedOnlyIfItsOwnNodeChanges) {  // I
     connect({kB, kC});
     return asked();
   };
-  EXPECT_EQ(asked_after([&] { guard->on_node_down(kB); }), Lines{"repair a"});
+  EXPECT_EQ(asked_after([&] { guard->on_node_down(kB); }), Lines{"order a"});
   EXPECT_EQ(asked_after([&] { guard->on_node_down(kA); }), Lines{});
   EXPECT_EQ(asked_after([&] {
               report(kA).reading.master = false;
@@ -155,7 +155,7 @@ TEST_F(NodeGuardRequests, ARestartedNodeSettlesAtOnceAndGetsOneOrderAtATime) {
   report(kA).server = {2, 2};
   connect({kA});
   verify(kA);
-  EXPECT_EQ(asked(), Lines{"repair a"});
+  EXPECT_EQ(asked(), Lines{"order a"});
 }
 
 TEST_F(NodeGuardRequests, AnOwnerThatFiltersWritesDecidesAloneAndIsAskedAgain) {
@@ -170,7 +170,7 @@ TEST_F(NodeGuardRequests, AnOwnerThatFiltersWritesDecidesAloneAndIsAskedAgain) {
   EXPECT_EQ(asked(), Lines{});
   allowed = true;
   verify(kA);
-  EXPECT_EQ(asked(), Lines{"repair a"});
+  EXPECT_EQ(asked(), Lines{"order a"});
   connect({kB});
   EXPECT_EQ(verdicts, (std::vector{Cause::settling, Cause::settling, Cause::none}));
 }
@@ -181,7 +181,7 @@ TEST_F(NodeGuardRequests, AnEndlessSettlingIsShortenedOnlyForANodeThatIsKnownToB
     settle(kC, 10000h);
     change();
     connect(reached);
-    return std::ranges::count(asked(), "repair c") > 0;
+    return std::ranges::count(asked(), "order c") > 0;
   };
   EXPECT_TRUE(shortens({kA, kC}, [] {}));
   EXPECT_EQ(host.order.why, core::Why::endless);
@@ -199,8 +199,8 @@ TEST_F(NodeGuardRequests, AForeignMarkIsVerifiedAndThenRepairedIfTheOtherNodesVo
     vote(kC);
     EXPECT_EQ(asked(), Lines{"verify c"});
     verify(kC);
-    EXPECT_EQ(asked(), others_vote ? Lines{"repair c"} : Lines{});
-    EXPECT_EQ(host.order.why, core::Why::repair);
+    EXPECT_EQ(asked(), others_vote ? Lines{"order c"} : Lines{});
+    EXPECT_EQ(host.order.why, core::Why::reclaim);
   }
 }
 
@@ -212,8 +212,8 @@ TEST_F(NodeGuardRequests, CallsWaitForARepairUntilItFailsOrTheOtherNodesStopVoti
     change();
     return guard->undecided();
   };
-  EXPECT_TRUE(waits_after([&] { guard->on_repaired(kC, core::RepairResult::done); }));
-  EXPECT_FALSE(waits_after([&] { guard->on_repaired(kC, core::RepairResult::failed); }));
+  EXPECT_TRUE(waits_after([&] { guard->on_order_result(kC, core::OrderResult::done); }));
+  EXPECT_FALSE(waits_after([&] { guard->on_order_result(kC, core::OrderResult::failed); }));
   EXPECT_TRUE(waits_after([&] { vote(kB); }));
   EXPECT_TRUE(waits_after([&] {
     report(kC).reading.mark.settings.max_ttl = 1s;

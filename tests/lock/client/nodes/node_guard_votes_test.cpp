@@ -194,7 +194,7 @@ TEST_F(NodeGuardVotes, ANodeWithAForeignMarkNeverVotesWhileOthersDo) {  // I3
   vote(kC);
   mark_foreign(kC, true);
   verify(kC);
-  EXPECT_TRUE(guard->undecided()) << "calls wait for the repair";
+  EXPECT_TRUE(guard->undecided()) << "calls wait for the order";
   EXPECT_EQ(guard->check_vote(kC, counts), uncounted(Cause::settling, kMaxTtl));
   EXPECT_EQ(guard->withheld(kC).value().time_left, kMaxTtl);
 

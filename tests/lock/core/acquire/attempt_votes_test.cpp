@@ -44,9 +44,9 @@ TEST_F(AttemptVotes, OnlyAPendingAttemptAsksANodeAgain) {  // L3
   const Attempt won = after({granted(), granted(), granted()});
   const Attempt pending = after({});
   out.clear();
-  EXPECT_FALSE(won.asks_after_probe(node_at(4), Round{1}, missing(), out));
-  EXPECT_FALSE(pending.asks_after_probe(node_at(4), Round{2}, missing(), out));
-  EXPECT_TRUE(pending.asks_after_probe(node_at(4), Round{1}, missing(), out));
+  EXPECT_FALSE(won.asks_after_dry_run(node_at(4), Round{1}, missing(), out));
+  EXPECT_FALSE(pending.asks_after_dry_run(node_at(4), Round{2}, missing(), out));
+  EXPECT_TRUE(pending.asks_after_dry_run(node_at(4), Round{1}, missing(), out));
   EXPECT_EQ(out, Actions{send_action(nodes({4}), Round{1}, AcquireRequest{token(1), 10s}, 10s)});
 }
 

@@ -33,7 +33,7 @@ TEST_F(GuardAlias, OnlyTheFirstAddressGetsOrders) {
   add_alias();
   nodes[0].mark_state = nodes[1].mark_state = MarkState::missing;
   verify_all();
-  EXPECT_EQ(take_commands(), "repair 0");
+  EXPECT_EQ(take_commands(), "order 0");
 }
 
 TEST_F(GuardAlias, AnAliasNeedsAVerificationToInheritTheVote) {

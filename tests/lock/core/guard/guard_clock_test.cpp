@@ -229,7 +229,7 @@ TEST_F(GuardClockTest, ASecondStepWhileTheNodeSettlesMakesItSettleAgain) {
   // again. The loop runs until the guard gives its first order.
   const auto ordered = [&] {
     return std::any_of(commands.begin(), commands.end(),
-                       [](const auto& c) { return c.kind == GuardCommand::Kind::repair; });
+                       [](const auto& c) { return c.kind == GuardCommand::Kind::order; });
   };
   for (int turns = 0; turns < 10 && !ordered(); ++turns) {
     now = now + 2ms;
@@ -238,12 +238,12 @@ TEST_F(GuardClockTest, ASecondStepWhileTheNodeSettlesMakesItSettleAgain) {
     for (const auto& command : given) verify(index(command.node));
   }
   ASSERT_TRUE(ordered());
-  std::erase_if(commands, [](const auto& c) { return c.kind == GuardCommand::Kind::repair; });
+  std::erase_if(commands, [](const auto& c) { return c.kind == GuardCommand::Kind::order; });
   nodes[0].clock += 1h;
   check(0);
   now = now + 2ms;
   for (int i = 1; i < 5; ++i) verify(i);
-  guard.repaired(node_at(0), RepairResult::done, now, commands);
+  guard.order_ended(node_at(0), OrderResult::done, now, commands);
   EXPECT_EQ(check(0).cause, Cause::settling) << "nothing settles by its key";
   pass(2s);
   EXPECT_TRUE(nodes[0].settling);

@@ -121,9 +121,9 @@ class GuardTest : public testing::Test {
   }
   NodeVerdict check(int node) { return guard.checked(node_at(node), reading(node), now, commands).verdict; }
 
-  // Discards the commands, and returns them as a text such as "verify 0, repair 3".
+  // Discards the commands, and returns them as a text such as "verify 0, order 3".
   std::string take_commands() {
-    static constexpr std::array kNames{"verify", "repair", "read_clock", "clock_stopped", "clock_fast"};
+    static constexpr std::array kNames{"verify", "order", "read_clock", "clock_stopped", "clock_fast"};
     std::string text;
     for (const GuardCommand& command : commands) {
       if (!text.empty()) text += ", ";
@@ -135,7 +135,7 @@ class GuardTest : public testing::Test {
   }
   // Discards the commands, and returns the first order among them.
   std::optional<GuardOrder> take_order() {
-    const auto found = std::ranges::find(commands, GuardCommand::Kind::repair, &GuardCommand::kind);
+    const auto found = std::ranges::find(commands, GuardCommand::Kind::order, &GuardCommand::kind);
     auto order = found == commands.end() ? std::nullopt : std::optional(found->order);
     commands.clear();
     return order;
@@ -158,14 +158,14 @@ class GuardTest : public testing::Test {
         if (command.kind == GuardCommand::Kind::clock_fast) ++found_fast;
         if (command.kind == GuardCommand::Kind::verify) verify(index(command.node));
         if (command.kind == GuardCommand::Kind::read_clock) read_clock(index(command.node));
-        if (command.kind != GuardCommand::Kind::repair) continue;
+        if (command.kind != GuardCommand::Kind::order) continue;
         orders.push_back(command.order);
         FakeNode& it = nodes[static_cast<std::size_t>(index(command.node))];
         if (command.order.settle) it.settling = true;
         if (command.order.receipt) it.has_receipt = true;
         it.mark_state = MarkState::present;
         it.mark = command.order.mark;
-        guard.repaired(command.node, RepairResult::done, now, commands);
+        guard.order_ended(command.node, OrderResult::done, now, commands);
       }
     }
     return orders;

@@ -124,55 +124,55 @@ TEST_F(GuardOrders, ARepairReplacesOnlyTheMarkAndListThatWereRead) {  // I4
   Verification found = verification(0);
   found.voters = "the list";
   guard.replace_mark(kA, found, commands);
-  GuardOrder expected = order_to_settle(Why::repair);
+  GuardOrder expected = order_to_settle(Why::reclaim);
   expected.voters = "the list";
   EXPECT_EQ(take_order(), expected);
 }
 
 TEST_F(GuardOrders, ANodeMustSettleUntilItConfirmsOurOwnOrder) {
-  for (const RepairResult result :
-       {RepairResult::done, RepairResult::unneeded, RepairResult::mismatched, RepairResult::failed}) {
+  for (const OrderResult result :
+       {OrderResult::done, OrderResult::unneeded, OrderResult::mismatched, OrderResult::failed}) {
     start_over();
     evict_for_a_moment();
-    EXPECT_EQ(take_commands(), "repair 0");
+    EXPECT_EQ(take_commands(), "order 0");
     EXPECT_EQ(guard.judge(kA, reading(0), now), kMustSettle);
-    guard.repaired(kA, result, now, commands);
-    EXPECT_EQ(take_commands(), result == RepairResult::failed ? "" : "verify 0");
+    guard.order_ended(kA, result, now, commands);
+    EXPECT_EQ(take_commands(), result == OrderResult::failed ? "" : "verify 0");
     verify(0);
-    EXPECT_EQ(take_commands(), result == RepairResult::done ? "" : "repair 0");
+    EXPECT_EQ(take_commands(), result == OrderResult::done ? "" : "order 0");
   }
 }
 
 TEST_F(GuardOrders, ALossAfterTheOrderNeedsAnotherOrder) {
   evict_for_a_moment();
   evict_for_a_moment();
-  EXPECT_EQ(take_commands(), "repair 0") << "one at a time";
-  guard.repaired(kA, RepairResult::done, now, commands);
+  EXPECT_EQ(take_commands(), "order 0") << "one at a time";
+  guard.order_ended(kA, OrderResult::done, now, commands);
   verify(0);
-  EXPECT_EQ(take_commands(), "verify 0, repair 0");
+  EXPECT_EQ(take_commands(), "verify 0, order 0");
 }
 
 TEST_F(GuardOrders, AnAnswerFromAnEarlierConnectionIsIgnored) {
   evict_for_a_moment();
   commands.clear();
   guard.connected(kA, nodes[0].run_id, now);
-  guard.repaired(kA, RepairResult::done, now, commands);
+  guard.order_ended(kA, OrderResult::done, now, commands);
   verify(0);
-  EXPECT_EQ(take_commands(), "repair 0");
+  EXPECT_EQ(take_commands(), "order 0");
 }
 
 TEST_F(GuardOrders, ANodeStillMustSettleAfterTheConnectionBroke) {
   evict_for_a_moment();
   commands.clear();
   guard.disconnected(kA, now);
-  guard.repaired(kA, RepairResult::done, now, commands);
+  guard.order_ended(kA, OrderResult::done, now, commands);
   connect(0);
-  EXPECT_EQ(take_commands(), "repair 0");
+  EXPECT_EQ(take_commands(), "order 0");
 }
 
 TEST_F(GuardOrders, ChecksSentBeforeTheConfirmationDoNotCount) {
   evict_for_a_moment();
-  guard.repaired(kA, RepairResult::done, now, commands);
+  guard.order_ended(kA, OrderResult::done, now, commands);
   Reading found = reading(0);
   found.sent = now - 1us;
   EXPECT_EQ(guard.judge(kA, found, now), kUnverified);

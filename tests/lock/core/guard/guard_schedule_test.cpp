@@ -175,7 +175,7 @@ TEST_F(GuardSchedule, NoRestWhileAConnectedNodeMayNeedAnOrder) {  // S7
         nodes[0].evicts = true;
         nodes[0].mark_state = MarkState::missing;
         verify(0);
-        guard.repaired(kA, RepairResult::done, now, commands);
+        guard.order_ended(kA, OrderResult::done, now, commands);
       },
   };
   for (const auto& trouble : troubles) {

@@ -259,7 +259,7 @@ TEST_F(GuardTest, AnOrderThatFailedIsRepeated) {
   connect(0);
   ASSERT_EQ(commands.size(), 1U);
   commands.clear();
-  guard.repaired(node_at(0), RepairResult::failed, now, commands);
+  guard.order_ended(node_at(0), OrderResult::failed, now, commands);
   EXPECT_TRUE(commands.empty()) << "not in a loop";
   now = now + Guard::kVerifyEvery;
   guard.on_wake(now, in_use, commands);

@@ -40,10 +40,10 @@ class MarksTest : public testing::Test {
   Decision with_last(const Verification& last) {
     for (int node = 0; node < 4; ++node) read(node);
     marks.verified(node_at(4), last, false);
-    EXPECT_EQ(repairs(), marks.decide(voters, false) == Decision::await_repair);
+    EXPECT_EQ(repairs(), marks.decide(voters, false) == Decision::await_reclaim);
     return marks.decide(voters, false);
   }
-  [[nodiscard]] bool repairs(Instant now = kStart) const { return !marks.to_repair(voters, now).empty(); }
+  [[nodiscard]] bool repairs(Instant now = kStart) const { return !marks.to_reclaim(voters, now).empty(); }
 
   std::vector<std::string> names{"a", "b", "c", "d", "e"};
   VoterList list{7, 0, 0, {}};
@@ -52,8 +52,8 @@ class MarksTest : public testing::Test {
 };
 
 TEST_F(MarksTest, OnlyAMarkUnderWhichNobodyCanHaveVotedIsRepaired) {  // I4
-  EXPECT_EQ(with_last(stray(1, 1h, false)), Decision::await_repair);
-  EXPECT_EQ(with_last(stray(5, 1s, true)), Decision::await_repair);
+  EXPECT_EQ(with_last(stray(1, 1h, false)), Decision::await_reclaim);
+  EXPECT_EQ(with_last(stray(5, 1s, true)), Decision::await_reclaim);
   EXPECT_EQ(with_last(stray(5, 1h, true)), Decision::refuse) << "we may be the wrong client";
   EXPECT_EQ(with_last(stray(3, 1s, true)), Decision::refuse);
   Verification settled = stray(1, 1s, false);
@@ -81,7 +81,7 @@ TEST_F(MarksTest, ARepairNeedsAMajorityThatVotesNow) {  // I4
 
 TEST_F(MarksTest, CallsDoNotWaitForARepairThatFailed) {
   with_last(stray(1, 1s, false));
-  marks.repair_failed(node_at(4));
+  marks.reclaim_failed(node_at(4));
   EXPECT_EQ(marks.decide(voters, false), Decision::refuse);
 }
 
@@ -186,11 +186,11 @@ TEST_F(MarksTest, ANewForeignMarkVoidsWhatWasKnownAboutTheOldOne) {  // I4
   with_last(stray(5, 1s, true));
   marks.checked(node_at(4), stray(5, 1s, true).reading, false);
   EXPECT_TRUE(repairs()) << "it is the same mark";
-  marks.repair_failed(node_at(4));
+  marks.reclaim_failed(node_at(4));
   marks.checked(node_at(4), stray(5, 2s, true).reading, false);
   EXPECT_FALSE(repairs());
   for (const bool is_extension : {false, true})
-    EXPECT_EQ(marks.decide(voters, is_extension), Decision::await_repair);
+    EXPECT_EQ(marks.decide(voters, is_extension), Decision::await_reclaim);
 }
 
 TEST_F(MarksTest, AFailedReadingChangesNothing) {
@@ -206,16 +206,16 @@ TEST_F(MarksTest, AFailedReadingChangesNothing) {
 
 TEST_F(MarksTest, AFailedRepairIsRepeatedAfterTheNextVerification) {
   with_last(stray(1, 1s, false));
-  marks.repair_failed(node_at(4));
+  marks.reclaim_failed(node_at(4));
   EXPECT_FALSE(repairs());
   with_last(stray(1, 1s, false));
-  EXPECT_EQ(marks.to_repair(voters, kStart), nodes({4}));
+  EXPECT_EQ(marks.to_reclaim(voters, kStart), nodes({4}));
 }
 
 TEST_F(MarksTest, CallsWaitUntilAMajorityHasShownItsList) {
   marks.verified(node_at(4), stray(5, 1h, true), false);
   for (const int node : {0, 1}) read(node);
-  EXPECT_EQ(marks.decide(voters, false), Decision::await_repair);
+  EXPECT_EQ(marks.decide(voters, false), Decision::await_reclaim);
   read(2);
   EXPECT_EQ(marks.decide(voters, false), Decision::refuse);
 }
@@ -223,14 +223,14 @@ TEST_F(MarksTest, CallsWaitUntilAMajorityHasShownItsList) {
 TEST_F(MarksTest, AMarkWithOurListAndMaxTtlIsRepaired) {  // I4
   Verification renamed = stray(5, kMaxTtl, true);
   renamed.reading.mark.settings.deployment = Deployment("shop");
-  EXPECT_EQ(with_last(renamed), Decision::await_repair);
+  EXPECT_EQ(with_last(renamed), Decision::await_reclaim);
 }
 
 TEST_F(MarksTest, AnUnlistedNodeDoesNotBackARepair) {  // I4
   list.nodes[0].names = {"elsewhere"};
   with_last(stray(1, 1s, false));
   read(1, false);
-  EXPECT_EQ(marks.decide(voters, false), Decision::await_repair) << "three votes are enough";
+  EXPECT_EQ(marks.decide(voters, false), Decision::await_reclaim) << "three votes are enough";
   voters.forget(kA);
   voters.read(kA, {9, 9}, "", true);
   ASSERT_TRUE(voters.unlisted().has(kA));

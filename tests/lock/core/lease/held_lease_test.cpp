@@ -197,7 +197,7 @@ TEST_F(HeldLeaseTest, AfterAFailureAnExtensionAsksAgainAfterAQuarterOfItsTtl) {
   reply(3, kA, disconnected());
   EXPECT_EQ(deadline(), at(6500ms));
   EXPECT_EQ(wake_at(6500ms - 1us), kNothing);
-  EXPECT_EQ(lease->state(), HeldLease::State::renewing);
+  EXPECT_EQ(lease->state(), HeldLease::State::background);
   EXPECT_EQ(wake_at(6500ms), Lines{"send {0} round=3 extend token=7 ttl=10000ms heal"});
   EXPECT_EQ(lease->claim().write_set.last_send(), at(6500ms));
 }
@@ -213,7 +213,7 @@ TEST_F(HeldLeaseTest, ACallerWaitsForHalfOfTheTtlAndTheRoundGoesOn) {  // L2, L9
     EXPECT_EQ(deadline(), at(kVote - 2ms));
     for (const Node node : {kA, kB}) reply(3, node, granted());
     ASSERT_EQ(out.size(), 1U);
-    EXPECT_EQ(out.front().kind, ActionKind::renewed);
+    EXPECT_EQ(out.front().kind, ActionKind::auto_extended);
   }
 }
 

@@ -73,7 +73,7 @@ TEST(QueueHeartbeat, AClientInAHurryWaitsFourTimesAsLongAsTheSlowestNodeTook) {
   EXPECT_EQ(driver.due(74ms), 72ms + 36ms) << "each heartbeat halves the weight of earlier replies";
 }
 
-TEST(QueueHeartbeat, AStallThatIsOverDelaysNoProbe) {  // L12
+TEST(QueueHeartbeat, AStallThatIsOverDelaysNoEarlyHeartbeat) {  // L12
   WaitDriver driver({.nodes = 3, .key_ttl = 4s, .soon = true});
   driver.all(Round{3}, queued(30s, 5), 600ms, 3);
   ASSERT_TRUE(driver.wake(600ms));

@@ -293,7 +293,7 @@ TEST(QueueSplit, ForgetsAHolderThatTheLastTwoHeartbeatsDidNotShow) {
 }
 
 TEST(QueueSplit, AKeyMayBeTheHoldersIfALaterHeartbeatStillShowsAHolder) {  // L5
-  const auto after_probe = [](const std::vector<Reply>& replies) {
+  const auto after_early_beat = [](const std::vector<Reply>& replies) {
     WaitDriver driver(3);
     driver.answer({test::granted(), queued(30s, 5), queued(30s, 5)}, 1ms);
     EXPECT_FALSE(driver.wait.keys_may_be_the_holders(test::at(1ms))) << "a release may be on its way";
@@ -301,9 +301,9 @@ TEST(QueueSplit, AKeyMayBeTheHoldersIfALaterHeartbeatStillShowsAHolder) {  // L5
     driver.answer(replies, 22ms);
     return driver.wait.keys_may_be_the_holders(test::at(22ms));
   };
-  EXPECT_TRUE(after_probe({test::granted(), queued(30s, 5), queued(30s, 5)}));
-  EXPECT_FALSE(after_probe({test::granted(), queued(30s, 5), queued(30s, 5, 0, false, 9)}));
-  EXPECT_FALSE(after_probe({queued(30s, 5), queued(30s, 5), queued(30s, 5)})) << "it has no key";
+  EXPECT_TRUE(after_early_beat({test::granted(), queued(30s, 5), queued(30s, 5)}));
+  EXPECT_FALSE(after_early_beat({test::granted(), queued(30s, 5), queued(30s, 5, 0, false, 9)}));
+  EXPECT_FALSE(after_early_beat({queued(30s, 5), queued(30s, 5), queued(30s, 5)})) << "it has no key";
 }
 
 TEST(QueueSplit, OnlyTheLatestHeartbeatShowsThatTooManyKeysDoNotCount) {

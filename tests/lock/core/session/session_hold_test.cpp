@@ -80,7 +80,7 @@ TEST(Watchdog, LateAnswersCompleteAnUnansweredExtension) {
   EXPECT_EQ(lease.reply(0, test::granted()), Lines{});
   const Lines told = lease.reply(1, test::granted());
   ASSERT_EQ(told.size(), 1U);
-  EXPECT_TRUE(told[0].starts_with("renewed")) << told[0];
+  EXPECT_TRUE(told[0].starts_with("auto_extended")) << told[0];
   EXPECT_EQ(lease.reply(2, test::granted()), Lines{}) << "once";
   EXPECT_EQ(lease.deadline(), t0 + Micros{lease.session.setup().ttl} / 3);
 }
@@ -265,7 +265,7 @@ TEST(ByHand, WaitsForTheWatchdogsRound) {
   lease.reply(0, test::granted());
   const Lines lines = lease.reply(1, test::granted());
   ASSERT_EQ(lines.size(), 2U);
-  EXPECT_TRUE(lines[0].starts_with("renewed"));
+  EXPECT_TRUE(lines[0].starts_with("auto_extended"));
   EXPECT_EQ(lines[1], "send {0,1,2} round=3 extend token=1 ttl=10000ms heal");
   lease.reply_of(Round{2}, 2, test::granted());  // answers the watchdog, and does not count for the caller
   lease.reply(0, test::granted());

@@ -151,17 +151,17 @@ TEST(QueueSlow, TheLaterClientGivesItsKeyBackWithoutTheSlowNodeButOnlyOnce) {
       << "that client may be dead, so we need the slow node";
 }
 
-TEST(QueueSlow, ANodeFarBehindTheMajorityDelaysNoProbe) {
-  for (const auto& [third, probe] : {std::pair{21ms, 84ms}, {22ms, 20ms}}) {
+TEST(QueueSlow, ANodeFarBehindTheMajorityDelaysNoEarlyHeartbeat) {
+  for (const auto& [third, delay] : {std::pair{21ms, 84ms}, {22ms, 20ms}}) {
     test::WaitDriver waiter(3);
     waiter.all(Round{3}, test::queued(4s, 5), 1ms, 2);
     waiter.reply(2, Round{3}, test::queued(4s, 5), third);
     waiter.hand_over(0, Round{3}, 100ms);
-    EXPECT_EQ(waiter.due(100ms), 100ms + probe);
+    EXPECT_EQ(waiter.due(100ms), 100ms + delay);
   }
 }
 
-TEST(QueueSlow, ASlowMajorityDelaysTheProbe) {
+TEST(QueueSlow, ASlowMajorityDelaysTheEarlyHeartbeat) {
   test::WaitDriver waiter(3);
   waiter.all(Round{3}, test::queued(4s, 5), 30ms, 2);
   waiter.hand_over(0, Round{3}, 100ms);

@@ -30,7 +30,7 @@ class JudgeVote : public testing::Test {
                          .is_verified = true,
                          .has_kept_data = true,
                          .has_kept_keys = true},
-               .repair_time = 9s};
+               .reclaim_time = 9s};
 };
 
 TEST_F(JudgeVote, NothingCountsWithoutEvidence) {  // S7
@@ -63,7 +63,7 @@ TEST_F(JudgeVote, ADuplicateNeitherCountsNorRenews) {  // S6
 TEST_F(JudgeVote, OnlyARefusalOfOurSettingsEndsACall) {  // I3
   for (const auto& [settings, expected] : {std::pair{Settings::refused, rejected(Cause::mismatch)},
                                            {Settings::refused_by_silent, rejected(Cause::unverified)},
-                                           {Settings::awaits_repair, rejected(Cause::settling, 9s)}}) {
+                                           {Settings::awaits_reclaim, rejected(Cause::settling, 9s)}}) {
     node.settings = settings;
     EXPECT_EQ(vote(), expected);
   }

@@ -32,7 +32,7 @@ TEST_F(Format1, TheGuardsMarkAndSettlingKey) {
   core::GuardOrder order;
   order.mark = {{1, 2}, {3, 4}, 17, {5, 30s, core::Deployment("default")}};
   std::string resp;
-  append_repair(resp, {}, order);
+  append_order(resp, {}, order);
   wire_.raw(resp);
   EXPECT_EQ(wire_.command({"GET", "redlock:guard"}).text,
             "redlock1 00000000000000010000000000000002 00000000000000030000000000000004 5 30000 default 17");

@@ -1,4 +1,4 @@
-// The guard's scripts on a real server. repair.lua marks a node and makes it settle. trim.lua shortens the
+// The guard's scripts on a real server. order.lua marks a node and makes it settle. trim.lua shortens the
 // TTL of a key that would live too long.
 #include <gtest/gtest.h>
 
@@ -11,7 +11,7 @@ namespace redlock::redis {
 namespace {
 
 using namespace std::chrono_literals;
-using core::RepairResult;
+using core::OrderResult;
 using core::settle_time;
 
 class ServerGuard : public testing::Test {
@@ -20,10 +20,10 @@ class ServerGuard : public testing::Test {
     order.mark = {{1, 2}, {3, 4}, 0, {5, 100s, core::Deployment("default")}};
     began = time();
   }
-  RepairResult repair(const core::GuardOrder& what, bool reconfigure = false) {
+  OrderResult carry_out(const core::GuardOrder& what, bool reconfigure = false) {
     std::string resp;
-    append_repair(resp, {}, what, reconfigure);
-    return *read_repair(wire.raw(resp));
+    append_order(resp, {}, what, reconfigure);
+    return *read_order_result(wire.raw(resp));
   }
   std::string mark() { return wire.command({"GET", kGuardKey}).text; }
   core::Millis settling() { return core::Millis{wire.command({"PTTL", kSettlingKey}).integer}; }
@@ -47,35 +47,35 @@ class ServerGuard : public testing::Test {
 };
 
 TEST_F(ServerGuard, AnUnmarkedNodeSettlesOnce) {
-  EXPECT_EQ(repair(order), RepairResult::done);
+  EXPECT_EQ(carry_out(order), OrderResult::done);
   EXPECT_EQ(mark(), format_mark(order.mark));
   expect_settling(settle_time(100s, 0ms));
   wire.command({"DEL", kSettlingKey});
-  EXPECT_EQ(repair(order), RepairResult::unneeded) << "somebody did it already";
+  EXPECT_EQ(carry_out(order), OrderResult::unneeded) << "somebody did it already";
   EXPECT_EQ(settling(), -2ms);
   order.why = core::Why::again;
-  EXPECT_EQ(repair(order), RepairResult::done) << "whatever the mark says";
+  EXPECT_EQ(carry_out(order), OrderResult::done) << "whatever the mark says";
   expect_settling(settle_time(100s, 0ms));
 }
 
 TEST_F(ServerGuard, NeverShortensARunningSettling) {
   wire.command({"SET", kSettlingKey, "x", "PX", "900000"});
-  EXPECT_EQ(repair(order), RepairResult::done);
+  EXPECT_EQ(carry_out(order), OrderResult::done);
   expect_settling(900s);
   wire.command({"SET", kSettlingKey, "x", "PX", "1000"});
   order.mark.server = {9, 9};
-  EXPECT_EQ(repair(order), RepairResult::done);
+  EXPECT_EQ(carry_out(order), OrderResult::done);
   expect_settling(settle_time(100s, 0ms));
 }
 
 TEST_F(ServerGuard, GraceIsAddedToTheSettlingTime) {
   order.grace = 500s;
-  EXPECT_EQ(repair(order), RepairResult::done);
+  EXPECT_EQ(carry_out(order), OrderResult::done);
   expect_settling(settle_time(100s, 500s));
 }
 
 TEST_F(ServerGuard, TheSettlingKeyHoldsTheTimeOfItsExpiry) {
-  EXPECT_EQ(repair(order), RepairResult::done);
+  EXPECT_EQ(carry_out(order), OrderResult::done);
   std::array<Value, kCheckReplies> answers;
   answers[0] = wire.command({"MGET", kGuardKey, kSettlingKey});
   answers[1] = wire.command({"TIME"});
@@ -96,50 +96,50 @@ TEST_F(ServerGuard, TheSettlingKeyHoldsTheTimeOfItsExpiry) {
 }
 
 TEST_F(ServerGuard, KeepsAMarkWithOtherSettingsUnlessReconfigured) {
-  EXPECT_EQ(repair(order), RepairResult::done);
+  EXPECT_EQ(carry_out(order), OrderResult::done);
   wire.command({"DEL", kSettlingKey});
   auto other = order;
   other.mark.settings.max_ttl = 10s;
   const auto before = mark();
-  EXPECT_EQ(repair(other), RepairResult::mismatched);
+  EXPECT_EQ(carry_out(other), OrderResult::mismatched);
   EXPECT_EQ(mark(), before);
   EXPECT_EQ(settling(), -2ms);
-  EXPECT_EQ(repair(other, true), RepairResult::done);
+  EXPECT_EQ(carry_out(other, true), OrderResult::done);
   EXPECT_EQ(mark(), format_mark(other.mark));
   expect_settling(settle_time(100s, 0ms));  // the larger max_ttl of the old and the new mark counts
   wire.command({"SET", kGuardKey, "garbled"});
-  EXPECT_EQ(repair(order), RepairResult::mismatched);
+  EXPECT_EQ(carry_out(order), OrderResult::mismatched);
   EXPECT_EQ(mark(), "garbled");
 }
 
 TEST_F(ServerGuard, ReplacesOnlyTheExpectedMark) {
-  EXPECT_EQ(repair(order), RepairResult::done);
+  EXPECT_EQ(carry_out(order), OrderResult::done);
   wire.command({"DEL", kSettlingKey});
   auto renewed = order;
   renewed.settle = false;
   renewed.expected = order.mark;
   renewed.mark.history = {7, 7};
-  EXPECT_EQ(repair(renewed), RepairResult::done);
+  EXPECT_EQ(carry_out(renewed), OrderResult::done);
   EXPECT_EQ(mark(), format_mark(renewed.mark));
   EXPECT_EQ(settling(), -2ms);
   renewed.mark.history = {8, 8};
-  EXPECT_EQ(repair(renewed), RepairResult::unneeded) << "it is not what was seen any more";
+  EXPECT_EQ(carry_out(renewed), OrderResult::unneeded) << "it is not what was seen any more";
 }
 
 TEST_F(ServerGuard, RepairNeedsTheExpectedMarkAndListAndASettlingNode) {  // I4
   core::GuardOrder stray = order;
   stray.mark.settings.nodes = 1;
-  order.why = core::Why::repair;
+  order.why = core::Why::reclaim;
   order.expected = stray.mark;
-  EXPECT_EQ(repair(order), RepairResult::unneeded) << "there is no mark";
-  ASSERT_EQ(repair(stray), RepairResult::done);
+  EXPECT_EQ(carry_out(order), OrderResult::unneeded) << "there is no mark";
+  ASSERT_EQ(carry_out(stray), OrderResult::done);
   wire.command({"SET", kVotersKey, "a list"});
-  EXPECT_EQ(repair(order), RepairResult::unneeded) << "the list has changed";
+  EXPECT_EQ(carry_out(order), OrderResult::unneeded) << "the list has changed";
   wire.command({"DEL", kVotersKey, kSettlingKey});
-  EXPECT_EQ(repair(order), RepairResult::unneeded) << "the stray client may have a lease";
+  EXPECT_EQ(carry_out(order), OrderResult::unneeded) << "the stray client may have a lease";
   EXPECT_EQ(mark(), format_mark(stray.mark));
   wire.command({"SET", kSettlingKey, "1", "PX", "50000"});
-  EXPECT_EQ(repair(order), RepairResult::done);
+  EXPECT_EQ(carry_out(order), OrderResult::done);
   EXPECT_EQ(mark(), format_mark(order.mark));
   expect_settling(settle_time(100s, 0ms));
 }
@@ -150,23 +150,23 @@ TEST_F(ServerGuard, AClientStoresItsListOnlyUnderAFittingMark) {  // I4
   std::string resp;
   append_voters(resp, {}, {"", list});
   EXPECT_EQ(wire.raw(resp).text, "") << "the node was emptied";
-  repair(order);
+  carry_out(order);
   EXPECT_EQ(wire.raw(resp).text, "") << "the mark is for five nodes";
   order.mark.settings.nodes = 2;
-  repair(order, true);
+  carry_out(order, true);
   EXPECT_EQ(wire.raw(resp).text, list);
 }
 
 TEST_F(ServerGuard, AKeyOfAnotherTypeIsNoMark) {
   wire.command({"HSET", kGuardKey, "a", "b"});
-  EXPECT_EQ(repair(order), RepairResult::done);
+  EXPECT_EQ(carry_out(order), OrderResult::done);
   expect_settling(settle_time(100s, 0ms));
 }
 
 class ServerTrim : public ServerGuard {
  protected:
   ServerTrim() {
-    repair(order);
+    carry_out(order);
     wire.command({"SET", "lock:x", token, "PX", "500000"});
     wire.command({"SET", "redlock:holder:" + token, "a note"});
   }

@@ -73,7 +73,7 @@ class ModelAndServer : public testing::Test, protected StepDrawer {
         out += redis::verification_commands({});
         return;
       case Step::Kind::repair:
-        return redis::append_repair(out, {}, step.order);
+        return redis::append_order(out, {}, step.order);
       case Step::Kind::trim:
         return redis::append_trim(out, {}, step.key, step.settings);
       case Step::Kind::flush:
@@ -114,7 +114,7 @@ class ModelAndServer : public testing::Test, protected StepDrawer {
         return found == expected;
       }
       case Step::Kind::repair:
-        return redis::read_repair(*replies) == model.repair(at, step.order);
+        return redis::read_order_result(*replies) == model.carry_out(at, step.order);
       case Step::Kind::trim:
         model.trim(at, step.key, step.settings, false);
         return replies->type == redis::Value::Type::integer;

@@ -20,7 +20,7 @@ inline std::map<std::string, const Script*> named_scripts() {
           {"join", &kJoinScript},
           {"keep", &kKeepScript},
           {"look", &kLookScript},
-          {"repair", &kRepairScript},
+          {"order", &kOrderScript},
           {"raise", &kRaiseScript},
           {"release", &kReleaseScript},
           {"release_batch", &kReleaseBatchScript},

@@ -17,10 +17,10 @@ class ServerSettling : public QueueFixture {
     wire_.command({"CONFIG", "SET", "maxmemory-policy", "volatile-lru"});
     wire_.command({"CONFIG", "RESETSTAT"});
   }
-  core::RepairResult settle() {
+  core::OrderResult settle() {
     std::string resp;
-    append_repair(resp, {}, order_);
-    return read_repair(wire_.raw(resp)).value();
+    append_order(resp, {}, order_);
+    return read_order_result(wire_.raw(resp)).value();
   }
   core::Verification verify() {
     std::vector<Value> values{wire_.raw(verification_commands({}))};
@@ -38,16 +38,16 @@ TEST_F(ServerSettling, TheReceiptLastsFromTheSettlingUntilAReset) {
   }
   order_.receipt = verify().needed_receipt();
   EXPECT_TRUE(verify().lacks_receipt());
-  EXPECT_EQ(settle(), core::RepairResult::done);
+  EXPECT_EQ(settle(), core::OrderResult::done);
   EXPECT_FALSE(verify().lacks_receipt());
   wire_.command({"CONFIG", "RESETSTAT"});
-  EXPECT_EQ(settle(), core::RepairResult::unneeded);
+  EXPECT_EQ(settle(), core::OrderResult::unneeded);
   EXPECT_TRUE(verify().lacks_receipt());
 }
 
 TEST_F(ServerSettling, AnOutdatedCountOfEvictionsIsNotStored) {
   order_.receipt = core::Receipt{.evicted = 1};
-  EXPECT_EQ(settle(), core::RepairResult::failed);
+  EXPECT_EQ(settle(), core::OrderResult::failed);
   EXPECT_EQ(verify().reading.mark_state, core::MarkState::missing);
 }
 
@@ -77,7 +77,7 @@ TEST_F(ServerSettling, TheAgeOfTheServerIsNotCredited) {
   wire_.command({"CONFIG", "RESETSTAT"});
   order_.mark.server = {9, 9};
   const core::Millis before{clock() / 1000};
-  ASSERT_EQ(settle(), core::RepairResult::done);
+  ASSERT_EQ(settle(), core::OrderResult::done);
   const core::Millis end{std::stoll(wire_.command({"GET", kSettlingKey}).text)};
   EXPECT_GE(end - before, core::settle_time(100s, 0ms));
 }

@@ -205,7 +205,7 @@ class StepDrawer {
   core::GuardOrder draw_order() {
     core::GuardOrder order;
     order.settle = dice_.chance(700000);
-    constexpr core::Why reasons[] = {core::Why::lost, core::Why::again, core::Why::repair};
+    constexpr core::Why reasons[] = {core::Why::lost, core::Why::again, core::Why::reclaim};
     order.why = dice_.pick(reasons);
     order.grace = dice_.coin() ? Millis{0} : Millis{2};
     order.mark = draw_mark();

@@ -21,7 +21,7 @@ struct AgentHistory {
     std::string error{};  // that the agent has answered
     bool open = true;
     GroundTruth::Circumstances met{};
-    bool is_owed = false;  // it has got NOQUORUM from an agent that keeps a backlog
+    bool is_deferred = false;  // it has got NOQUORUM from an agent that keeps a backlog
   };
 
   std::vector<Entry> entries;

@@ -199,7 +199,7 @@ void AgentWorkload::overwrite(const verify::Command& command, Millis ttl, Then t
   run({command}, ttl,
       {.keys = {command.name}, .database = 0, .run = script, .client = client_with(command.value)}, false,
       [this, then = std::move(then), at = history_.entries.size()](const verify::Command& answered) {
-        history_.entries[at].is_owed = false;  // the claim may be another agent's
+        history_.entries[at].is_deferred = false;  // the claim may be another agent's
         then(answered);
       });
 }
@@ -224,7 +224,7 @@ void AgentWorkload::run(std::vector<verify::Command> commands, Millis ttl, keepe
     const bool is_late = good_until && core::passed(*good_until, process_.now());
     for (std::size_t at = first; at < end; ++at) {
       note_answer(history_.entries[at], is_late ? Reply::error("NOQUORUM the lock expired") : reply);
-      history_.entries[at].is_owed = !is_released_ && reply.is_error(keeper::WireError::no_quorum);
+      history_.entries[at].is_deferred = !is_released_ && reply.is_error(keeper::WireError::no_quorum);
       close_entry(at);
     }
     const verify::Command answered = history_.entries[first].command;
@@ -263,7 +263,7 @@ void AgentWorkload::watch(const verify::Command& command, Millis ttl, Then then)
         if (found.answer == Told::yes && found.value == command.value)
           return run({command}, ttl, {{command.name}, 0, change}, true, then);
         // One Redis would have answered, and so received the transaction.
-        if (AgentHistory::Entry& read = history_.entries[at]; read.is_owed && read.met.reached) {
+        if (AgentHistory::Entry& read = history_.entries[at]; read.is_deferred && read.met.reached) {
           read.command.kind = command.kind;
           read.command.value = command.value;
           read.command.next = command.next;

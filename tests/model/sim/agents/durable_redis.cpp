@@ -51,7 +51,7 @@ class DurableKey {
           !values_.contains(command.value) || command.answered < granted_.sent)
         continue;
       if (auto difference = compare_until(command.sent)) return difference;
-      if (is_excused_ || !entry.is_owed) return std::nullopt;
+      if (is_excused_ || !entry.is_deferred) return std::nullopt;
       // The lock may have ended on either side.
       if (release_ == nullptr && command.answered >= kept_until_) return std::nullopt;
       const bool is_known = command.sent >= known_from_ && execute(entry);

@@ -108,7 +108,7 @@ void Process::transmit(Link& link, const Outstanding& o, bool continues_batch) {
   flight.texts = o.texts;
   flight.settings = settings;
   flight.key = o.key;
-  flight.repair = o.repair;
+  flight.guard_order = o.guard_order;
   flight.voters = o.voters;
   flight.asked = o.wanted;
   flight.sent = o.sent;
@@ -212,8 +212,8 @@ void Process::on_reply(int node, const Readable& event) {
     case Ask::clock:
       if (!o.timed_out) on_clock(node, event.answer->found.reading, o.asked);
       return;
-    case Ask::repair:
-      if (!o.timed_out) client_->on_repaired(core::node_at(node), event.answer->repaired);
+    case Ask::order:
+      if (!o.timed_out) client_->on_order_result(core::node_at(node), event.answer->result);
       return;
     case Ask::trim:
       return;

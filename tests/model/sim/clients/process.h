@@ -96,7 +96,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   [[nodiscard]] client::Random random() override;
   void verify(core::Node node) override;
   void read_clock(core::Node node) override;
-  void repair(core::Node node, const core::GuardOrder& order) override;
+  void carry_out(core::Node node, const core::GuardOrder& order) override;
   void write_voters(core::Node node, const core::Voters::Write& write) override;
   void trim(core::Node node, std::string_view key, const core::DeploymentSettings& ours) override;
   void note_holder(core::Node /*node*/, const core::HolderNote& /*note*/) override {}  // it decides nothing
@@ -120,7 +120,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
     core::Request request;
     std::shared_ptr<const core::ValueTexts> texts;  // of the request; they outlive the process
     std::string key;
-    core::GuardOrder repair;
+    core::GuardOrder guard_order;
     core::Voters::Write voters;
     core::Instant asked{};  // for a check or a verification: when the process sent it
     core::Micros cap{0};

@@ -34,12 +34,12 @@ core::Instant Process::ask_for_facts(core::Node node, Ask what) {
   return asked;
 }
 
-void Process::repair(core::Node node, const core::GuardOrder& order) {
+void Process::carry_out(core::Node node, const core::GuardOrder& order) {
   preempt();
   Outstanding o;
-  o.ask = Ask::repair;
+  o.ask = Ask::order;
   o.cap = core::Guard::kVerifyEvery;
-  o.repair = order;
+  o.guard_order = order;
   ask(node, std::move(o));
 }
 
@@ -97,8 +97,8 @@ void Process::unanswered(int node, Ask ask, const client::RequestTag& tag, const
       return client_->on_verified(who, nullptr);
     case Ask::clock:
       return client_->on_clock_read(who, nullptr);
-    case Ask::repair:
-      return client_->on_repaired(who, core::RepairResult::failed);
+    case Ask::order:
+      return client_->on_order_result(who, core::OrderResult::failed);
     case Ask::trim:
       return;
     case Ask::voters:

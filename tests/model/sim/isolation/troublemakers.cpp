@@ -216,8 +216,8 @@ void Troublemakers::check_write(const Server& server, int process, const Flight&
   // These processes are killed, so their keys stay until they expire.
   if (found != processes_.end()) world_.very_late.insert(core::token_of(flight.request));
   const bool settles =
-      flight.ask == Ask::repair && flight.repair.settle && answer.repaired == core::RepairResult::done;
-  if (settles && flight.repair.why == core::Why::repair) check_no_stray_lease();
+      flight.ask == Ask::order && flight.guard_order.settle && answer.result == core::OrderResult::done;
+  if (settles && flight.guard_order.why == core::Why::reclaim) check_no_stray_lease();
   if (swarm_.background == Background::all || swarm_.trouble == Trouble::reconfiguration ||
       server.index() >= swarm_.nodes)
     return;

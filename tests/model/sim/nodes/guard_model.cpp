@@ -68,41 +68,41 @@ core::Verification RedisModel::verify(core::Micros truth) const {
   return found;
 }
 
-core::RepairResult RedisModel::repair(core::Micros truth, const core::GuardOrder& order, int percent) {
-  using core::RepairResult;
-  if (!identity.master) return RepairResult::failed;
-  if (order.receipt && order.receipt->evicted != identity.lost) return RepairResult::failed;
+core::OrderResult RedisModel::carry_out(core::Micros truth, const core::GuardOrder& order, int percent) {
+  using core::OrderResult;
+  if (!identity.master) return OrderResult::failed;
+  if (order.receipt && order.receipt->evicted != identity.lost) return OrderResult::failed;
   auto& mark = data.mark;
   if (!order.settle) {
-    if (!mark || *mark != order.expected) return RepairResult::unneeded;
+    if (!mark || *mark != order.expected) return OrderResult::unneeded;
     mark = order.mark;
-    return RepairResult::done;
+    return OrderResult::done;
   }
-  if (order.why == core::Why::repair) {
+  if (order.why == core::Why::reclaim) {
     const bool unchanged = mark == order.expected && data.voters == order.voters;
-    return unchanged && settling(truth) ? reconfigure(truth, order, percent) : RepairResult::unneeded;
+    return unchanged && settling(truth) ? reconfigure(truth, order, percent) : OrderResult::unneeded;
   }
-  if (data.mark_is_corrupt) return RepairResult::mismatched;
+  if (data.mark_is_corrupt) return OrderResult::mismatched;
   if (mark) {
-    if (mark->settings != order.mark.settings) return RepairResult::mismatched;
-    if (order.why == core::Why::lost && *mark == order.mark) return RepairResult::unneeded;
+    if (mark->settings != order.mark.settings) return OrderResult::mismatched;
+    if (order.why == core::Why::lost && *mark == order.mark) return OrderResult::unneeded;
   }
   return reconfigure(truth, order, percent);
 }
 
-core::RepairResult RedisModel::reconfigure(core::Micros truth, const core::GuardOrder& order, int percent) {
-  using core::RepairResult;
+core::OrderResult RedisModel::reconfigure(core::Micros truth, const core::GuardOrder& order, int percent) {
+  using core::OrderResult;
   auto& mark = data.mark;
   const auto max_ttl = std::max(order.mark.settings.max_ttl, mark ? mark->settings.max_ttl : Millis{0});
   const Millis ttl = ((max_ttl * 101 + Millis{99}) / 100 + Millis{2} + order.grace) * percent / 100;
   const auto now = this->now(truth);
   const auto left = settling(truth) ? *data.settles_until - now : Millis{-2};
-  if (order.why == core::Why::endless && left <= ttl) return RepairResult::unneeded;
+  if (order.why == core::Why::endless && left <= ttl) return OrderResult::unneeded;
   if (order.why == core::Why::endless || left < ttl) data.settles_until = now + ttl;
   data.mark_is_corrupt = false;
   if (order.receipt) identity.has_receipt = true;
   mark = order.mark;
-  return RepairResult::done;
+  return OrderResult::done;
 }
 
 RedisModel::Data RedisModel::translated(const RedisModel& other, core::Micros truth) const {

@@ -27,10 +27,10 @@ class Server;
 //   - `verify` is sent every second. It is a check that also reads the server's run id, and whether the
 //     server may evict keys.
 //   - `clock` reads only the node's clock.
-//   - `repair` makes the node settle, or only replaces the guard's mark.
+//   - `order` makes the node settle, or only replaces the guard's mark.
 //   - `trim` shortens the TTL of a lock's key.
 //   - `voters` replaces the list of the nodes that vote.
-enum class Ask : std::uint8_t { request, check, verify, clock, repair, trim, voters };
+enum class Ask : std::uint8_t { request, check, verify, clock, order, trim, voters };
 
 // Returns how long the node keeps the key that this request sets, or 0 if it sets none.
 inline core::Millis ttl_of(const core::Request& request) {
@@ -53,7 +53,7 @@ struct Flight {
   core::Request request;
   std::shared_ptr<const core::ValueTexts> texts;
   std::string key;
-  core::GuardOrder repair;
+  core::GuardOrder guard_order;
   core::Voters::Write voters;
   core::DeploymentSettings settings;  // of the client, for trim
   core::Micros asked{0};  // when the client wanted to send it; the connection may have begun later
@@ -66,7 +66,7 @@ struct Answer {
   core::Reply reply;
   std::string text;          // alongside the reply to a ValueRequest
   core::Verification found;  // the result of a check or a verification; of a check, only the reading is used
-  core::RepairResult repaired = core::RepairResult::failed;
+  core::OrderResult result = core::OrderResult::failed;
   std::optional<std::string> voters;  // the list of nodes after it was to be replaced
   // Facts for the observer. A real client cannot know them, so the simulated client must not use them.
   bool may_vote = true;                   // whether the node was allowed to vote when it executed the check

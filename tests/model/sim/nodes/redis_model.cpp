@@ -156,7 +156,7 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
     data.index[request.token] = {std::string(key), request.version, at + result.reply.time_left};
   if (result.applied && request.listing == Listing::remove) data.long_locks.erase(request.token);
   if (result.applied && request.listing == Listing::add)
-    data.long_locks[request.token] = {std::string(key), at + core::renewal_overdue(request.max_ttl)};
+    data.long_locks[request.token] = {std::string(key), at + core::refresh_overdue(request.max_ttl)};
   return result;
 }
 

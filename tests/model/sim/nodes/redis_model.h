@@ -33,7 +33,7 @@ class RedisModel {
   using Keys = std::map<std::string, Entry, std::less<>>;
   using Counter = record::Counter;
   using WaitQueue = record::WaitQueue;
-  // The agent's record for a token, and the lines of a long lock in the list of renewed locks and in the
+  // The agent's record for a token, and the lines of a long lock in the list of refreshed locks and in the
   // index.
   struct Value {
     core::ValueRecord record;
@@ -116,9 +116,9 @@ class RedisModel {
   [[nodiscard]] core::Verification verify(core::Micros truth) const;
   // Makes the node settle, or only renews its mark. `percent` is below 100 if the script is broken on
   // purpose: then the node settles for a shorter time.
-  core::RepairResult repair(core::Micros truth, const core::GuardOrder& order, int percent = 100);
+  core::OrderResult carry_out(core::Micros truth, const core::GuardOrder& order, int percent = 100);
   // Makes the node settle under the order's mark, whatever mark it has.
-  core::RepairResult reconfigure(core::Micros truth, const core::GuardOrder& order, int percent = 100);
+  core::OrderResult reconfigure(core::Micros truth, const core::GuardOrder& order, int percent = 100);
   // Replaces the list of nodes if it is as expected. Returns the list that the node has then.
   std::string write_voters(const core::Voters::Write& write) {
     if (data.voters == write.expected) data.voters = write.text;

@@ -152,10 +152,10 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
       if (loading) answer.found.reading.failed = Cause::loading;
       if (refuses) answer.found.reading.failed = refusal().cause;
       break;
-    case Ask::repair:
+    case Ask::order:
       if (loading || refuses) break;
-      answer.repaired = redis_.repair(now, flight.repair, world_.swarm.settle_percent);
-      if (answer.repaired == core::RepairResult::done && flight.repair.settle) stepped_at_.reset();
+      answer.result = redis_.carry_out(now, flight.guard_order, world_.swarm.settle_percent);
+      if (answer.result == core::OrderResult::done && flight.guard_order.settle) stepped_at_.reset();
       break;
     case Ask::trim:
       if (!loading && !refuses && !demoted()) redis_.trim(now, flight.key, flight.settings, true);
@@ -218,9 +218,10 @@ void Server::execute(Connection& connection, const Flight& flight) {
                    connection.id(), connection.severed() ? "(ended)" : "", "answer",
                    static_cast<int>(answer.reply.kind));
       break;
-    case Ask::repair:
-      world_.trace(now, "node", index_, "is mended:", flight.repair.settle ? "settles" : "gets a new mark",
-                   "answer", static_cast<int>(answer.repaired));
+    case Ask::order:
+      world_.trace(now, "node", index_,
+                   "is mended:", flight.guard_order.settle ? "settles" : "gets a new mark", "answer",
+                   static_cast<int>(answer.result));
       break;
     case Ask::trim:
       world_.trace(now, "node", index_, "trims", flight.key);

@@ -28,7 +28,7 @@ local function guard_check(guard, time)
     if #errors > SHORT_ERROR_LIST then return '' end
     tail = errors
     -- Lua hashes every byte of each string that it creates. So only what clients read is passed on: the replication section up
-    -- to its second id, the evictions, and the receipts of repair.lua. The clients of a slot read more, to detect migrations.
+    -- to its second id, the evictions, and the receipts of order.lua. The clients of a slot read more, to detect migrations.
     local from = not IN_SLOT and string.find(info, '# Replication', 1, true)
     local second_id_at = from and string.find(info, 'master_replid2:', from, true)
     if second_id_at then

@@ -1,20 +1,20 @@
 -- The two directories of long locks. Both are spread over several strings, by the token, with a line per lock.
 --
 -- The index has lines "END TOKEN VERSION KEY" that last as long as the keys, with KEY escaped.
--- The list of renewed locks has lines "OVERDUE TOKEN KEY" in the order of their times, with KEY in hexadecimal digits.
+-- The list of refreshed locks has lines "OVERDUE TOKEN KEY" in the order of their times, with KEY in hexadecimal digits.
 --
 -- Below, `bucket` is the token's bucket in the index, and `stay` is how long a record stays.
 --include lock/redis/scripts/parts/keys.lua
 local INDEX_PREFIX = TAG .. 'redlock:index1:'
-local RENEWALS_PREFIX = TAG .. 'redlock:long1:'
-local RENEWAL_LISTS = 64
+local REFRESHES_PREFIX = TAG .. 'redlock:long1:'
+local REFRESH_LISTS = 64
 local AGENT_KEY = TAG .. 'redlock:agent'
 local AGENT_TIMEOUT_IN_STAYS = 4
 -- These are added to the position of a line's first byte.
 local LISTED_TIME_TO = 12
 local LISTED_TOKEN_FROM = 14
 local LISTED_TOKEN_TO = 45
-local RENEWED_KEY_FROM = 47
+local REFRESHED_KEY_FROM = 47
 local INDEXED_KEY_FROM = 88
 
 local function without_token(lines, token)
@@ -40,16 +40,16 @@ local function update_index(token, bucket, now, stay, indexed, left)
   end
 end
 
--- `renewed` is the lock's KEY, or empty if the lock leaves the list. It is overdue after `wait`. Lines that are overdue for
+-- `refreshed` is the lock's KEY, or empty if the lock leaves the list. It is overdue after `wait`. Lines that are overdue for
 -- longer than `stay` are dropped.
-local function update_renewals(token, bucket, now, stay, renewed, wait)
-  local key = RENEWALS_PREFIX .. bucket % RENEWAL_LISTS
+local function update_refreshes(token, bucket, now, stay, refreshed, wait)
+  local key = REFRESHES_PREFIX .. bucket % REFRESH_LISTS
   local lines = without_token(redis.call('GET', key) or '', token)
   local first = 1
   while first < #lines and tonumber(string.sub(lines, first, first + LISTED_TIME_TO)) < now - stay do
     first = string.find(lines, '\n', first, true) + 1
   end
   lines = string.sub(lines, first)
-  if renewed ~= '' then lines = lines .. string.format('%013.0f %s ', now + wait, token) .. renewed .. '\n' end
+  if refreshed ~= '' then lines = lines .. string.format('%013.0f %s ', now + wait, token) .. refreshed .. '\n' end
   if lines == '' then redis.call('DEL', key) else redis.call('SET', key, lines, 'PX', stay) end
 end

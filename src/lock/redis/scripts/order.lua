@@ -7,7 +7,7 @@
 -- remark       replaces the mark if it is the expected one; the node does not settle
 -- init         does what remark does, and ends settling: the operator says that the node is new
 -- reconfigure  makes the node settle, even if its mark has other deployment settings
--- repair       does the same, but only while the node settles and has the expected mark and list
+-- reclaim      does the same, but only while the node settles and has the expected mark and list
 --
 -- Returns DONE, UNNEEDED, or MISMATCHED if the node's mark has other deployment settings.
 --
@@ -25,8 +25,8 @@ local NODES = ARGV[3]  -- this and the next two are the deployment settings
 local MAX_TTL = ARGV[4]
 local DEPLOYMENT = ARGV[5]
 local GRACE = ARGV[6]
-local EXPECTED_MARK = ARGV[7]  -- for remark, init and repair; empty: none
-local EXPECTED_LIST = ARGV[8]  -- of the voting nodes, for repair; empty: none
+local EXPECTED_MARK = ARGV[7]  -- for remark, init and reclaim; empty: none
+local EXPECTED_LIST = ARGV[8]  -- of the voting nodes, for reclaim; empty: none
 local RECEIPT = ARGV[9]  -- for a node that may evict keys: an error code, and its count of evicted keys; empty: none
 local UNNEEDED = 0
 local MISMATCHED = -1
@@ -54,7 +54,7 @@ if action == 'init' then
   redis.call('SET', MARK_KEY, NEW_MARK)
   return done
 end
-if action == 'repair' then
+if action == 'reclaim' then
   local list = redis.call('GET', VOTERS_KEY) or ''
   if old ~= EXPECTED_MARK or list ~= EXPECTED_LIST or redis.call('PTTL', QUARANTINE_KEY) < 0 then return UNNEEDED end
   action = 'reconfigure'

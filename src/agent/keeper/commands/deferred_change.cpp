@@ -1,4 +1,4 @@
-#include "agent/keeper/commands/debt.h"
+#include "agent/keeper/commands/deferred_change.h"
 
 #include <algorithm>
 #include <chrono>
@@ -9,19 +9,19 @@
 
 namespace redlock::keeper {
 
-Millis Debt::left(Instant at) const {
+Millis DeferredChange::left(Instant at) const {
   if (change.ttl == kEndless) return kEndless;
   return change.ttl - without_drift(std::chrono::floor<Millis>(core::elapsed(received, at)));
 }
 
-KeyState Debt::applied_to(KeyState state, Instant at) const {
+KeyState DeferredChange::applied_to(KeyState state, Instant at) const {
   if (change.kind == Change::Kind::release) return {KeyState::Kind::missing};
   // After an error, the client still uses the old value.
   if (change.value == change.before && left(at) > Millis{0}) state.left = left(at);
   return state;
 }
 
-void Debt::pay(Nodes& nodes, Store& store, const Peek& peek, const Done& done) {
+void DeferredChange::advance(Nodes& nodes, Store& store, const Peek& peek, const Done& done) {
   if (peek.state.token != change.token) return done(peek.is_decided ? Result::closed : Result::open);
   if (clock_stops == nodes.clock_stops() && peek.state.value == change.before &&
       peek.unchanged_for > core::elapsed(received, nodes.now()))
@@ -42,7 +42,7 @@ void Debt::pay(Nodes& nodes, Store& store, const Peek& peek, const Done& done) {
   });
 }
 
-void Debt::release(Nodes& nodes, Store& store, const Peek& peek, const Done& done) const {
+void DeferredChange::release(Nodes& nodes, Store& store, const Peek& peek, const Done& done) const {
   if (!peek.is_decided) return done(Result::open);
   const bool applies = bases.contains(peek.state.change);
   if (!applies && !peek.votes) return done(Result::open);
@@ -60,7 +60,7 @@ void Debt::release(Nodes& nodes, Store& store, const Peek& peek, const Done& don
 
 // The keys alone cannot store a new value, last longer than max_ttl, or end earlier. That takes an ordinary
 // extension.
-void Debt::record(Nodes& nodes, Store& store, const Peek& peek, const Done& done) const {
+void DeferredChange::record(Nodes& nodes, Store& store, const Peek& peek, const Done& done) const {
   const Millis max_ttl = nodes.config().max_ttl;
   const Millis wanted = left(nodes.now());
   Change update = change;

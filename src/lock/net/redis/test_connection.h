@@ -1,7 +1,7 @@
-// Finds out whether a connection on which nothing arrives is dead. When client::Silence says so, the probe
+// Finds out whether a connection on which nothing arrives is dead. When client::Silence says so, the test
 // opens a second connection, performs the handshake (handshake.h) and closes it again.
 //
-// If the server answers the probe, the first connection is dead, and the client replaces it. If not, the
+// If the server answers the test, the first connection is dead, and the client replaces it. If not, the
 // server itself hangs or has too many clients, and the client keeps the first connection.
 #pragma once
 
@@ -19,7 +19,7 @@
 
 namespace redlock::net {
 
-class Probe {
+class TestConnection {
  public:
   struct Events {
     std::function<void(core::Micros at)> check_at;  // call finds_dead() then, or earlier
@@ -27,7 +27,7 @@ class Probe {
   };
 
   // `server` is the current address of the first connection. It and `login` must outlive this object.
-  Probe(HostContext& shared, const NodeUrl& server, const Authenticator& login, Events events);
+  TestConnection(HostContext& shared, const NodeUrl& server, const Authenticator& login, Events events);
 
   // Call these when the first connection is up, and when bytes arrive on it.
   void connected(core::Micros now) { silence_.connected(now); }
@@ -46,7 +46,7 @@ class Probe {
   const Authenticator& login_;
   const Events events_;
   client::Silence silence_;
-  Login credentials_;  // the provider's, when this probe began
+  Login credentials_;  // the provider's, when this test began
   std::optional<Handshake> handshake_;
   Stream stream_;
 };

@@ -15,7 +15,7 @@
 
 namespace redlock::keeper {
 
-struct Debt : std::enable_shared_from_this<Debt> {
+struct DeferredChange : std::enable_shared_from_this<DeferredChange> {
   enum class Result : std::uint8_t {
     open,
     released,
@@ -24,7 +24,7 @@ struct Debt : std::enable_shared_from_this<Debt> {
   };
   using Done = std::function<void(Result)>;
 
-  Debt(Change asked, Instant at) : change(std::move(asked)), received(at) {}
+  DeferredChange(Change asked, Instant at) : change(std::move(asked)), received(at) {}
 
   // Whether a lock with this token and KeyState::change still lacks the change.
   [[nodiscard]] bool concerns(Token token, std::uint64_t id) const {
@@ -33,7 +33,7 @@ struct Debt : std::enable_shared_from_this<Debt> {
   // Returns what Redis would have at this time instead of such a state.
   [[nodiscard]] KeyState applied_to(KeyState state, Instant at) const;
   // Takes the next step for a lock that looks like this. Calls `done` once, perhaps before it returns.
-  void pay(Nodes& nodes, Store& store, const Peek& peek, const Done& done);
+  void advance(Nodes& nodes, Store& store, const Peek& peek, const Done& done);
 
   const Change change;
   const Instant received;  // the TTL counts from here

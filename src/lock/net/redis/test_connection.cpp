@@ -1,4 +1,4 @@
-#include "lock/net/redis/probe.h"
+#include "lock/net/redis/test_connection.h"
 
 #include <utility>
 
@@ -6,7 +6,8 @@
 
 namespace redlock::net {
 
-Probe::Probe(HostContext& shared, const NodeUrl& server, const Authenticator& login, Events events)
+TestConnection::TestConnection(HostContext& shared, const NodeUrl& server, const Authenticator& login,
+                               Events events)
     : shared_(shared),
       server_(server),
       login_(login),
@@ -16,7 +17,7 @@ Probe::Probe(HostContext& shared, const NodeUrl& server, const Authenticator& lo
                        .received = [this] { on_received(); },
                        .failed = [this](const StreamError&) { finish(false); }}) {}
 
-bool Probe::finds_dead(core::Micros now, Pipeline& pipeline) {
+bool TestConnection::finds_dead(core::Micros now, Pipeline& pipeline) {
   stream_.expire(now);
   if (stream_.is_open()) events_.check_at(stream_.deadline());
   if (!pipeline.awaits_answers()) return false;
@@ -26,26 +27,26 @@ bool Probe::finds_dead(core::Micros now, Pipeline& pipeline) {
   if (step == client::Silence::Step::replace) return true;
   if (step == client::Silence::Step::ask) {
     if (login_.provider() != nullptr) credentials_ = login_.provider()->latest();
-    stream_.open(server_, now + shared_.connect_timeout, silence_.probe_time(shared_.connect_timeout));
+    stream_.open(server_, now + shared_.connect_timeout, silence_.test_timeout(shared_.connect_timeout));
   }
   if (!stream_.is_open()) events_.check_at(silence_.due(since, timeout));
   return false;
 }
 
-void Probe::log_in() {
+void TestConnection::log_in() {
   auto hello = begin_login(shared_, server_, credentials_.get(), handshake_.emplace(server_));
   if (!hello) return finish(false);
   stream_.write(*hello);
 }
 
-void Probe::on_received() {
+void TestConnection::on_received() {
   for (redis::Value reply; stream_.next(reply) == redis::Decoder::Status::value;) {
     const auto step = handshake_->on_value(reply);
     if (step != Handshake::Step::more) return finish(step == Handshake::Step::ready);
   }
 }
 
-void Probe::finish(bool has_answered) {
+void TestConnection::finish(bool has_answered) {
   stream_.close();
   const core::Micros now = os::transport_clock();
   has_answered ? silence_.answered(now) : silence_.unanswered(now, shared_.random.bits());
