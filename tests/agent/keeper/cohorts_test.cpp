@@ -87,6 +87,19 @@ TEST_F(KeeperCohorts, TheCohortGoesOnWhileTheOldestWaitersTimeOut) {  // L12
   EXPECT_EQ(requests_of(first), 2 * kNodes);
 }
 
+TEST_F(KeeperCohorts, TheAttemptOfAMemberThatGivesUpServesNoLaterCall) {  // L8
+  wait_together({5s, 45ms});
+  wait_together({5s});
+  hung = NodeSet::first(kNodes);
+  run(first, [&] { leases().release(name, tokens.at(0), [](const auto&) {}); });
+  const Token attempt = core::token_of(first.host.sent.back().request);
+  run(first, [&] { leases().end(2); });
+  hung = {};
+  pass(10ms);
+  ASSERT_THAT(tokens, SizeIs(2));
+  EXPECT_NE(tokens[1], attempt);
+}
+
 TEST_F(KeeperCohorts, ConcurrentIncrementsShareOneLeaseAndOneMarker) {
   run(first, [&] {
     for (int i = 0; i < 10; ++i) count();

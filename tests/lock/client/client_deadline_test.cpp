@@ -59,6 +59,22 @@ TEST_F(ClientDeadline, CallsBlameLateNodesOnlyIfTheyHaveWaitedMainlyForThem) {
   EXPECT_EQ(error_of(late), ErrorCode::too_slow);
 }
 
+TEST_F(ClientDeadline, ATryBehindAWaiterDoesNotFailForBrokenConnections) {  // L10
+  call();
+  join_queue();
+  const auto heartbeat_gets = [&](const core::Reply& reply) {
+    for (int i = 0; i < 200 && nodes->outstanding(core::node_at(0)) == 0; ++i) nodes->advance(10ms);
+    each(reply);
+  };
+  heartbeat_gets({core::ReplyKind::unknown, Cause::disconnected});
+  const Caller& tries = try_lock();
+  EXPECT_EQ(error_of(tries), std::nullopt);
+  heartbeat_gets(queued());
+  EXPECT_EQ(error_of(tries), ErrorCode::contended);
+  heartbeat_gets({core::ReplyKind::unknown, Cause::not_connected});
+  EXPECT_EQ(error_of(try_lock()), ErrorCode::no_quorum);
+}
+
 TEST_F(ClientDeadline, APatientCallEndsOnlyIfNodesFailAtTwoDeadlines) {
   const Caller& patient = call({.name = *LockName::make("x"), .options = {.wait = 2s}, .patient = true});
   const Caller& behind = call({.name = *LockName::make("x"), .options = {.wait = 2s}, .patient = true});

@@ -32,6 +32,14 @@ bool suits(const SessionSlot& request, const Call& call) {
   return is_alike(request, call) && (!is_stalled || (call.setup.watchdog && !call.setup.max_hold));
 }
 
+// The attempt of the guest's successor bypasses the nodes' queue, so it serves only members of the cohort
+// (L8). It began in time, so the cohort's age no longer matters.
+bool jumps_queue(const LocalQueue& queue, const Call& call) {
+  const auto& cohort = queue.state.guest_cohort;
+  return cohort && !queue.state.session->value.session.queued() &&
+         !cohort->admits({call.setup, call.order}, call.setup, {});
+}
+
 core::Arrival earlier(core::Arrival one, core::Arrival other) {
   return one == core::kNoArrival || other == core::kNoArrival ? std::max(one, other) : std::min(one, other);
 }
@@ -315,7 +323,7 @@ void Admission::reassign(LocalQueue& queue) {
   const core::Arrival arrival = next != nullptr ? next->arrival : core::kNoArrival;
   if (next != nullptr && !is_alike(request, *next)) next = first_with_time(queue, false);
   if (next == nullptr && request.call == nullptr) next = queue.waiting.first();
-  if (next != nullptr && suits(request, *next) && !sessions_.is_closed()) {
+  if (next != nullptr && suits(request, *next) && !jumps_queue(queue, *next) && !sessions_.is_closed()) {
     sessions_.serve(entry, *next);
   } else if (request.call == nullptr) {
     if (request.session.obstacle() == core::Obstacle{}) queue.state.contended_at = scheduler_.now();
@@ -355,6 +363,14 @@ Error held_locally() {
 // Whether the nodes have answered a round of this request, or have timed out.
 bool has_heard(const core::Session& request) {
   return request.obstacle() || request.votes().round() > core::Round{1};
+}
+
+// A broken connection or an unchecked hand-over does not show that a node is unavailable. The waiter's next
+// heartbeat does (L10).
+bool asks_again(const core::Session& waiter) {
+  const core::Votes& votes = waiter.votes();
+  const core::NodeSet unclear = votes.with(Cause::disconnected) | votes.with(Cause::unverified);
+  return waiter.waits_in_queue() && (!unclear.empty() || votes.tally().verdict() != core::Verdict::lost);
 }
 
 bool is_joining(const Call& call) {
@@ -470,6 +486,7 @@ void Admission::answer_tries(LocalQueue& queue) {
         queue.state.session != nullptr ? queue.state.session->value.session.obstacle() : std::nullopt;
     // The request of another try may still win split votes. It ends soon, with the answer for all of them.
     if (!obstacle || obstacle->is_stall || !queue.state.session->value.call->waits()) return;
+    if (obstacle->code == ErrorCode::no_quorum && asks_again(queue.state.session->value.session)) return;
   }
   for (Call* tries = queue.tries.first(); tries != nullptr;) {
     Call& call = *std::exchange(tries, tries->following);
