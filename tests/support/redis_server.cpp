@@ -13,6 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstddef>
@@ -335,7 +336,8 @@ std::vector<std::string> RedisServers::urls() const {
 std::int64_t RedisServers::key_count() const {
   std::int64_t keys = 0;
   for (const auto& server : servers_)
-    if (server->running()) keys += server->key_count();
+    if (server->running())  // an adoption lock outlasts its lease (S15)
+      keys += server->key_count() - std::ranges::count(server->command({"KEYS", "redlock:adoption:*"}), '\n');
   return keys;
 }
 

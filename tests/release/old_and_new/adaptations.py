@@ -28,6 +28,15 @@ HANDED_OVER = tuple(f'{first}; i < 5; ++i) EXPECT_TRUE(eventually([&] {{ return 
 COMPLETED = ("test_completion.py", '--try --wait " not in seen', r'--try --wait" not in seen.replace("\a", "")')
 # host:port is now short for redis://host:port.
 BARE = ("node_url_test.cpp", '{"host:6379", ', '{"host:port", ')
+# An adoption lock is left to expire, which the tests of all versions would count as a key that was left behind.
+ADOPTED = (
+    "redis_server.cpp",
+    "if (server->running()) keys += server->key_count();",
+    """if (server->running()) {
+      keys += server->key_count();
+      for (const char c : server->command({"KEYS", "redlock:adoption:*"})) keys -= c == '\\n' ? 1 : 0;
+    }""",
+)
 # Assertions on the wording of a message are tolerated (programs.py, released_tests.py). That is not enough where a test
 # waits for a message, counts it or branches on it, so these are translated in all versions.
 REWORDED = {
@@ -175,7 +184,7 @@ ADAPTATIONS = {
 
 def adapted(version: str, file: Path, text: str) -> str:
     """Returns the text of a released file with its changes."""
-    for name, old, new in ADAPTATIONS.get(version, []):
+    for name, old, new in (ADOPTED, *ADAPTATIONS.get(version, [])):
         if file.match(name):
             if old not in text:
                 raise ValueError(f"{name} of {version} does not contain {old!r}")
