@@ -472,7 +472,7 @@ void Acquisition::after_hand_over(Instant now, Actions& out) {
     // Short critical sections need no extension. Longer ones get their full ttl soon, so that they survive a
     // restart.
     constexpr Micros kShortSection{250000};
-    const Micros delay = setup_.ttl > QueueWait::kEntryTtl ? std::min(left / 3, kShortSection) : left / 3;
+    const Micros delay = setup_.ttl > QueueWait::kEntryTtl ? kShortSection : left / 3;
     // Slow nodes may need all the time that is left for the extension.
     const bool is_urgent = left < Micros{std::min(setup_.ttl, QueueWait::kEntryTtl)} / 2;
     if (!win(valid_until, is_urgent ? now : now + delay, now, now, out)) claim_.wait->ask_soon(now);

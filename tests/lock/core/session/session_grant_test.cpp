@@ -81,8 +81,8 @@ TEST(SessionGrant, TheFirstExtensionComesAfterAThirdOfAShortValidity) {
   hand_over_after(full_ttl, 958ms);
   EXPECT_EQ(full_ttl.deadline(), 958ms + 1s);
   WaitingCall late;
-  hand_over_after(late, 3358ms);
-  EXPECT_EQ(late.deadline(), 3358ms + 200ms);
+  hand_over_after(late, 1958ms);
+  EXPECT_EQ(late.deadline(), 1958ms + 250ms);
 }
 
 TEST(SessionGrant, VotesThatEndWithinTheSignalMarginAreAskedForAgain) {  // L4
