@@ -23,6 +23,8 @@ TEST_F(ServerSlotMessage, HasTheLinesAboutMigrations) {
   Wire subscriber(server_->port());
   subscriber.command({"SSUBSCRIBE", tag_.key(channel_of(kA))});
   wire_.command({"SET", tag_.key("redlock:guard"), "mark"});
+  // After so many errors, an ordinary node would leave their list out.
+  wire_.command({"EVAL", "local t = {} for i = 1, 1000 do t[i] = {err = 'E x'} end return t", "0"});
   send(core::AcquireRequest{.token = kHolder, .ttl = kLongTtl});
   core::EnterRequest entry = enter(kA);
   entry.with_check = true;

@@ -2,7 +2,7 @@
 --include lock/redis/scripts/parts/queue.lua
 local SECOND_ID_TO = 14 + 40  -- the line's name and its digits
 local SHORT_ERROR_LIST = 16384  -- bytes, as in guard_wire.h
-local HAS_ERROR_LIMIT = (rawget(redis, 'SERVER_NAME') or (rawget(redis, 'REDIS_VERSION_NUM') or 0) >= 0x070205)
+local HAS_ERROR_LIMIT = (rawget(redis, 'SERVER_NAME') or (rawget(redis, 'REDIS_VERSION_NUM') or 0) >= 459269)  -- 0x070205
 
 -- Returns the replies to the guard's check, as this node would send them to a client. `guard` and `time` are the replies to
 -- MGET and TIME, which the script has read after the lock's key. The node has a mark and is not settling, unless MGET failed.
