@@ -207,6 +207,19 @@ void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {
   part->value.fencing = result->fencing;
   call.machine.on_granted(name, now, actions_);
   if (admission_.earlier_waits(part->value.session)) call.machine.on_earlier_waiter(now, actions_);
+  // Any earlier call that still needs this lock was passed over, because it is about to time out. It must not
+  // keep the locks that this call needs until then, or this call would be passed over in turn (L12).
+  const auto collects = [](const Call& one) {
+    return one.machine.state() == core::MultiAcquisition::State::collecting;
+  };
+  if (collects(call))
+    calls_.each([&](const CallEntry& other) {
+      if (other.value.order >= call.order || !collects(other.value)) return;
+      if (std::ranges::count(other.value.names, call.names[static_cast<std::size_t>(name)]) == 0) return;
+      scheduler_.begin_later([this, earlier = CallId{other.slot | kMulti, other.generation}] {
+        if (CallEntry* passed = find(earlier)) make_way(*passed);
+      });
+    });
   run(entry);
 }
 
