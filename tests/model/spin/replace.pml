@@ -6,7 +6,7 @@
  *   spin -DBUG=SHORT_WAIT -Dhidden= -run -bfs replace.pml  finds the shortest history in which this bug violates it
  *   spin -DBUG=SHORT_WAIT -t -T -B replace.pml             prints that history
  *
- * Two known limitations in docs/concepts/safety.md are assumed not to occur: the old node keeps its data once it has
+ * Two cases in docs/reference/limitations.md are assumed not to occur: the old node keeps its data once it has
  * left, and a starting client finds the node list on some node. */
 
 /* ---- Parameters */
