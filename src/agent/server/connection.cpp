@@ -104,6 +104,7 @@ void Connection::execute(Arguments args) {
   const std::uint64_t number = first_ + answers_.size();
   const std::string name = upper(args.front().substr(0, 16));
   Pending& pending = answers_.emplace_back(Pending{cost_of(args) + (name == "EXEC" ? session_->held() : 0)});
+  pending.protocol = session_->protocol();
   pending.is_quiet = name == "AUTH" || name == "HELLO" || name == "CLIENT" || name == "CONFIG" ||
                      name == "CLUSTER" || name == "SENTINEL";
   if (!OwnCommands::waits(args)) pending.began = Journal::Clock::now();
@@ -139,7 +140,8 @@ void Connection::answer(std::uint64_t number, Reply reply, std::optional<core::I
   if (reply.is_push()) ++pushes_;
   pending.reply = std::move(reply);
   pending.good_until = good_until;
-  pending.protocol = session_->protocol();
+  // HELLO changes the protocol of its own reply, but not that of earlier commands.
+  if (&pending == &answers_.back()) pending.protocol = session_->protocol();
   count();
   write_later();
 }
