@@ -10,7 +10,11 @@ if(redlock_with_agent AND TARGET redlock_program AND NOT REDLOCK_SANITIZE)
   file(GLOB files CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" commands/test_*.py)
   foreach(file IN LISTS files)
     string(REGEX REPLACE "commands/test(.*)\\.py" "agent\\1" name ${file})
-    redlock_python_test(${name} GROUP main SECONDS 30 FILE ${file} NEEDS redlock_program
+    set(labels "")
+    if(name STREQUAL agent_same_answers) # only newer servers have all of the agent's commands
+      set(labels LABELS redis)
+    endif()
+    redlock_python_test(${name} GROUP main SECONDS 30 ${labels} FILE ${file} NEEDS redlock_program
       ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
   endforeach()
   redlock_python_test(soak_cluster GROUP soak SECONDS 75 FILE commands/soak_cluster.py NEEDS redlock_program

@@ -4,6 +4,7 @@
 #include <set>
 #include <span>
 
+#include "agent/keeper/commands/command_table.h"
 #include "agent/server/lua/allowance.h"
 #include "agent/server/request_parser.h"
 #include "lock/core/api/lock_request.h"
@@ -84,6 +85,7 @@ Reply Multi::queue(Arguments args, const Compile& compile) {
         Reply::error("ERR a transaction is limited to " + std::to_string(kMaxQueued) + " commands"));
   if (queued_bytes_ + cost > kMaxQueuedBytes) return refuse(Reply::error("ERR the transaction is too large"));
   if (auto refusal = policy_.refusal(args)) return refuse(Reply::error(std::move(*refusal)));
+  if (keeper::has_wrong_number(args)) return refuse(wrong_number(args));
   auto program = compile(std::move(args));
   if (!program) return refuse(std::move(program.error()));
   if (program->keys.size() > core::kMaxNames)

@@ -57,6 +57,17 @@ TEST(AgentScript, ProtectedFunctionsReturnTheirResultsAndErrors) {
   EXPECT_EQ(run("return select(2, xpcall(error, function() return 'handled' end))"), Reply::bulk("handled"));
 }
 
+TEST(AgentScript, CannotCatchTheRefusalOfAPattern) {
+  for (const std::string function : {"find", "match", "gmatch", "gsub"}) {
+    Script script("pcall(string." + function + ", 'a', '.') redis.call('set', 'k', 'v', 'NX')");
+    const States none;
+    Transaction transaction(none, 0, kNow);
+    std::int64_t steps = Allowance::kMaxSteps;
+    script.run(transaction, {}, {}, steps);
+    EXPECT_TRUE(transaction.changes().empty()) << function;
+  }
+}
+
 TEST(AgentScript, CommandHasAtMostAThousandKeys) {
   const std::string script =
       "local t = {} for i = 1, ARGV[1] do t[i] = 'k' end return redis.call('exists', unpack(t))";
@@ -83,6 +94,7 @@ TEST(AgentScript, EndlessOnesAreEnded) {
 
 TEST(AgentScript, AnswersThatRepeatALargeTextAreRefused) {
   EXPECT_TRUE(run("local t = {('x'):rep(1e5)} for i = 1, 19 do t = {t, t} end return t").is_error());
+  EXPECT_TRUE(run("local t = {} t.map = {t, t, t} return t").is_error());
 }
 
 TEST(AgentScript, JsonStaysWithinTheLimits) {

@@ -27,11 +27,18 @@ struct Command {
   Use use;
   Reply (*run)(Transaction&, const Arguments&);
   Keys keys = Keys::first;
+
+  [[nodiscard]] bool accepts(std::size_t size) const {
+    return size >= min_size && (max_size == 0 || size <= max_size);
+  }
 };
 
 std::span<const Command> key_commands();  // for keys of any type, and those without a key
 std::span<const Command> string_commands();
 std::span<const Command> member_commands();  // for hashes, sorted sets and signals
+
+// Whether this is a known command with too few or too many arguments.
+bool has_wrong_number(const Arguments& args);
 
 // Fails the program, since a command would overwrite this lock.
 Reply refuse_theft(Transaction& keys, const std::string& key);

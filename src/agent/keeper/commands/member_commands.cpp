@@ -2,8 +2,6 @@
 // lock has one owner. So a hash has one field, and only a program that has found one of its members may add
 // to a sorted set. A foreign lock appears as a key with one member that nobody knows.
 #include <algorithm>
-#include <array>
-#include <charconv>
 #include <cmath>
 #include <cstdint>
 #include <optional>
@@ -143,12 +141,9 @@ std::optional<double> read_score(std::string_view text) {
   return score && !std::isnan(*score) ? score : std::nullopt;
 }
 
-std::string score_text(double score) {
-  std::array<char, 32> text{};
-  const bool is_whole = std::abs(score) < 1e17 && score == std::floor(score);
-  const auto end = is_whole ? std::to_chars(text.begin(), text.end(), score, std::chars_format::fixed)
-                            : std::to_chars(text.begin(), text.end(), score);
-  return {text.begin(), end.ptr};
+Reply score_of(Transaction& keys, Key& key, const Arguments& args) {
+  const auto score = read_score(value_of(keys, key, args).text);
+  return score ? Reply::real(*score) : Reply::nil();
 }
 
 Reply add_members(Transaction& keys, Key& key, const Arguments& args) {
@@ -160,7 +155,7 @@ Reply add_members(Transaction& keys, Key& key, const Arguments& args) {
   const std::size_t before = key.contents.members.size();
   for (std::size_t i = first; i < args.size(); i += 2) {
     if (option == (key.contents.members.contains(args[i + 1]) ? "NX" : "XX")) continue;
-    if (auto error = store(keys, args[1], args[i + 1], score_text(*read_score(args[i]))))
+    if (auto error = store(keys, args[1], args[i + 1], Reply::real(*read_score(args[i])).text))
       return std::move(*error);
   }
   return count_of(key.contents.members.size() - before);
@@ -219,12 +214,12 @@ Reply by_rank(Transaction& /*keys*/, Key& key, const Arguments& args) {
   if (Reversed) std::ranges::reverse(sorted);
   const std::int64_t count = std::ssize(sorted);
   const auto place = [count](std::int64_t at) { return at < 0 ? count + at : at; };
-  Reply found = Reply::array({});
+  Reply found = args.size() == 5 ? Reply::pairs({}) : Reply::array({});
   for (std::int64_t at = std::max<std::int64_t>(place(*from), 0); at <= std::min(place(*to), count - 1);
        ++at) {
     const auto& [score, member] = sorted[static_cast<std::size_t>(at)];
     found.parts.push_back(Reply::bulk(member));
-    if (args.size() == 5) found.parts.push_back(Reply::bulk(score_text(score)));
+    if (args.size() == 5) found.parts.push_back(Reply::real(score));
   }
   return found;
 }
@@ -272,7 +267,7 @@ std::span<const Command> member_commands() {
       {"ZADD", 4, 0, writes, typed<kSet, add_members>},
       {"ZREM", 3, 0, writes, typed<kSet, remove_members>},
       {"ZREMRANGEBYSCORE", 4, 4, writes, typed<kSet, remove_range>},
-      {"ZSCORE", 3, 3, reads, typed<kSet, value_of>},
+      {"ZSCORE", 3, 3, reads, typed<kSet, score_of>},
       {"ZCARD", 2, 2, reads, typed<kSet, size>},
       {"ZCOUNT", 4, 4, reads, typed<kSet, count_range>},
       {"ZRANGE", 4, 5, reads, typed<kSet, by_rank<false>>},

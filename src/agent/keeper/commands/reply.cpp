@@ -1,6 +1,9 @@
 #include "agent/keeper/commands/reply.h"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
+#include <cmath>
 
 namespace redlock::keeper {
 namespace {
@@ -18,6 +21,15 @@ void append_line(std::string& out, char type, std::string_view text) {
 
 }  // namespace
 
+Reply Reply::real(double number) {
+  if (std::isnan(number)) return {Kind::real, 0, "nan"};
+  std::array<char, 32> digits{};
+  const bool is_whole = std::abs(number) < 1e17 && number == std::floor(number);
+  const auto end = is_whole ? std::to_chars(digits.begin(), digits.end(), number, std::chars_format::fixed)
+                            : std::to_chars(digits.begin(), digits.end(), number);
+  return {Kind::real, 0, {digits.begin(), end.ptr}};
+}
+
 void append(std::string& out, const Reply& reply, int version) {
   using Kind = Reply::Kind;
   const auto size = [](std::size_t n) { return std::to_string(n); };
@@ -26,12 +38,18 @@ void append(std::string& out, const Reply& reply, int version) {
     case Kind::nil_array:
       out += version == 3 ? "_\r\n" : reply.kind == Kind::nil ? "$-1\r\n" : "*-1\r\n";
       return;
+    case Kind::boolean:
+      if (version == 3) return append_line(out, '#', reply.number != 0 ? "t" : "f");
+      [[fallthrough]];
     case Kind::integer:
       return append_line(out, ':', std::to_string(reply.number));
     case Kind::status:
       return append_line(out, '+', reply.text);
     case Kind::error:
       return append_line(out, '-', reply.text);
+    case Kind::real:
+      if (version == 3) return append_line(out, ',', reply.text);
+      [[fallthrough]];
     case Kind::bulk:
       append_line(out, '$', size(reply.text.size()));
       out += reply.text;
@@ -39,6 +57,9 @@ void append(std::string& out, const Reply& reply, int version) {
       return;
     case Kind::array:
       append_line(out, '*', size(reply.parts.size()));
+      break;
+    case Kind::pairs:
+      append_line(out, '*', size(reply.parts.size() / (version == 3 ? 2 : 1)));
       break;
     case Kind::push:
       append_line(out, version == 3 ? '>' : '*', size(reply.parts.size()));
@@ -50,7 +71,10 @@ void append(std::string& out, const Reply& reply, int version) {
                    : append_line(out, '*', size(reply.parts.size()));
       break;
   }
-  for (const Reply& part : reply.parts) append(out, part, version);
+  for (std::size_t i = 0; i < reply.parts.size(); ++i) {
+    if (reply.kind == Kind::pairs && version == 3 && i % 2 == 0) append_line(out, '*', "2");
+    append(out, reply.parts[i], version);
+  }
 }
 
 std::size_t size_of(const Reply& reply) {

@@ -21,11 +21,25 @@ inline WireError code_of(std::string_view error) {
 }
 
 struct Reply {
-  enum class Kind : std::uint8_t { nil, nil_array, integer, status, error, bulk, array, map, push, several };
+  enum class Kind : std::uint8_t {
+    nil,
+    nil_array,
+    integer,
+    status,
+    error,
+    bulk,
+    array,
+    map,
+    push,
+    several,
+    boolean,
+    real,
+    pairs
+  };
 
   Kind kind = Kind::nil;
-  std::int64_t number = 0;     // for an integer
-  std::string text{};          // for a status, an error or a bulk string
+  std::int64_t number = 0;     // for an integer or a boolean
+  std::string text{};          // for a status, an error, a bulk string or a real
   std::vector<Reply> parts{};  // for an array; for a map: each key, followed by its value
 
   static Reply nil() { return {}; }
@@ -38,6 +52,10 @@ struct Reply {
   static Reply bulk(std::string text) { return {Kind::bulk, 0, std::move(text)}; }
   static Reply array(std::vector<Reply> parts) { return {Kind::array, 0, {}, std::move(parts)}; }
   static Reply map(std::vector<Reply> parts) { return {Kind::map, 0, {}, std::move(parts)}; }
+
+  // RESP2 sends these as a bulk string and as a flat array.
+  static Reply real(double number);
+  static Reply pairs(std::vector<Reply> parts) { return {Kind::pairs, 0, {}, std::move(parts)}; }
 
   // A message that the client has subscribed to, not the answer to a command. RESP2 sends it as an array.
   static Reply push(std::vector<Reply> parts) { return {Kind::push, 0, {}, std::move(parts)}; }

@@ -95,6 +95,11 @@ std::vector<std::string> keys_of(const Arguments& args) {
   return keys;
 }
 
+bool has_wrong_number(const Arguments& args) {
+  const Command* const command = find(upper(args.front()));
+  return command != nullptr && !command->accepts(args.size());
+}
+
 bool only_reads(const Arguments& args) {
   const Command* const command = find(upper(args.front()));
   return command != nullptr && command->use == Command::Use::reads;
@@ -112,8 +117,7 @@ Reply Transaction::execute(const Arguments& args) {
         "server. For semaphores and shared locks, use REDLOCK.ACQUIRE";
     return std::ranges::find(kProbes, name) != std::end(kProbes) ? Reply::error(why) : fail(why);
   }
-  if (args.size() < command->min_size || (command->max_size != 0 && args.size() > command->max_size))
-    return wrong_number(args);
+  if (!command->accepts(args.size())) return wrong_number(args);
   if (is_read_only && command->use == Command::Use::writes)
     return Reply::error("ERR Write commands are not allowed from read-only scripts");
   const std::vector<std::string> named = keys_of(args);

@@ -61,31 +61,58 @@ void execute_command(Input& input) {
       kStepsOfACommand * std::max<std::size_t>(keys, 1) + input.answer.text.size() / Allowance::kBytesOfAStep;
 }
 
-const Reply& execute(lua_State* state) {
+int protected_call(lua_State* state) {
   Input& input = Input::of(state);
   read_command(state, input);
   uninterrupted([&] { execute_command(input); });
-  return input.answer;
+  push(state, input.answer, input.protocol);
+  return 1;
 }
 
 int call(lua_State* state) {
-  const Reply& reply = execute(state);
-  push(state, reply);
-  return reply.is_error() ? lua_error(state) : 1;
+  protected_call(state);
+  return Input::of(state).answer.is_error() ? lua_error(state) : 1;
 }
 
-int protected_call(lua_State* state) {
-  push(state, execute(state));
-  return 1;
+// Runs the C function that is the caller's upvalue, with the caller's arguments.
+int call_original(lua_State* state) {
+  return lua_tocfunction(state, lua_upvalueindex(1))(state);
+}
+
+// Wraps Lua's pcall. In Redis, it returns the error of a command as a string, and any other table followed by
+// its field `err`.
+int catch_as_text(lua_State* state) {
+  const int results = call_original(state);
+  if (lua_toboolean(state, 1) != 0 || !lua_istable(state, -1)) return results;
+  lua_getfield(state, -1, "err");
+  if (lua_isstring(state, -1) != 0) lua_remove(state, -2);
+  return lua_gettop(state);
+}
+
+// Like Redis 7, takes the first word as the error's code, unless it is the only one.
+Reply error_with_code(std::string text) {
+  text.resize(std::min(text.size(), text.find('\0')));
+  if (text.starts_with('-')) text.erase(0, 1);
+  if (text.find(' ') == std::string::npos) text = "ERR " + text;
+  text.erase(text.find_last_not_of("\r\n") + 1);
+  return Reply::error(std::move(text));
 }
 
 template <Reply (*Make)(std::string)>
 int reply_table(lua_State* state) {
+  luaL_argcheck(state, lua_gettop(state) == 1 && lua_type(state, 1) == LUA_TSTRING, 1, "expected one string");
   const std::string_view text = text_argument(state, 1);
   Reply& answer = Input::of(state).answer;
   uninterrupted([&] { answer = Make(std::string(text)); });
   push(state, answer);
   return 1;
+}
+
+int set_protocol(lua_State* state) {
+  const lua_Number version = lua_tonumber(state, 1);
+  luaL_argcheck(state, lua_gettop(state) == 1 && (version == 2 || version == 3), 1, "expected 2 or 3");
+  Input::of(state).protocol = static_cast<int>(version);
+  return 0;
 }
 
 int sha1hex(lua_State* state) {
@@ -167,19 +194,27 @@ int repeat(lua_State* state) {
   return 1;
 }
 
-// Replaces string.find, and refuses patterns. Lua 5.1 matches them with unlimited recursion, which can
-// overflow the stack.
+// Lua 5.1 matches patterns with unlimited recursion, which can overflow the stack. The script fails even if
+// it catches this error, which it would not get from Redis.
+int refuse_pattern(lua_State* state) {
+  Input& input = Input::of(state);
+  uninterrupted(
+      [&] { input.answer = input.transaction.fail("ERR redlock agent does not support Lua patterns"); });
+  push(state, input.answer);
+  return lua_error(state);
+}
+
+// Wraps string.find.
 int find_plain(lua_State* state) {
-  const std::string_view whole = text_argument(state, 1);
-  const std::string_view wanted = text_argument(state, 2);
-  if (lua_toboolean(state, 4) == 0 && wanted.find_first_of("^$*+?.([%-") != std::string_view::npos)
-    luaL_error(state, "ERR redlock agent does not support Lua patterns");
-  const auto begin = static_cast<std::size_t>(std::max<lua_Integer>(luaL_optinteger(state, 3, 1), 1) - 1);
-  const auto found = whole.find(wanted, begin);
-  if (found == std::string_view::npos) return 0;
-  lua_pushinteger(state, static_cast<lua_Integer>(found) + 1);
-  lua_pushinteger(state, static_cast<lua_Integer>(found + wanted.size()));
-  return 2;
+  const bool has_pattern = text_argument(state, 2).find_first_of("^$*+?.([%-") != std::string_view::npos;
+  return has_pattern && lua_toboolean(state, 4) == 0 ? refuse_pattern(state) : call_original(state);
+}
+
+// Replaces a function of the table at the top of the stack. The original becomes the wrapper's upvalue.
+void wrap(lua_State* state, const char* name, lua_CFunction wrapper) {
+  lua_getfield(state, -1, name);
+  lua_pushcclosure(state, wrapper, 1);
+  lua_setfield(state, -2, name);
 }
 
 void set_functions(lua_State* state, std::initializer_list<std::pair<const char*, lua_CFunction>> functions) {
@@ -228,28 +263,31 @@ int open_libraries(lua_State* state) {
                 {"dofile", "loadfile", "load", "loadstring", "print", "collectgarbage", "newproxy", "getfenv",
                  "setfenv", "coroutine"});
   lua_getglobal(state, LUA_STRLIBNAME);
-  remove_fields(state, lua_gettop(state), {"dump", "match", "gmatch", "gsub", "gfind"});
-  set_functions(state, {{"rep", &repeat}, {"find", &find_plain}});
+  remove_fields(state, lua_gettop(state), {"dump"});
+  for (const char* name : {"match", "gmatch", "gsub", "gfind"})
+    set_functions(state, {{name, &refuse_pattern}});
+  set_functions(state, {{"rep", &repeat}});
+  wrap(state, "find", &find_plain);
   lua_getglobal(state, LUA_MATHLIBNAME);
-  for (const char* name : {"random", "randomseed"}) {
-    lua_getfield(state, -1, name);
-    lua_pushcclosure(state, &call_uninterrupted, 1);
-    lua_setfield(state, -2, name);
-  }
-  lua_pop(state, 2);
+  for (const char* name : {"random", "randomseed"}) wrap(state, name, &call_uninterrupted);
+  lua_pushvalue(state, LUA_GLOBALSINDEX);
+  wrap(state, "pcall", &catch_as_text);
+  lua_pop(state, 3);
 
   lua_newtable(state);
   set_functions(state, {{"call", &call},
                         {"pcall", &protected_call},
-                        {"error_reply", &reply_table<&Reply::error>},
+                        {"error_reply", &reply_table<&error_with_code>},
                         {"status_reply", &reply_table<&Reply::status>},
                         {"sha1hex", &sha1hex},
                         {"log", &do_nothing},
-                        {"setresp", &do_nothing},
+                        {"setresp", &set_protocol},
                         {"set_repl", &do_nothing},
                         {"replicate_commands", &say_yes}});
-  for (const auto& [name, level] : {std::pair{"LOG_DEBUG", 0}, std::pair{"LOG_VERBOSE", 1},
-                                    std::pair{"LOG_NOTICE", 2}, std::pair{"LOG_WARNING", 3}}) {
+  for (const auto& [name, level] :
+       {std::pair{"LOG_DEBUG", 0}, std::pair{"LOG_VERBOSE", 1}, std::pair{"LOG_NOTICE", 2},
+        std::pair{"LOG_WARNING", 3}, std::pair{"REPL_NONE", 0}, std::pair{"REPL_AOF", 1},
+        std::pair{"REPL_SLAVE", 2}, std::pair{"REPL_REPLICA", 2}, std::pair{"REPL_ALL", 3}}) {
     lua_pushinteger(state, level);
     lua_setfield(state, -2, name);
   }

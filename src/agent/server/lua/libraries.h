@@ -27,6 +27,7 @@ struct Input {
   std::int64_t max_steps = 0;
   std::size_t steps = 0;
   std::size_t allocated_before = heap.allocated();
+  int protocol = 2;         // set by redis.setresp()
   bool has_failed = false;  // `reply` is what the script has raised
   Reply reply{};
   Arguments command{};  // the one that the script calls

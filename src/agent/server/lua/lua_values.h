@@ -10,10 +10,10 @@
 
 namespace redlock::agent {
 
-// Pushes one value.
-void push(lua_State* state, const Reply& reply);
+// Pushes one value. `protocol` is the version that the script has chosen with redis.setresp().
+void push(lua_State* state, const Reply& reply, int protocol = 2);
 // Reads the value at index `place` of Lua's stack.
-void read_value(lua_State* state, int place, Reply& out);
+void read_value(lua_State* state, int place, int protocol, Reply& out);
 // Reads the error value at the top of the stack. It allocates no Lua memory, so it may be called outside a
 // protected call.
 void read_error(lua_State* state, Reply& out);

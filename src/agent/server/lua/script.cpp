@@ -1,6 +1,5 @@
 #include "agent/server/lua/script.h"
 
-#include <algorithm>
 #include <lua.hpp>
 #include <string_view>
 
@@ -42,7 +41,7 @@ int run_protected(lua_State* state) {
   lua_setglobal(state, "ARGV");
   lua_getfield(state, LUA_REGISTRYINDEX, kScript);
   lua_call(state, 0, 1);
-  read_value(state, lua_gettop(state), input.reply);
+  read_value(state, lua_gettop(state), input.protocol, input.reply);
   return 0;
 }
 
@@ -65,6 +64,11 @@ void compile_interruptibly(void* argument) {
   auto& [state, text, has_failed, error] = *static_cast<Source*>(argument);
   has_failed = luaL_loadbuffer(state, text.data(), text.size(), "@user_script") != 0;
   has_failed ? read_error(state, error) : lua_setfield(state, LUA_REGISTRYINDEX, kScript);
+}
+
+// Redis 7 allows a first line such as "#!lua flags=no-writes".
+std::string_view header_of(std::string_view text) {
+  return text.substr(0, text.starts_with("#!") ? text.find('\n') : 0);
 }
 
 // Returns the message of what Lua has raised, which is a string, or a table from redis.call().
@@ -93,9 +97,7 @@ std::optional<std::string> Script::load(const Allowance& allowance) {
   state_ = lua_newstate(&Heap::allocate, &heap_);
   if (state_ == nullptr || lua_cpcall(state_, &open_libraries, nullptr) != 0)
     return "ERR not enough memory for the script";
-  // Redis 7 allows a first line such as "#!lua".
-  const auto begin = text_.starts_with("#!") ? std::min(text_.find('\n'), text_.size()) : 0;
-  Source source{state_, std::string_view(text_).substr(begin)};
+  Source source{state_, std::string_view(text_).substr(header_of(text_).size())};
   // Refuse precompiled bytecode, which could escape from the sandbox.
   if (source.text.starts_with(LUA_SIGNATURE[0])) return "ERR Lua bytecode is not supported";
   was_interrupted_ = !run_until(allowance.last_tick(), &compile_interruptibly, &source);
@@ -123,6 +125,7 @@ Reply Script::run(Transaction& transaction, std::span<const std::string> keys,
     allowance.pay(0, was_interrupted_);
     return transaction.fail(*error);
   }
+  if (header_of(text_).find("no-writes") != std::string_view::npos) transaction.is_read_only = true;
   Input input{state_, transaction, keys, arguments, filter, heap_, allowance.max_steps()};
   was_interrupted_ = !run_until(allowance.last_tick(), &run_interruptibly, &input);
   // What one run leaves behind must not take memory from the next, which may be another client's.

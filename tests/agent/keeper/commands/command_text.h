@@ -29,9 +29,11 @@ inline std::string text_of(const Reply& reply) {
   if (reply.kind == Kind::nil) return "nil";
   if (reply.kind == Kind::integer) return std::to_string(reply.number);
   if (reply.is_error()) return reply.text.substr(0, reply.text.find(' '));
-  if (reply.kind != Kind::array && reply.kind != Kind::map) return reply.text.empty() ? "''" : reply.text;
+  if (reply.kind != Kind::array && reply.kind != Kind::map && reply.kind != Kind::pairs)
+    return reply.text.empty() ? "''" : reply.text;
   std::string parts;
   for (const Reply& part : reply.parts) (parts += parts.empty() ? "" : " ") += text_of(part);
+  if (reply.kind == Kind::pairs) return '(' + parts + ')';
   return reply.kind == Kind::map ? '{' + parts + '}' : '[' + parts + ']';
 }
 

@@ -1,6 +1,7 @@
 // Tests the commands for keys of any type, and those without a key.
 #include <gtest/gtest.h>
 
+#include "agent/keeper/commands/command_table.h"
 #include "tests/agent/keeper/commands/command_rows.h"
 
 namespace redlock::keeper {
@@ -55,6 +56,12 @@ TEST_F(CommandOnKey, OnlyAScriptMaySelectAnotherDatabase) {
       {{"SELECT 15; SETNX held a", "OK 1 => take db15:held=a endless"}, {"SELECT 16; SELECT x", "ERR ERR"}});
   is_in_script = false;
   expect({{"SELECT 1", "refused"}});
+}
+
+TEST_F(CommandOnKey, OnlyAKnownCommandHasAWrongNumberOfArguments) {
+  EXPECT_TRUE(has_wrong_number({"ttl"}));
+  EXPECT_FALSE(has_wrong_number({"ttl", "a"}));
+  EXPECT_FALSE(has_wrong_number({"ping"}));
 }
 
 }  // namespace

@@ -39,7 +39,7 @@ TEST_F(CommandOnMembers, AForeignLockHasOneMemberThatNobodyKnows) {
   expect({{"HLEN foreign; HLEN free; ZCARD zset; HEXISTS hash me; HEXISTS foreign me", "1 0 3 1 0"},
           {"HKEYS hash; HGETALL hash; HGETALL free; HGET hash me", "[me] {me 1} {} 1"},
           {"HGETALL foreign", "{00000000000000000000000000000007 1}"},
-          {"ZRANGE foreign 0 -1 WITHSCORES", "[00000000000000000000000000000007 inf]"},
+          {"ZRANGE foreign 0 -1 WITHSCORES", "(00000000000000000000000000000007 inf)"},
           {"ZCOUNT foreign 0 1", "1"},
           {"ZSCORE zset you; PTTL zset", "nil 5000"}});
 }
@@ -72,7 +72,8 @@ TEST_F(CommandOnMembers, RangesIncludeTheirLimitsUnlessTheseAreMarked) {
           {"ZCOUNT zset x 3; ZCOUNT zset 1 x; ZREMRANGEBYSCORE zset x 3", "ERR ERR ERR"},
           {"ZREMRANGEBYSCORE zset 1 2", "2 => extend zset=z,a:3 keeping 5000"},
           {"ZRANGE zset 0 -1; ZRANGE zset -9 0; ZRANGE zset 1 9", "[b c a] [b] [c a]"},
-          {"ZREVRANGE zset 0 0 withscores", "[a 3]"},
+          {"ZREVRANGE zset 0 0 withscores", "(a 3)"},
+          {"ZSCORE zset a", "3"},
           {"ZRANGE zset 0 1 REV; ZRANGE zset x 1; ZRANGE zset 0 x", "ERR ERR ERR"}});
 }
 
