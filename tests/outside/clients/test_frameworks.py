@@ -12,18 +12,36 @@ from installed import CLIENTS, left_out  # noqa: E402
 from shared import manual  # noqa: E402
 
 PAGE = "docs/reference/agent.md"
-# Takes a lock, tries some logins with a limit of five, and prints how many were allowed.
 LARAVEL = r"""
 require 'Illuminate/Cache/autoload.php';
 require 'Illuminate/Redis/autoload.php';
 $app = new class extends ArrayObject { function bound() { return false; } };
 $connections = ['cache' => ['host' => '127.0.0.1', 'port' => %d], %s];
 $app['redis'] = new Illuminate\Redis\RedisManager(null, 'phpredis', $connections);
-$app['config'] = ['cache.prefix' => '', 'cache.stores.redis' => [%s]['redis']];
-$cache = (new Illuminate\Cache\CacheManager($app))->store('redis');
+$config = ['cache.prefix' => '', 'cache.default' => 'redis'];
+foreach ([%s] as $name => $store) $config["cache.stores.$name"] = $store;
+$app['config'] = $config;
+$caches = new Illuminate\Cache\CacheManager($app);
+"""
+# Takes a lock, tries some logins with a limit of five, and prints how many were allowed.
+LOGINS = r"""
+$cache = $caches->store();
 $cache->lock($argv[1], 25)->get();
 $limiter = new Illuminate\Cache\RateLimiter($cache);
 echo count(array_filter(range(1, (int) $argv[2]), fn () => $limiter->attempt('login', 5, fn () => true)));
+"""
+# Two servers start the same job, and then it ends and starts again. Prints what each mutex allows.
+SCHEDULER = r"""
+require 'Illuminate/Console/autoload.php';
+Illuminate\Container\Container::getInstance()->instance(Illuminate\Contracts\Cache\Factory::class, $caches);
+foreach ([1, 2] as $server) {
+    $schedule = new Illuminate\Console\Scheduling\Schedule();
+    %s
+    $job = $schedule->exec('true')->onOneServer()->withoutOverlapping();
+    echo json_encode([$schedule->serverShouldRun($job, new DateTime('03:00')), $job->mutex->create($job)]);
+}
+$job->mutex->forget($job);
+echo json_encode([$job->mutex->exists($job), $job->mutex->create($job), $job->mutex->exists($job)]);
 """
 DJANGO = """
 from django.conf import settings
@@ -56,12 +74,20 @@ class Frameworks(AgentTest):
         self.addCleanup(self.redis.kill)
 
     def laravel(self, cache: int, agent: int, logins: int = 10) -> str:
-        return output_of("php", "-r", LARAVEL % (cache, *lines_for("php", agent)), self.name, str(logins))
+        return output_of("php", "-r", LARAVEL % (cache, *lines_for("php", agent)[:2]) + LOGINS, self.name, str(logins))
 
     @needs_php
     def test_laravel(self) -> None:
         self.assertEqual(self.laravel(self.redis.port, self.agent("--keys", self.name)[1]), "5")
         self.assertIsNotNone(self.cluster.holder(self.name))
+
+    @needs_php
+    def test_laravel_scheduler(self) -> None:
+        _, port = self.agent()
+        program = (LARAVEL + SCHEDULER) % (self.redis.port, *lines_for("php", port))
+        self.assertEqual(output_of("php", "-r", program), "[true,true][false,false][false,true,true]")
+        self.assertEqual(self.connect(self.redis.port).ask("DBSIZE"), 0)
+        self.assertEqual(len(self.connect(port).ask("SCAN", "0", "MATCH", "framework/schedule-*")[1]), 2)
 
     @needs_php
     def test_laravel_with_one_connection_causes_a_warning(self) -> None:
