@@ -14,8 +14,7 @@ fullnameOverride: ""
 global:
   # The registry for every image whose repository does not name one.
   imageRegistry: ""
-# Whether global.imageRegistry applies to this chart. `helm upgrade` keeps the release's behavior; otherwise, this is required
-# if that registry would change an image.
+# Set to false to ignore global.imageRegistry. With null, it applies unless `helm upgrade` finds a release that ignores it.
 useGlobalImageRegistry: null
 
 # The image of deploy/Dockerfile, for the probe and the exporter. The default tag is the chart's appVersion.

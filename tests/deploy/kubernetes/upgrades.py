@@ -7,7 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from clients import Record
-from commands import CHART, RELEASED, get, refused, run
+from commands import CHART, RELEASED, get, run
 from shared.manual import ROOT
 
 VALUES = "--set=existingSecret=unused,nodeSelector.host=none,persistence.enabled=false,exporter.enabled=true"
@@ -51,7 +51,8 @@ def keep_images_and_accounts(_: Record, __: Path) -> None:
         upgrade_with_helm(f"redlock-{commit}", chart, is_newer)
         upgrade_rendered(f"redlock-client-{commit}", chart, is_newer)
         upgrade_rendered(f"redlock-server-{commit}", chart, is_newer, "--server-side")
-    refused("useGlobalImageRegistry", "helm", "install", "redlock", CHART, VALUES, MIRROR)
+    run("helm", "install", "redlock-mirrored", CHART, VALUES, MIRROR)
+    assert_pods("redlock-mirrored", True, True)
     run("helm", "install", "redlock", CHART, VALUES)
     assert_pods("redlock", False, True)
     run("helm", "upgrade", "redlock", CHART, "--reuse-values", MIRROR)

@@ -36,13 +36,13 @@ be tied to it: chart 0.3.0 used `default`. Rendered manifests achieve that by na
 {{- end }}
 {{- end }}
 
-{{/* Says whether global.imageRegistry is `used` or `ignored`, or nothing if that is unknown. A parent chart may set it only
+{{/* Says whether global.imageRegistry is `used` or `ignored`. A parent chart may set it only
 for its other subcharts, since chart 0.3.0 ignored it. So a running release keeps its behavior. */}}
 {{- define "redlock.globalRegistry" -}}
 {{- $running := include "redlock.running" . | fromJson -}}
 {{- if kindIs "bool" .Values.useGlobalImageRegistry }}{{ ternary "used" "ignored" .Values.useGlobalImageRegistry }}
 {{- else if dig "spec" "template" "metadata" "annotations" "redlock/redis-files" "" $running }}ignored
-{{- else if $running }}{{ dig "metadata" "annotations" "redlock/global-registry" "used" $running }}
+{{- else }}{{ dig "metadata" "annotations" "redlock/global-registry" "used" $running }}
 {{- end }}
 {{- end }}
 
@@ -100,11 +100,7 @@ labels:
 {{- $repository := $image.repository -}}
 {{- if and ($root.Values.global).imageRegistry (not (regexMatch "^(localhost|[^/]*[.:][^/]*)/" $repository)) -}}
 {{- $mirrored := print (trimSuffix "/" $root.Values.global.imageRegistry) "/" $repository -}}
-{{- $choice := include "redlock.globalRegistry" $root -}}
-{{- if not $choice -}}
-{{- fail (printf "global.imageRegistry is ambiguous, because chart 0.3.0 ignored it. Set useGlobalImageRegistry to true to pull %s, or to false to pull %s" $mirrored $repository) -}}
-{{- end -}}
-{{- $repository = eq $choice "used" | ternary $mirrored $repository -}}
+{{- $repository = include "redlock.globalRegistry" $root | eq "used" | ternary $mirrored $repository -}}
 {{- end -}}
 image: "{{ $repository }}{{ with $image.digest }}@{{ . }}{{ else }}:{{ $image.tag | default $root.Chart.AppVersion }}{{ end }}"
 imagePullPolicy: {{ $image.pullPolicy }}
