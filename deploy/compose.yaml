@@ -142,9 +142,10 @@ x-start-node: &start-node |
   doctor=$$(passwords doctor)
   # Nobody can log in as `default`, but the server replays its log with that user's permissions. Without them, it skips
   # the transactions that scripts have written, and so loses long locks.
+  # SCAN ignores key permissions. `locker` may use it here, since these nodes store no other application's keys.
   cat >"$$run_dir/users.acl" <<END
   user default off ~* +@all
-  user locker on$$locker resetkeys ~lock:* ~redlock:* resetchannels &redlock:line:* -@all +set +get +mget +del +psetex +pttl +pexpire +time +eval +evalsha +type +info +client|id +client|setname +client|kill +publish +hello +subscribe
+  user locker on$$locker resetkeys ~lock:* ~redlock:* resetchannels &redlock:line:* -@all +set +get +mget +del +psetex +pttl +pexpire +time +eval +evalsha +type +info +client|id +client|setname +client|kill +publish +hello +subscribe +scan
   user doctor on$$doctor resetkeys ~lock:* ~redlock:* resetchannels -@all +get +mget +pttl +type +time +info +scan +config|get +acl|whoami +acl|dryrun
   END
 

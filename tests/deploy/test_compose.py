@@ -19,6 +19,7 @@ import redis
 from containers import PROGRAM, ROOT, eventually, main, run, skip
 from shared import images, manual
 from shared.name_server import NameServer
+from shipped_node import Operator
 
 START, LOCK, OVERRIDE, APP, LOOK, ROLL, REMOVE = manual.COMPOSE.blocks()
 TOP = tempfile.TemporaryDirectory()  # holds only compose.yaml, as after a download
@@ -146,11 +147,17 @@ class Compose(unittest.TestCase):
         written = compose("exec", "-T", "node1", "cat", "/tmp/redis.conf", "/tmp/users.acl")
         settings = manual.blocks("docs/operate/redis.md")[0].code.splitlines()
         locker, _, doctor, *_ = (block.code.strip() for block in manual.blocks("docs/operate/acl.md"))
+        locker += " +scan"
         wanted = {re.sub(r" >\S+", "", line) for line in (*settings, locker, doctor) if not line.startswith(("bind", "#"))}
         wanted |= {"dir /data", "aclfile /tmp/users.acl"}
         self.assertEqual(set(re.sub(r" #[0-9a-f]{64}", "", written).splitlines()) - {""}, wanted)
         login = ("--user", "doctor", "--password-file", "/run/logins/doctor")
         compose("exec", "-T", "agent", "redlock", *login, "doctor", "--lock-user", "locker")  # a warning is exit code 1
+
+    def test_the_runbook_finds_and_breaks_locks(self) -> None:
+        agent = compose("ps", "--quiet", "agent").strip()
+        cli, terminal_cli = (["docker", "exec", flags, agent, "redlock"] for flags in ("-i", "-it"))
+        Operator(cli, "/run/logins/doctor", terminal_cli).find_and_break_locks(connect())
 
     def test_nothing_is_open_and_no_password_shows(self) -> None:
         with self.assertRaises(redis.AuthenticationError):

@@ -3,9 +3,7 @@
 import functools
 import itertools
 import os
-import re
 import shutil
-import signal
 import subprocess
 import tempfile
 import unittest
@@ -15,9 +13,8 @@ import redis
 from containers import PROGRAM, ROOT, eventually, run, skip
 from shared.ports import free_port
 from shared.processes import Process
+from shipped_node import ShippedNode, succeeds
 
-SCRIPT = ROOT / "deploy/helm/redlock/files/start-node.sh"
-CONFIG = 'dir /data\nappendonly yes\nappendfsync always\nsave ""\naclfile /run/redis/users.acl\n'
 REDIS, VALKEY, NEWEST_REDIS, NEWEST_VALKEY = "redis-7.4", "valkey-8.0", "redis-next", "valkey-next"
 SERVERS = (REDIS, VALKEY, NEWEST_REDIS, NEWEST_VALKEY)
 UNFINISHED = b"*1\r\n$5\r\nMULTI\r\n*2\r\n$3\r\nDEL\r\n$11\r\nlock:in-log\r\n*1\r\n$4\r\nEX"
@@ -39,39 +36,16 @@ def path_with(server: str) -> str:
     return run(ROOT / "scripts/servers", "--path", server).strip() + os.pathsep + os.environ["PATH"]
 
 
-def succeeds(client: redis.Redis, *command: str) -> bool:
-    try:
-        return bool(client.execute_command(*command))
-    except redis.RedisError:
-        return False
-
-
-class Node(Process):
-    """Runs the script with its absolute paths moved into a directory. The data is on a small volume of its own."""
-
-    end_with = signal.SIGKILL
+class Node(ShippedNode):
+    """The data is on a small volume of its own."""
 
     def __init__(self, root: Path) -> None:
-        super().__init__([], root / "log")
-        self.port, self.server, self.data, self.etc = free_port(), REDIS, root / "data", root / "etc/redis"
-        for name in ("data", "etc/redis", "etc/redlock", "run/redis"):
-            (root / name).mkdir(parents=True)
-        for name, text in (("start-node.sh", SCRIPT.read_text()), ("redis.conf", CONFIG)):
-            (self.etc / name).write_text(re.sub(r"/(etc/red|run/redis|data\b)", rf"{root}/\1", text))
-        for user in ("locker", "doctor"):
-            (root / "etc/redlock" / user).write_text("secret")
+        super().__init__(root)
+        self.server = REDIS
         run("mount", "-t", "tmpfs", "-o", "size=8m", "data", self.data)
-        self.client = redis.Redis("127.0.0.1", self.port, username="locker", password="secret")
 
     def server_line(self) -> list[object]:
-        options = ["--bind", "127.0.0.1", "--port", self.port, "--auto-aof-rewrite-min-size", "1mb"]
-        return ["env", f"PATH={path_with(self.server)}", "sh", self.etc / "start-node.sh", *options]
-
-    def starts(self) -> bool:
-        self.log.write_text("")
-        self.start()
-        eventually(lambda: not self.up or succeeds(self.client, "PTTL", "lock:any"), "the node loads its data or exits")
-        return self.up
+        return ["env", f"PATH={path_with(self.server)}", *super().server_line(), "--auto-aof-rewrite-min-size", "1mb"]
 
     def file(self, suffix: str) -> Path:
         (found,) = self.data.glob(f"appendonlydir/*{suffix}")

@@ -26,7 +26,6 @@ BAD_VALUES = {
     "maxTtl=0s": "maxTtl",
     "deployment=a b": "deployment",
     "image.pullPolicy=Sometimes": "pullPolicy",
-    MIRROR: "useGlobalImageRegistry",
     "image.digest=abc": "digest",
     "fullnameOverride=Not_a_name": "cannot name the nodes",
     "networkPolicy.clients=all": "clients",
@@ -73,6 +72,7 @@ def renders_reproducibly() -> None:
 def names_images() -> None:
     digest = "sha256:" + "a" * 64
     for values, expected in {
+        MIRROR: {"mirror.example/redlock:latest", "mirror.example/redis:8"},
         f"{MIRROR}/,useGlobalImageRegistry=true": {"mirror.example/redlock:latest", "mirror.example/redis:8"},
         f"{MIRROR},useGlobalImageRegistry=false": {"redlock:latest", "redis:8"},
         f"{MIRROR},useGlobalImageRegistry=true,image.repository=own:5000/lock": {
@@ -117,7 +117,7 @@ def agrees_with_the_manual() -> None:
     wanted = [line for line in manual.blocks("docs/operate/redis.md")[0].code.splitlines() if not line.startswith(("bind", "#"))]
     for user in ("locker", "doctor"):  # the first block of each is for current servers
         line = next(block.code for block in manual.blocks("docs/operate/acl.md") if block.code.startswith(f"user {user}"))
-        wanted.append(re.sub(r" >\S+", "", line.strip()))
+        wanted.append(re.sub(r" >\S+", "", line.strip()) + (" +scan" if user == "locker" else ""))
     appended = re.findall(r"'([\w -]+)' >>\S+/redis.conf", files["redlock/start-node.sh"])
     missing = set(wanted) - {*users, *appended, *files["redlock/redis.conf"].splitlines()}
     assert not missing, f"the chart lacks {missing}"
