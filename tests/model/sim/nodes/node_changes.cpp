@@ -169,8 +169,8 @@ void NodeChanges::finish(const std::function<void(Micros)>& run_until) {
 std::vector<int> NodeChanges::draw_list(bool old_version) {
   if (!world_.swarm.lists_vary() || world_.calm()) return nodes_;
   std::vector<int> list = dice_.coin() ? nodes_ : earlier_[dice_.below(earlier_.size())];
-  // A client with a wrong server must be able to learn the list when it starts (docs/concepts/safety.md,
-  // "Known limitations").
+  // A client with a wrong server must be able to learn the list when it starts
+  // (docs/reference/limitations.md).
   const bool forgotten = std::any_of(nodes_.begin(), nodes_.end(), [&](int server) {
     return servers_[static_cast<std::size_t>(server)]->redis().data.voters.empty();
   });
@@ -183,7 +183,7 @@ std::vector<int> NodeChanges::draw_list(bool old_version) {
 }
 
 // A process with new names for all nodes takes a wrong server for one of them if that has no list
-// (docs/concepts/safety.md, "Known limitations"). So the first node is never replaced, and keeps its name.
+// (docs/reference/limitations.md). So the first node is never replaced, and keeps its name.
 std::vector<std::string> NodeChanges::draw_names(const std::vector<int>& list) {
   const bool others = world_.swarm.lists_vary() && !world_.calm() && list.front() == 0 && dice_.coin();
   std::vector<std::string> names;
