@@ -216,6 +216,24 @@ class Selection(Place):
             self.assertEqual(codes, expected)
 
 
+class Plan(unittest.TestCase):
+    def versions_of(self, check: str, *options: str) -> list[str]:
+        """Returns the versions for which the check runs at its full length."""
+        plan = subprocess.check_output([str(ROOT / "scripts/old-and-new"), "--dry-run", *options], text=True)
+        return re.findall(rf"(?m)^(\w+)/{check} (?!.*--short)", plan)
+
+    def test_stored_data_and_mixed_clients_are_checked_for_every_version(self) -> None:
+        for check in ("abi", "addresses", "commands", "databases", "contend"):
+            self.assertEqual(self.versions_of(check, "--untimed"), released_versions(), check)
+
+    def test_older_test_suites_run_only_on_request(self) -> None:
+        for check in ("programs", "tests"):
+            self.assertEqual(self.versions_of(check, "--untimed"), released_versions()[-1:])
+            self.assertEqual(self.versions_of(f"{check}-timed", "--timed"), released_versions()[-1:])
+            self.assertEqual(self.versions_of(check, "--full"), released_versions())
+            self.assertEqual(self.versions_of(check, check), released_versions())
+
+
 class Programs(Place):
     def write(self, files: dict[str, str]) -> None:
         for path, text in files.items():
