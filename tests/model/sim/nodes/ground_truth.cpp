@@ -201,13 +201,15 @@ void GroundTruth::on_data_loss(std::size_t node) {
   for (auto& [key, lock] : locks_) {
     lock.copies.resize(servers_.size());
     Copy& copy = lock.copies[node];
+    // The former owner of a slot drops outdated keys all the time. Only one that a majority needed is a loss.
+    const bool matters = servers_[node]->has_slot() || count_copies(lock, copy, true) >= quorum;
     const Copy before = std::exchange(copy, stored(node, key));
     copy.writer = before.writer;
     copy.is_stale = before.is_stale || copy.token != before.token || copy.version < before.version;
     copy.is_damaged = servers_[node]->clock_was_stepped() ||
                       (copy.token == before.token && copy.end + core::Millis{20} < before.end);
     const bool was_long = before.is_long || (copy.is_long && copy.token == before.token);
-    const bool is_lost = was_long && count_copies(lock, before, true) < quorum;
+    const bool is_lost = matters && was_long && count_copies(lock, before, true) < quorum;
     const bool is_revived =
         copy.is_long && copy.token != before.token && count_copies(lock, copy, false) >= quorum;
     if (is_lost || is_revived) note_data_loss(key, lock);

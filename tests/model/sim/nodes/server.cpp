@@ -277,6 +277,7 @@ std::vector<std::shared_ptr<Connection>> Server::connections() {
 void Server::lose_slot() {
   has_slot_ = false;
   store({});
+  if (world_.on_data_loss) world_.on_data_loss(index_);
 }
 
 void Server::follow_successor() {
@@ -284,15 +285,15 @@ void Server::follow_successor() {
   promote();
 }
 
-void Server::import_from(const Server& source) {
+void Server::import_from(const Server& source, bool lags) {
   has_slot_ = true;
   take(redis_.translated(source.redis_, world_.queue.now()));
+  if (lags) redis_.data.keys.clear();
   forget("has got the slot");
 }
 
 void Server::replace(const Server& master, bool lags) {
-  import_from(master);
-  if (lags) redis_.data.keys.clear();
+  import_from(master, lags);
   promote();
 }
 

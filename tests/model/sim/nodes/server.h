@@ -78,7 +78,7 @@ class Server {
   // A master that loses its slots by a failover becomes a replica. It must be promoted before it gets any
   // again.
   void follow_successor();
-  void import_from(const Server& source);
+  void import_from(const Server& source, bool lags = false);
   // Takes the place of its master. If it `lags`, it lacks the keys of all locks.
   void replace(const Server& master, bool lags);
   // With `splits_keys`, some key of each script has moved, so that all requests are redirected.
