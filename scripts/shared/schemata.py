@@ -47,7 +47,7 @@ def last_binary(tokens: Tokens, *operators: str) -> int:
 
 
 def is_block(previous: Token, token: Token) -> bool:
-    return token.text == "{}" and token.after_space and (previous.is_word or previous.text in ("()", "[]", "<>", "&", "*"))
+    return token.text == "{}" and token.after_space and (previous.is_word or previous.text in ("()", "[]", "<>", "{}", "&", "*"))
 
 
 def is_declaration(tokens: Tokens) -> bool:

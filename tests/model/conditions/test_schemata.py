@@ -66,6 +66,10 @@ class Schemata(unittest.TestCase):
             survivors = {name for name, number in numbers.items() if trials.survives(number, [test])}
             self.assertEqual(survivors, {name for name, text in OUTPUTS.items() if text == UNCHANGED})
 
+    def test_a_constructor_may_end_in_a_braced_initializer(self) -> None:
+        schema = Schema("example.cpp", "A::A(int a) : a_{a} { start(); }\nvoid A::end() { stop(); }", ["statements"])
+        self.assertEqual([each.name for each in schema.mutations], ["A: start() -> dropped", "end: stop() -> dropped"])
+
 
 if __name__ == "__main__":
     unittest.main()
