@@ -10,6 +10,7 @@
 
 #include "admin/access/key_probe.h"
 #include "admin/admin.h"
+#include "admin/rules/replacement.h"
 
 namespace redlock::admin {
 namespace {
@@ -17,6 +18,18 @@ namespace {
 Millis uptime{1'000'000};
 Millis test_began{0};
 std::multimap<Millis, std::function<void()>> events;
+
+core::Verification current_state(const NodeInMemory& node) {
+  core::Verification found = node.state;
+  core::Reading& reading = found.reading;
+  reading.node_time = uptime + node.clock_offset;
+  if (node.settles_until > BreakDriver::now()) {
+    reading.settling = true;
+    reading.settling_left = *node.settles_until - BreakDriver::now();
+  }
+  reading.sent = reading.received = os::read_clocks();
+  return found;
+}
 
 class AdminInMemory : public NodeAdmin {
  public:
@@ -52,23 +65,79 @@ class AdminInMemory : public NodeAdmin {
     reply(done, failed, [=, this] {
       ++node_.probes;
       NodeProbe answer;
-      answer.found = node_.state;
+      answer.found = current_state(node_);
       answer.lacks_tables = node_.lacks_tables;
+      answer.role = node_.state.reading.master ? "master" : "replica";
+      if (node_.on_probe) node_.on_probe(answer);
       return node_.refuses_probes ? failed : answer;
     });
   }
   void read_clock(Done<ClockAnswer> done) override {
     reply(done, {}, [] { return ClockAnswer{uptime}; });
   }
+  void read_index(core::IndexRange range, Done<IndexAnswer> done) override {
+    ++node_.index_reads;
+    reply(done, {{}, Cause::timed_out}, [=, this]() -> IndexAnswer {
+      if (node_.index_error != Cause::none) return {{}, node_.index_error};
+      core::IndexPage page = node_.index;
+      page.overflows = page.overflows && range == core::IndexRange{};
+      std::erase_if(page.entries, [&](const core::IndexEntry& entry) {
+        const auto bucket = core::IndexRange::bucket_of(entry.token);
+        return page.overflows || bucket < range.first || bucket >= range.first + range.count;
+      });
+      return {page};
+    });
+  }
+  void check_writes(CheckAs /*user*/, Done<WriteError> done) override {
+    done(node_.refuses_writes ? WriteError{Cause::other, kWriteError} : WriteError{});
+  }
+  void write_mark(const MarkOrder& order, Done<MarkAnswer> done) override {
+    reply(done, {{}, false, Cause::timed_out, {}}, [=, this]() -> MarkAnswer {
+      if (const auto answer = node_.on_mark ? node_.on_mark() : std::nullopt) return *answer;
+      if (refuses_write()) return {{}, true, Cause::other, kWriteError};
+      node_.marks.push_back(order);
+      node_.marked_at = BreakDriver::now();
+      node_.state.reading.mark_state = core::MarkState::present;
+      node_.state.reading.mark = order.mark;
+      if (!order.reconfigure || order.settles_anew) node_.settles_until.reset();
+      if (order.reconfigure) {
+        node_.state.voters = order.voters;
+        node_.settles_until =
+            std::max(node_.settles_until.value_or(0ms),
+                     BreakDriver::now() + core::settle_time(order.mark.settings.max_ttl, order.grace));
+      }
+      return {core::OrderResult::done, true, Cause::none, {}};
+    });
+  }
+  void write_voters(const core::Voters::Write& write, Done<Written> done) override {
+    reply(done, {}, [=, this]() -> Written {
+      if (refuses_write()) return {false, kWriteError};
+      if (node_.state.voters != write.expected) return {};
+      node_.state.voters = write.text;
+      node_.listed_at.push_back(BreakDriver::now());
+      return {true};
+    });
+  }
+  void settle_for_ever(core::Micros now, Done<Written> done) override {
+    reply(done, {}, [=, this]() -> Written {
+      if (refuses_write()) return {false, kWriteError};
+      node_.settles_until =
+          std::chrono::floor<Millis>(now) - node_.clock_offset - test_began + core::kSettlesForEver;
+      return {true};
+    });
+  }
 
   void describe(std::vector<HolderQuestion>, Done<std::vector<HolderAnswer>>) override { FAIL(); }
   void count_keys(Done<Size>) override { FAIL(); }
   void find_keys(const std::string&, const std::string&, Done<KeyPage>) override { FAIL(); }
-  void read_index(core::IndexRange, Done<IndexAnswer>) override { FAIL(); }
-  void check_writes(CheckAs, Done<WriteError>) override { FAIL(); }
-  void write_mark(const MarkOrder&, Done<MarkAnswer>) override { FAIL(); }
 
  private:
+  static constexpr const char* kWriteError = "MISCONF";
+
+  bool refuses_write() {
+    node_.refused_writes += node_.refuses_writes ? 1 : 0;
+    return node_.refuses_writes;
+  }
   static std::string name_of(const std::string& key) { return key.substr(key.find(':') + 1); }
 
   template <class Answer>
@@ -102,6 +171,22 @@ class LinkInMemory : public net::NodeLink {
     BreakDriver::at(BreakDriver::now() + server_.delay,
                     [this, tag] { client().on_reply(node_, tag, {server_.reply}, {}); });
   }
+  void verify() override {
+    if (!server_.on_verify) return;
+    BreakDriver::at(BreakDriver::now() + 1ms, [this] {
+      core::Verification found = current_state(server_);
+      server_.on_verify(found);
+      is_up() ? client().on_verified(node_, &found) : report_up(found.server, &found);
+    });
+  }
+  void carry_out(const core::GuardOrder& order) override {
+    MarkOrder same;
+    same.mark = order.mark;
+    same.reconfigure = order.settle;
+    admin_.write_mark(same, [this](const MarkAnswer& answer) {
+      client().on_order_result(node_, answer.result.value_or(core::OrderResult::failed));
+    });
+  }
   [[nodiscard]] bool idle() const override { return false; }
   void close() override { events.clear(); }
 
@@ -111,13 +196,12 @@ class LinkInMemory : public net::NodeLink {
   void check_timers() override {}
   void deliver() override {}
   void flush() override {}
-  void verify() override {}
-  void carry_out(const core::GuardOrder&) override {}
   void trim(std::string_view, const core::DeploymentSettings&) override {}
   void note_holder(const core::HolderNote&) override {}
 
  private:
   NodeInMemory& server_;
+  AdminInMemory admin_{server_};
 };
 
 NodeInMemory& node_of(const NodeUrl& url) {

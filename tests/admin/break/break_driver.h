@@ -1,4 +1,4 @@
-// Runs `break`, `extend` and `release` in virtual time, on nodes that implement NodeAdmin in memory.
+// Runs administration calls in virtual time, on nodes that implement NodeAdmin in memory.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,21 @@ struct NodeInMemory {
   // For the client's own requests, which reach only a node with the scheme `postgresql`:
   core::ReplyKind reply = core::ReplyKind::granted;
   Millis asked_at{-1};
+  std::function<void(core::Verification&)> on_verify;  // empty: the guard gets no answer
+
+  // ---- for changes of the nodes
+  std::function<void(NodeProbe&)> on_probe;            // may change the answer
+  std::function<std::optional<MarkAnswer>()> on_mark;  // an answer replaces the write
+  bool refuses_writes = false;
+  int refused_writes = 0;
+  Millis clock_offset{0};
+  std::optional<Millis> settles_until;
+  std::vector<MarkOrder> marks;  // that were written
+  Millis marked_at{-1};
+  std::vector<Millis> listed_at;  // when write_voters() changed the list
+  core::IndexPage index;          // if it overflows, then only for a page with all buckets
+  Cause index_error = Cause::none;
+  int index_reads = 0;
 };
 
 class BreakDriver : public testing::Test {

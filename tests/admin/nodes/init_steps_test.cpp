@@ -1,0 +1,194 @@
+// What `redlock init` checks and writes, with and without --force.
+#include "tests/admin/nodes/nodes_driver.h"
+
+namespace redlock::admin {
+namespace {
+
+class NodesInit : public NodesDriver {
+ protected:
+  void start_empty(std::size_t count = 3) {
+    start(count);
+    for (std::size_t n = 0; n < count; ++n) flush(n);
+  }
+  std::string run(const InitOptions& how = {}) { return outcomes(init(options, how)); }
+  std::string force(std::size_t n) { return run({.force_nodes = {urls[n]}}); }
+};
+
+TEST_F(NodesInit, EmptyNodesVoteAtOnceAndShareOneList) {
+  start_empty();
+  nodes[1].state.reading.lost = 4;
+  ASSERT_EQ(run(), "mmm done");
+  for (std::size_t n = 0; n < 3; ++n) {
+    ASSERT_EQ(nodes[n].marks.size(), 1U);
+    EXPECT_EQ(nodes[n].marks[0].mark, (core::Mark{{1, n}, {2, n}, n == 1 ? 4 : 0, settings_of(options)}));
+    EXPECT_EQ(nodes[n].marks[0].voters, "");
+    EXPECT_FALSE(nodes[n].settles_until);
+    list.id = copy_on(0).list.id;
+    EXPECT_EQ(copy_on(n), (core::VoterRecord{{1, n}, n, core::Deployment("default"), list}));
+    EXPECT_EQ(result.nodes[n].node, label(n));
+    EXPECT_EQ(result.nodes[n].found, GuardState::unmarked);
+    EXPECT_EQ(nodes[n].probes, 1);
+  }
+  EXPECT_NE(list.id, 0U);
+  EXPECT_TRUE(result.notes.empty());
+}
+
+TEST_F(NodesInit, ListsAreWrittenInTheOrderOfServerIdsUntilAClientWasFaster) {
+  start_empty();
+  restart(0);
+  nodes[2].on_probe = [this](NodeProbe&) { store(2, 2, list); };
+  EXPECT_EQ(run(), "mmm done");
+  EXPECT_EQ(nodes[1].listed_at.size(), 1U);
+  EXPECT_EQ(copy_on(2).list.id, 7U);
+  EXPECT_EQ(nodes[0].state.voters, "");
+}
+
+TEST_F(NodesInit, OnlyANewDeploymentOfSeveralNodesGetsAList) {
+  flush(0);
+  EXPECT_EQ(force(0), "muu done");
+  EXPECT_EQ(writes(), 1U);
+  start_empty();
+  nodes[2].on_probe = [](NodeProbe& probe) { probe.fail(Cause::loading, {}); };
+  EXPECT_EQ(force(0), "muu done");
+  EXPECT_EQ(writes(), 1U);
+  for (const std::size_t count : {1U, 2U}) {
+    start_empty(count);
+    run();
+    EXPECT_EQ(nodes[0].listed_at.size(), count - 1);
+  }
+}
+
+TEST_F(NodesInit, AnInitializedNodeNeedsForce) {
+  const std::map<GuardState, std::function<void()>> states{
+      {GuardState::ready, [] {}},
+      {GuardState::settling, [] { nodes[1].settles_until = 9s; }},
+      {GuardState::changed, [] { restart(1); }}};
+  for (const auto& [state, prepare] : states) {
+    start(3);
+    flush(0);
+    flush(2);
+    prepare();
+    EXPECT_EQ(run(), "uru");
+    EXPECT_EQ(result.nodes[1].found, state);
+    EXPECT_EQ(writes(), 0U);
+    nodes[1].on_probe = [](NodeProbe& probe) { probe.mark = "as read"; };
+    EXPECT_EQ(force(1), "umu done");
+    EXPECT_EQ(nodes[1].marks.at(0).expected, "as read");
+    EXPECT_EQ(run({.force = true, .force_nodes = {urls[1]}}), "mmm done");
+  }
+}
+
+TEST_F(NodesInit, AnUnfitNodeStopsEveryCallThatWouldMarkIt) {
+  const std::map<std::string, std::function<void(NodeProbe&)>> faults{
+      {"reachable", [](NodeProbe& probe) { probe.fail(Cause::timed_out, {}); }},
+      {"redlock init", [](NodeProbe& probe) { probe.fail(Cause::loading, {}); }},
+      {"REPLICAOF", [](NodeProbe& probe) { probe.role = "replica"; }},
+      {"read-only",
+       [](NodeProbe& probe) {
+         probe.role = "replica";
+         probe.database = true;
+       }},
+      {"maxmemory", [](NodeProbe& probe) { probe.write_error = {Cause::out_of_memory}; }},
+      {"maxmemory-policy", [](NodeProbe& probe) { probe.found.evicts = true; }}};
+  for (const auto& [fact, fault] : faults) {
+    start_empty();
+    nodes[1].on_probe = fault;
+    for (const InitOptions& how : {InitOptions{}, {.force = true}, {.reconfigure = true}}) {
+      EXPECT_EQ(run(how), "uru");
+      EXPECT_TRUE(mentions(text(1), {fact}));
+      EXPECT_EQ(result.nodes[1].cause == Cause::timed_out, fact == "reachable");
+    }
+    EXPECT_EQ(writes(), 0U);
+    EXPECT_EQ(force(0), "muu done") << fact;
+  }
+}
+
+TEST_F(NodesInit, AnAliasOrSessionLocksStopEvenACallForAnotherNode) {
+  nodes[2].state = nodes[1].state;
+  EXPECT_EQ(force(0), "urr");
+  start(3);
+  nodes[2].on_probe = [](NodeProbe& probe) { probe.unguarded = true; };
+  EXPECT_EQ(force(0), "uur");
+}
+
+TEST_F(NodesInit, ForceNeverOverridesOtherSettings) {
+  settings(2).max_ttl = 60s;
+  EXPECT_EQ(force(0), "uur");
+  EXPECT_EQ(force(2), "uur");
+  EXPECT_TRUE(mentions(text(2), {"--heal"}));
+  settings(1).max_ttl = 60s;
+  EXPECT_EQ(run({.force = true}), "urr");
+  EXPECT_TRUE(mentions(text(2), {"--reconfigure"}));
+}
+
+TEST_F(NodesInit, ForceDoesNotAddANodeToTheList) {
+  options.nodes[2] = urls[3];
+  EXPECT_EQ(force(3), "uur");
+  EXPECT_EQ(force(0), "muu done");
+}
+
+TEST_F(NodesInit, ForceIsRefusedIfALongLockHasLostItsMajority) {
+  flush(2);
+  long_lock("k--", 1ms);
+  EXPECT_EQ(force(2), "uur");
+  EXPECT_TRUE(mentions(text(2), {"'job-1'"}));
+  EXPECT_FALSE(mentions(text(2), {"wait"}));
+  nodes[1].settles_until = 20s;
+  EXPECT_EQ(force(2), "uur");
+  make_unreadable(1);
+  EXPECT_EQ(force(2), "uum done") << "a silent node may have the second copy";
+}
+
+TEST_F(NodesInit, OnlyReadyNodesCanShowThatAKeyIsALeftover) {
+  long_lock("--k");
+  nodes[1].settles_until = 20s;
+  EXPECT_EQ(force(1), "uru");
+  nodes[1].settles_until.reset();
+  EXPECT_EQ(force(1), "umu done");
+}
+
+TEST_F(NodesInit, AFailedWriteFailsTheCall) {
+  start_empty();
+  nodes[0].refuses_writes = true;
+  answer_mark(1, kNoAnswer);
+  EXPECT_EQ(run(), "ffm");
+  EXPECT_TRUE(mentions(text(0), {"MISCONF", "--force-node", label(0)}));
+  EXPECT_FALSE(mentions(text(0), {"may"}));
+  EXPECT_TRUE(mentions(text(1), {"may"}));
+  EXPECT_EQ(result.nodes[1].cause, Cause::timed_out);
+}
+
+TEST_F(NodesInit, AConcurrentMarkCountsOnlyIfTheNodeVotes) {
+  answer_mark(1, kChangedMeanwhile);
+  EXPECT_EQ(run({.force = true}), "mmm done");
+  nodes[1].on_mark = [] {
+    nodes[1].settles_until = 30s;
+    return kChangedMeanwhile;
+  };
+  EXPECT_EQ(run({.force = true}), "mfm");
+}
+
+TEST_F(NodesInit, InvalidCallsWriteNothing) {
+  EXPECT_EQ(run({.force = true, .reconfigure = true}), "invalid");
+  EXPECT_EQ(run({.force_nodes = {urls[0]}, .reconfigure = true}), "invalid");
+  EXPECT_EQ(force(3), "invalid");
+  for (const char* deployment : {"being-reconfigured", "no spaces"}) {
+    options.guard.deployment = deployment;
+    EXPECT_EQ(run(), "invalid");
+  }
+  options.guard = {.enabled = false};
+  EXPECT_EQ(run(), "invalid");
+  EXPECT_EQ(writes(), 0U);
+}
+
+TEST_F(NodesInit, AServerThatLacksFieldsIsNotCalledUnreachable) {
+  nodes[0].on_probe = [](NodeProbe& probe) {
+    probe.fail(Cause::unverified, "run_id");
+    probe.missing.add(core::InfoLine::run_id);
+  };
+  EXPECT_EQ(force(0), "ruu");
+  EXPECT_EQ(text(0), "run_id");
+}
+
+}  // namespace
+}  // namespace redlock::admin

@@ -1,0 +1,114 @@
+// When `redlock probe` lets a rolling restart go on, and when it may write to node 0.
+#include "redlock/probe.h"
+#include "tests/admin/nodes/nodes_driver.h"
+
+namespace redlock::admin {
+namespace {
+
+class ProbeSteps : public NodesDriver {
+ protected:
+  ProbeSteps() { begin(); }
+
+  void begin() {
+    start(3, "postgresql");
+    nodes[0].on_verify = [](core::Verification& found) { found.voters.reset(); };
+  }
+  Probed run(Millis wait = 0s) { return probe(options, {.node = urls[0], .wait = wait}).value(); }
+  // The first result of a probe that stays.
+  Probed sidecar() {
+    std::stop_source stop;
+    return probe(options, {.node = urls[0],
+                           .stay = true,
+                           .stop = stop.get_token(),
+                           .progress = [&](const Probed&) { stop.request_stop(); }})
+        .value();
+  }
+};
+
+TEST_F(ProbeSteps, ARestartedNodeIsReadyWhenItHasSettled) {
+  EXPECT_TRUE(run().votes);
+  restart(0);
+  restart(1);
+  EXPECT_FALSE(run(10s).votes);
+  EXPECT_TRUE(run(60s).votes);
+  EXPECT_NEAR(now() / 1.0ms, 30302 + 100, 100);
+  EXPECT_EQ(writes(), 1U);
+}
+
+TEST_F(ProbeSteps, TheGuardMustConfirmTheServerThatWasSurveyed) {
+  const std::vector<std::function<void(core::Verification&)>> doubts{
+      {},
+      [](core::Verification& found) {
+        found.server = {9, 9};
+      },
+      [](core::Verification& found) {
+        found.server = found.reading.mark.server = {9, 9};
+      },
+      [](core::Verification& found) { found.reading.master = false; }};
+  for (const auto& doubt : doubts) {
+    nodes[0].on_verify = doubt;
+    EXPECT_FALSE(run().votes);
+    EXPECT_EQ(writes(), 0U);
+  }
+}
+
+TEST_F(ProbeSteps, AServerThatMayBeAnotherNodeIsNotReady) {
+  make_unreadable(1);
+  store(0, 1, list);
+  EXPECT_TRUE(mentions(run().why, {label(1)}));
+  begin();
+  ++list.id;
+  store(1, 1, list);
+  EXPECT_TRUE(run().votes);
+  store(2, 2, list);
+  EXPECT_FALSE(run().votes);
+  make_unreadable(1);
+  make_unreadable(2);
+  list.nodes[0].names = {"elsewhere"};
+  store(0, 0, list);
+  EXPECT_FALSE(run().votes);
+}
+
+TEST_F(ProbeSteps, AnEmptyNodeIsNotMarkedBeforeAMajorityHasShownItsSettings) {
+  flush(0);
+  nodes[2].delay = 900ms;
+  settings(2).nodes = 1;
+  EXPECT_TRUE(mentions(run().why, {label(2)}));
+  EXPECT_EQ(writes(), 0U);
+}
+
+TEST_F(ProbeSteps, OnlyASidecarWithoutAnAgentIgnoresAMissingLongLock) {
+  long_lock("-kk");
+  EXPECT_TRUE(run().awaits_repair());
+  EXPECT_TRUE(sidecar().votes);
+  nodes[1].index.has_agent = true;
+  EXPECT_TRUE(run().awaits_repair());
+  EXPECT_TRUE(sidecar().awaits_repair());
+}
+
+TEST_F(ProbeSteps, NodesThatHangMayHaveLongLocks) {
+  nodes[1].hangs = nodes[2].hangs = true;
+  EXPECT_FALSE(run().votes);
+  nodes[2].hangs = false;
+  make_unreadable(2);
+  EXPECT_FALSE(sidecar().votes);
+  nodes[1].hangs = false;
+  make_unreadable(1);
+  EXPECT_TRUE(sidecar().votes);
+}
+
+TEST_F(ProbeSteps, ASidecarChecksLongLocksAgainAfterEachSettling) {
+  nodes[1].index.has_agent = true;
+  std::stop_source stop;
+  const auto progress = [&](const Probed& found) {
+    if (now() > 5s) stop.request_stop();
+    if (!found.votes || nodes[0].settles_until) return;
+    nodes[0].settles_until = 3s;
+    long_lock("-kk");
+  };
+  EXPECT_TRUE(probe(options, {.node = urls[0], .stay = true, .stop = stop.get_token(), .progress = progress})
+                  ->awaits_repair());
+}
+
+}  // namespace
+}  // namespace redlock::admin
