@@ -193,7 +193,7 @@ class REDLOCK_API AsyncClient {
   ~AsyncClient();
 
   // Acquires a lock. Waits for it as long as options.wait allows, or until options.stop fires. Callers that
-  // wait for the same name get the lock in order of arrival. Value: a handle for cancel().
+  // wait for the same name get the lock roughly in order of arrival. Value: a handle for cancel().
   //
   // Errors passed to the callback: contended, settling, denied, too_slow, no_quorum, cancelled, closed.
   // Errors returned at once: invalid, overloaded (max_waiters_per_name, max_pending_calls), cancelled

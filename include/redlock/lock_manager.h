@@ -67,9 +67,9 @@ class REDLOCK_API LockManager {
   // overloaded, closed, wrong_thread.
   [[nodiscard]] expected<Lease, Error> try_acquire(std::string_view name, AcquireOptions options = {});
 
-  // Waits for the lock as long as options.wait allows. Callers that wait for the same name get the lock in
-  // order of arrival. Without options.wait, the call also outwaits an outage of the nodes, and reports that
-  // (see ClientOptions::log). Errors: those of try_acquire, and cancelled.
+  // Waits for the lock as long as options.wait allows. Waiters are served roughly in order of arrival; see
+  // ClientOptions::strict_order. Without options.wait, the call also outwaits an outage of the nodes, and
+  // reports that (see ClientOptions::log). Errors: those of try_acquire, and cancelled.
   [[nodiscard]] expected<Lease, Error> acquire(std::string_view name, AcquireOptions options = {});
 
   // Acquires several locks together: all of them or none. If all are free, that takes one round trip, as for

@@ -37,6 +37,11 @@ class Pages(unittest.TestCase):
                                 check=False)
         self.assertEqual((result.returncode, result.stderr), (0, ""))
 
+    def test_every_command_is_listed(self) -> None:
+        listed = re.findall(r"`(\w+)`", (ROOT / "docs/reference/commands.md").read_text(encoding="utf-8"))
+        defined = re.findall(r"\bk(\w+)Command\b", (ROOT / "src/cli/commands/all_commands.cpp").read_text(encoding="utf-8"))
+        self.assertCountEqual(listed, map(str.lower, defined))
+
     def test_fields_exist_and_have_the_same_defaults(self) -> None:
         known = members()
         compared = 0
