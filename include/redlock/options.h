@@ -18,6 +18,7 @@
 #include "redlock/export.h"
 #include "redlock/result.h"
 #include "redlock/short_text.h"
+#include "redlock/ttl_option.h"
 
 namespace redlock {
 
@@ -128,7 +129,7 @@ struct ClientOptions {
   // client that has waited longest.
   bool strict_order = false;
 
-  // The TTL of leases that have the watchdog and leave AcquireOptions::ttl at its default. Without a value it
+  // The TTL of leases that have the watchdog and do not set AcquireOptions::ttl. Without a value it
   // is 10 s, unless one Sentinel failover takes away the majority, as with a single redis+sentinel:// node.
   // Then it is guard.grace plus 18 s, so that leases survive a planned failover. max_ttl limits it.
   std::optional<std::chrono::milliseconds> default_ttl{};
@@ -138,11 +139,12 @@ struct AcquireOptionsView;
 
 // The options of a call that acquires a lock or adopts a detached lease.
 struct AcquireOptions {
-  static constexpr std::chrono::milliseconds kDefaultTtl{10000};
+  static constexpr std::chrono::milliseconds kDefaultTtl = TtlOption::kUnsetValue;
 
   // How long the lock stays on the nodes if its holder dies. While the holder runs, the watchdog extends the
-  // lock. From 5 ms to ClientOptions::max_ttl. With the watchdog, ClientOptions::default_ttl replaces 10 s.
-  std::chrono::milliseconds ttl = kDefaultTtl;
+  // lock. From 5 ms to ClientOptions::max_ttl. Unless you set it, it reads as 10 s, and a lease with the
+  // watchdog gets ClientOptions::default_ttl.
+  TtlOption ttl = TtlOption::unset();
 
   // How long to wait if another client holds the lock, or if too few nodes vote. Without a value (the
   // default), or with milliseconds::max(), the call waits until it is cancelled. With 0 it does not wait for
@@ -178,7 +180,7 @@ struct AcquireOptions {
   // after a third of the ttl.
   ShortText note{};
   // Any bytes of yours that the nodes store together with the lock, at most 200. Unlike the note, they are
-  // there from the beginning. Whoever inspects the lock can read them (admin::HolderInfo::value).
+  // there from the beginning. Others can read them, for example to find a leader; see leader.h.
   ShortText value{};
   // An id of yours that the log lines and events of this call contain, such as the id of the web request, or
   // a W3C traceparent. At most 200 bytes. It is not stored on the nodes.
@@ -209,7 +211,7 @@ struct AcquireOptionsView {
     const std::stop_token* token_;
   };
 
-  std::chrono::milliseconds ttl = AcquireOptions::kDefaultTtl;
+  TtlOption ttl = TtlOption::unset();
   std::optional<std::chrono::milliseconds> wait{};
   std::chrono::milliseconds min_validity{0};
   std::optional<std::chrono::milliseconds> max_hold{};

@@ -13,7 +13,7 @@ from support import LIMIT, main
 ROOT = Path(__file__).resolve().parents[3]
 PAGES = os.environ["REDLOCK_PAGES"]
 MILLISECONDS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000}
-HEADERS = ("probe.h", "options.h", "guard_admin.h", "credentials.h")
+HEADERS = ("probe.h", "options.h", "guard_admin.h", "credentials.h", "ttl_option.h")
 STRUCT = re.compile(r"^struct (\w+) \{\n(.*?)^\};", re.MULTILINE | re.DOTALL)
 MEMBER = re.compile(r"^  [^\s/][^=;{}]*? (\w+)(?:\{\s*([^}]*)\}| = ([^;]*));", re.MULTILINE)
 
@@ -21,6 +21,7 @@ MEMBER = re.compile(r"^  [^\s/][^=;{}]*? (\w+)(?:\{\s*([^}]*)\}| = ([^;]*));", r
 def members() -> dict[str, str]:
     """Returns the default of each field of the library's options, by names such as "ClientOptions::tls.verify"."""
     text = "".join((ROOT / "include/redlock" / name).read_text(encoding="utf-8") for name in HEADERS)
+    text = text.replace("TtlOption::unset()", "kUnsetValue")
     for constant, number in re.findall(r"\b(k[A-Z]\w+)\{(\d+)\};", text):
         text = text.replace(f"= {constant};", f"= {number};")
     structs = {name: {member: (braces or value).strip() for member, braces, value in MEMBER.findall(body)}

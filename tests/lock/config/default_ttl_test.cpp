@@ -35,5 +35,39 @@ TEST(DefaultTtl, YieldsToWhatTheUserHasSet) {
   EXPECT_EQ(ttl_of({.nodes = {kSentinel}, .default_ttl = 10s}), 10s);
 }
 
+TEST(DefaultTtl, YieldsToAnExplicitTenSeconds) {
+  const ClientOptions client{.nodes = {kSentinel}};
+  AcquireOptions assigned;
+  assigned.ttl = 10s;
+  EXPECT_EQ(ttl_of(client, assigned), 10s);
+  EXPECT_EQ(ttl_of(client, {.ttl = 10s}), 10s);
+  EXPECT_EQ(ttl_of(client, AcquireOptionsView{.ttl = 10s}.copy()), 10s);
+  EXPECT_EQ(ttl_of({.nodes = {"redis://a"}, .default_ttl = 2s}, {.ttl = 10s}), 10s);
+  EXPECT_EQ(ttl_of({.nodes = {"redis://a"}, .max_ttl = 5s}, {.ttl = 10s}), 5s);
+}
+
+TEST(DefaultTtl, AppliesToCopiesOfAnUnsetTtl) {
+  const AcquireOptions unset;
+  const AcquireOptionsView view = unset;
+  EXPECT_EQ(ttl_of({.nodes = {kSentinel}}, {.ttl = unset.ttl}), 30s);
+  EXPECT_EQ(ttl_of({.nodes = {kSentinel}}, view.copy()), 30s);
+  EXPECT_EQ(ttl_of({.nodes = {kSentinel}}, AcquireOptionsView{}.copy()), 30s);
+}
+
+TEST(DefaultTtl, TheFieldWorksAsMilliseconds) {
+  AcquireOptions call;
+  EXPECT_EQ(call.ttl.count(), 10000);
+  EXPECT_EQ(call.ttl / 2 + 1s, 6s);
+  EXPECT_EQ(std::chrono::duration_cast<std::chrono::seconds>(call.ttl).count(), 10);
+  EXPECT_EQ(std::min(call.ttl, 5ms), 5ms);
+  EXPECT_EQ(std::max(5ms, call.ttl), 10s);
+  EXPECT_EQ(std::clamp(call.ttl, 5ms, 7ms), 7ms);
+  EXPECT_EQ(std::clamp(1ms, 5ms, call.ttl), 5ms);
+  std::chrono::milliseconds& reference = call.ttl;
+  reference = 4s;
+  call.ttl += 1s;
+  EXPECT_EQ(ttl_of({.nodes = {kSentinel}}, call), 5s);
+}
+
 }  // namespace
 }  // namespace redlock::options

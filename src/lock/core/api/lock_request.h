@@ -95,10 +95,12 @@ inline expected<Sharing, Error> sharing_of(bool shared, std::optional<int> permi
 
 // Interprets the values that are not meant literally.
 inline void adapt_options(AcquireOptions& options, const ClientOptions& client) {
-  // An explicit 10 s looks like the default. Without the watchdog, the caller may rely on it, so it stays an
-  // error.
-  if (options.ttl == AcquireOptions::kDefaultTtl && options.watchdog)
-    options.ttl = std::min(client.default_ttl.value_or(options.ttl), client.max_ttl);
+  // Released programs rely on max_ttl shortening even an explicit 10 s. Without the watchdog, the caller may
+  // need the whole time, so that stays an error.
+  if (options.ttl == AcquireOptions::kDefaultTtl && options.watchdog) {
+    if (!options.ttl.is_set() && client.default_ttl) options.ttl = *client.default_ttl;
+    options.ttl = std::min(options.ttl, client.max_ttl);
+  }
   constexpr std::chrono::years kUnlimited{100};  // also covers nanoseconds::max(), which is 292 years
   if (options.wait >= kUnlimited) options.wait.reset();
   if (options.try_timeout >= kUnlimited) options.try_timeout.reset();

@@ -1,0 +1,77 @@
+// The type of AcquireOptions::ttl.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <concepts>
+#include <type_traits>
+#include <version>
+
+namespace redlock {
+
+// A std::chrono::milliseconds that remembers whether it was set, so that an explicit 10 s differs from the
+// default. Where a template needs the exact type, as fmt does, pass `+ttl`.
+class TtlOption : public std::chrono::milliseconds {
+ public:
+  static constexpr std::chrono::milliseconds kUnsetValue{10000};
+
+  constexpr TtlOption() : TtlOption(0) {}
+  template <class From>
+  requires std::is_constructible_v<std::chrono::milliseconds, const From&>
+  constexpr explicit(!std::is_convertible_v<const From&, std::chrono::milliseconds>)
+      TtlOption(const From& ttl)  // NOLINT(google-explicit-constructor)
+      : std::chrono::milliseconds(ttl) {}
+
+  [[nodiscard]] static constexpr TtlOption unset() {
+    TtlOption ttl(kUnsetValue);
+    ttl.assigned_ = false;
+    return ttl;
+  }
+  // A write through a reference to the base class shows only in the value.
+  [[nodiscard]] constexpr bool is_set() const { return assigned_ || count() != kUnsetValue.count(); }
+
+ private:
+  bool assigned_ = true;
+};
+
+namespace detail {
+template <class... Types>
+concept MixesTtlOption = (std::derived_from<Types, std::chrono::milliseconds> && ...) &&
+                         (std::same_as<Types, TtlOption> || ...) && !(std::same_as<Types, TtlOption> && ...);
+}  // namespace detail
+
+}  // namespace redlock
+
+// Programs call std::min(options.ttl, limit), which deduces a single type from both arguments. The standard
+// has no customization point for that, so these overloads are the only way to keep such programs compiling.
+// They match no call that is valid without TtlOption. The parentheses defeat the macros of <windows.h>.
+// NOLINTBEGIN(cert-dcl58-cpp)
+namespace std {
+
+template <class A, class B>
+requires redlock::detail::MixesTtlOption<A, B>
+constexpr const chrono::milliseconds&(min)(const A& a, const B& b) {
+  if (b < a) return b;
+  return a;
+}
+
+template <class A, class B>
+requires redlock::detail::MixesTtlOption<A, B>
+constexpr const chrono::milliseconds&(max)(const A& a, const B& b) {
+  if (a < b) return b;
+  return a;
+}
+
+template <class Value, class Low, class High>
+requires redlock::detail::MixesTtlOption<Value, Low, High>
+constexpr const chrono::milliseconds& clamp(const Value& value, const Low& low, const High& high) {
+  return (std::min)((std::max)(value, low), high);
+}
+
+#ifdef __cpp_lib_format
+template <class Char>
+struct formatter<redlock::TtlOption, Char> : formatter<chrono::milliseconds, Char> {};
+#endif
+
+}  // namespace std
+// NOLINTEND(cert-dcl58-cpp)
