@@ -46,9 +46,10 @@ struct HolderInfo {
   std::string host;
   std::string program;
   std::int64_t process_id = 0;
-  std::string note;                             // often empty
-  std::chrono::system_clock::time_point since;  // by the holder's clock
-  std::optional<std::string> value{};           // AcquireOptions::value, if the holder has set one
+  std::string note;                              // often empty
+  std::chrono::system_clock::time_point since;   // by the holder's clock
+  std::optional<std::string> value{};            // AcquireOptions::value, if the holder has set one
+  std::optional<std::uint64_t> fencing_token{};  // if it has one; not from the agent, nor before version 0.5
 };
 
 // One of the clients that hold a lock together; see shared_mutex.h and semaphore.h.

@@ -1,5 +1,5 @@
-// Includes the whole public API, except the administration calls (admin.h) and the headers that need
-// libuv (async_client.h) or Asio (asio.h).
+// Includes the whole public API, except the administration calls (admin.h, leader.h) and the headers that
+// need libuv (async_client.h) or Asio (asio.h).
 #pragma once
 
 #include "redlock/export.h"  // must come first: checks for C++20

@@ -188,6 +188,20 @@ TEST_F(ClientCohortTest, TheNodesStoreTheNoteOfTheCurrentHolder) {
   EXPECT_EQ(core::read_holder_text(host.notes.back().text).value().note, "second");
 }
 
+TEST_F(ClientCohortTest, TheNoteGetsTheFirstFencingTokenAtOnceAndLaterOnesWithAnExtension) {
+  const auto noted = [&] { return core::read_holder_text(host.notes.back().text).value().fencing_token; };
+  for (Caller* caller : {&a, &b}) caller->acquire("x", {.fencing = true, .value = "v"});
+  host.finish_iteration();
+  answer_all({.kind = core::ReplyKind::granted, .fencing = 5000, .skipped = 999});
+  const auto first = static_cast<std::uint64_t>(a.lease.value().fencing);
+  EXPECT_EQ(noted(), first);
+  ASSERT_TRUE(passes(a));
+  EXPECT_EQ(noted(), first);
+  host.advance(4s);
+  answer_all(kGranted);
+  EXPECT_EQ(noted(), static_cast<std::uint64_t>(b.lease.value().fencing));
+}
+
 TEST_F(ClientCohortTest, AStoredNoteIsSharedOnlyIfItIsTheSame) {
   a.acquire("x", {.note = "same", .value = "v"});
   b.acquire("x", {.note = "same", .value = "v"});

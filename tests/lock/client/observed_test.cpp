@@ -297,5 +297,14 @@ TEST_F(HolderNotesTest, ALockThatMinHoldKeepsHasOne) {
   EXPECT_TRUE(core::read_holder_text(host.notes[0].text));
 }
 
+TEST_F(HolderNotesTest, OneWithAValueIsRestoredByEachExtension) {
+  Caller a(host);
+  hold(a, {.value = "address"});
+  ASSERT_EQ(host.notes.size(), 3U);
+  host.advance(3400ms);
+  all(kGranted);
+  EXPECT_EQ(host.notes.size(), 6U);
+}
+
 }  // namespace
 }  // namespace redlock::client::test

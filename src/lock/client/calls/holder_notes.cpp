@@ -15,9 +15,15 @@ void HolderNotes::on_granted(SessionSlot& slot, core::Instant now) {
   store(slot, now, core::holder_note_ttl(slot.session.setup().ttl));
 }
 
+void HolderNotes::on_fenced(SessionSlot& slot, core::Instant now) {
+  if (slot.note.stored_at == core::Micros{0} || slot.note.stored_fencing == slot.session.fencing()) return;
+  store(slot, now, core::holder_note_ttl(slot.session.setup().ttl));
+}
+
 void HolderNotes::on_extended(SessionSlot& slot, core::Instant now) {
   const core::Millis ttl = core::holder_note_ttl(slot.session.setup().ttl);
-  if (is_everywhere(slot) && now.boot - slot.note.stored_at < ttl / 3) return;
+  const bool lasts = is_everywhere(slot) && now.boot - slot.note.stored_at < ttl / 3;
+  if (lasts && slot.note.value.empty()) return on_fenced(slot, now);
   store(slot, now, ttl);
 }
 
@@ -39,8 +45,10 @@ void HolderNotes::store(SessionSlot& slot, core::Instant now, core::Millis ttl) 
   if (config_.holder.empty() || slot.is_adoption_lock) return;
   slot.note.stored_at = now.boot;
   slot.note.stored_on = connected_;
+  slot.note.stored_fencing = slot.holds() ? slot.session.fencing() : core::kNoFencing;
   const core::Micros since = host_.wall() - (now.boot - slot.note.granted_at);
-  const std::string text = core::holder_text(config_.holder, since, slot.note.text, slot.note.value);
+  const std::string text =
+      core::holder_text(config_.holder, since, slot.note.text, slot.note.value, slot.note.stored_fencing);
   send({slot.session.token(), text, ttl});
 }
 

@@ -28,8 +28,10 @@ class HolderNotes {
   // ClientConfig::early_notes. The note is missing after a hand-over, because the call made no attempt, and
   // on nodes that connected after the attempt.
   void on_granted(SessionSlot& slot, core::Instant now);
+  // Stores the note again if it was stored before the lease had its final fencing token.
+  void on_fenced(SessionSlot& slot, core::Instant now);
   // Call this when a lease was extended. Stores the note of the lease, unless the stored one still lasts long
-  // enough.
+  // enough. A note with a value is stored each time: programs look for it, and a node may have lost it.
   void on_extended(SessionSlot& slot, core::Instant now);
   // Stores the note of a lease, so that it lasts for `ttl`. Call this when the holder gives up the lease, but
   // its lock stays on the nodes.

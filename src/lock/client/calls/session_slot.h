@@ -55,6 +55,7 @@ struct SessionSlot {
     core::Micros granted_at{0};  // on CLOCK_BOOTTIME
     core::Micros stored_at{0};   // on the same clock; 0: never
     core::NodeSet stored_on{};
+    core::Fencing stored_fencing = core::kNoFencing;
   };
   Note note;
 

@@ -49,6 +49,8 @@ Granted Sessions::grant(SessionEntry& entry, core::Instant now) {
   slot.note.granted_at = now.boot;
   if (slot.session.adopted()) notes_.on_extended(slot, now);
   notes_.on_granted(slot, now);
+  // Passing a lease on within a cohort must cost no request, so its note waits for the first extension.
+  if (entry.generation == slot.tag_generation) notes_.on_fenced(slot, now);
   return {{entry.slot, entry.generation},
           slot.session.token(),
           slot.session.valid_until(),
@@ -154,6 +156,7 @@ core::Instant Sessions::join(CallId lease, const core::CommonLease& common, std:
   const core::Instant now = scheduler_.now();
   entry.value.holder.events.keys = std::move(keys);
   entry.value.session.join(common, now);
+  notes_.on_fenced(entry.value, now);
   scheduler_.set_timer({Machine::session, entry.slot}, entry.value.session.deadline(now));
   return entry.value.session.valid_until();
 }

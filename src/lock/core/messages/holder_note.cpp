@@ -6,9 +6,10 @@
 //   HOST
 //   PROGRAM
 //   NOTE        AcquireOptions::note, which may be empty
-//   VALUE       AcquireOptions::value in hexadecimal digits; there is no such line if the value is empty
+//   VALUE       AcquireOptions::value in hexadecimal digits
+//   FENCING     the fencing token
 //
-// A later version may append lines, which this one ignores.
+// Empty lines at the end are omitted after NOTE. A later version may append lines, which this one ignores.
 #include "lock/core/messages/holder_note.h"
 
 #include <algorithm>
@@ -37,13 +38,14 @@ std::string holder_identity(std::string_view host, std::string_view program, std
 }
 
 std::string holder_text(std::string_view identity, Micros since, std::string_view note,
-                        std::string_view value) {
+                        std::string_view value, std::int64_t fencing) {
   std::string text(kFormat);
   text += '\n' + std::to_string(std::chrono::floor<Millis>(since).count()) + '\n';
   text += identity;
   text += '\n';
   text += in_one_line(note);
-  if (!value.empty()) text += '\n' + hex(value);
+  if (!value.empty() || fencing != 0) text += '\n' + hex(value);
+  if (fencing != 0) text += '\n' + std::to_string(fencing);
   return text;
 }
 
@@ -66,7 +68,10 @@ std::optional<admin::HolderInfo> read_holder_text(std::string_view text) {
   info.host = lines[3];
   info.program = lines[4];
   info.note = lines[5];
-  if (const auto value = text.substr(0, text.find('\n')); !value.empty()) info.value = unhex(value);
+  const auto value = text.substr(0, text.find('\n'));
+  if (!value.empty()) info.value = unhex(value);
+  text.remove_prefix(std::min(value.size() + 1, text.size()));
+  info.fencing_token = parse_number<std::uint64_t>(text.substr(0, text.find('\n')));
   return info;
 }
 

@@ -39,9 +39,10 @@ inline constexpr std::string_view kWithoutEnd = "has no end";
 
 // The first part of the text, which is the same for all locks of a client.
 std::string holder_identity(std::string_view host, std::string_view program, std::int64_t process_id);
-// The text of a note. `since` is when the holder got the lock, as the time since 1970.
+// The text of a note. `since` is when the holder got the lock, as the time since 1970. `fencing` is 0
+// without a fencing token.
 std::string holder_text(std::string_view identity, Micros since, std::string_view note,
-                        std::string_view value = {});
+                        std::string_view value = {}, std::int64_t fencing = 0);
 // Returns nothing if `text` is no note.
 std::optional<admin::HolderInfo> read_holder_text(std::string_view text);
 

@@ -41,5 +41,13 @@ TEST(HolderNote, AnythingElseIsNone) {
     EXPECT_FALSE(read_holder_text(text)) << text;
 }
 
+TEST(HolderNote, HasTheFencingTokenAfterTheLineOfTheValue) {
+  EXPECT_EQ(holder_text("2\nh\np", 1ms, "", "", 7), "holder1\n1\n2\nh\np\n\n\n7");
+  const auto info = read_holder_text(holder_text("2\nh\np", 1ms, "", "v", 7) + "\nmore").value();
+  EXPECT_EQ(info.value, "v");
+  EXPECT_EQ(info.fencing_token, 7U);
+  EXPECT_FALSE(read_holder_text(holder_text("2\nh\np", 1ms, "", "v")).value().fencing_token);
+}
+
 }  // namespace
 }  // namespace redlock::core

@@ -15,6 +15,7 @@
 #include <redlock/export.h>
 #include <redlock/fencing.h>
 #include <redlock/guard_admin.h>
+#include <redlock/leader.h>
 #include <redlock/lease.h>
 #include <redlock/lock_manager.h>
 #include <redlock/multi_lease.h>
@@ -35,6 +36,7 @@
 #include <redlock/slots.h>
 #include <redlock/testing.h>
 #include <redlock/token.h>
+#include <redlock/ttl_option.h>
 #include <redlock/version.h>
 
 #include <prometheus/registry.h>
