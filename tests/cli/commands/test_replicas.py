@@ -77,12 +77,12 @@ class Clients(ReplicaTest):
         self.expect(self.lock(locker), 0, "min-replicas-max-lag 10")
         self.assertNotIn("config", str(self.master.command("ACL", "LOG")))
 
-    def test_three_replicas_are_silent_only_if_the_client_can_read_a_safe_value(self) -> None:
+    def test_three_replicas_are_silent_unless_the_client_reads_an_unsafe_value(self) -> None:
         self.attach(3)
         locker = self.add_user("locker")
-        for value in (1, 2):
-            self.configure("min-replicas-to-write", value)
-            self.expect(self.lock(locker), 0, "3 replicas", "min-replicas-to-write 2", "CONFIG GET")
+        self.expect(self.lock(locker), 0, "3 replicas", "min-replicas-to-write 2")  # INFO shows that there is no minimum
+        self.configure("min-replicas-to-write", 2)
+        self.assert_silent(locker)
         self.add_user("locker", "+config|get")
         self.assert_silent(locker)
         self.configure("min-replicas-to-write", 1)

@@ -38,7 +38,8 @@ void ReplicaCheck::on_info(std::string_view server, std::string_view replication
 }
 
 void ReplicaCheck::report(const ReplicaLayout& layout) {
-  if (split_brain(layout) != SplitBrain::prevented)
+  // A value that cannot be read may well be safe, so only `redlock doctor` reports it.
+  if (split_brain(layout) == SplitBrain::possible)
     warn(split_brain_problem(layout), split_brain_remedy(layout));
 }
 
