@@ -20,6 +20,9 @@ constexpr const char* kSqlServer =
     "this looks like a connection string for SQL Server, which is not supported; use Redis, PostgreSQL, "
     "MySQL, MariaDB or SQLite. To keep locks in SQL Server, use its sp_getapplock procedure";
 
+constexpr const char* kStateTheType =
+    "prefix the connection string with postgresql: or mysql:, or use a redis:// URL";
+
 bool has_any(const Keys& keys, Names names) {
   return std::any_of(names.begin(), names.end(), [&](const char* name) { return keys.contains(name); });
 }
@@ -308,10 +311,21 @@ bool is_connection_string(std::string_view text) {
          text.find(';') != std::string_view::npos;
 }
 
+std::string guessed_database(std::string_view text) {
+  if (!is_connection_string(text) || is_libpq_dsn(text) || is_go_dsn(text)) return {};
+  Keys keys;
+  if (!take_scheme(text).empty() || read_keys(text, keys)) return {};
+  const std::string scheme = scheme_by_keys(keys);
+  if (scheme.empty()) return {};
+  return std::string("the server was assumed to be ") + (scheme == "mysql" ? "MySQL" : "PostgreSQL") +
+         "; to state its type, " + kStateTheType;
+}
+
 expected<std::string, std::string> url_of_connection_string(std::string_view text) {
   if (is_libpq_dsn(text)) return url_of_libpq_dsn(text);
   if (is_go_dsn(text)) return url_of_go_dsn(text);
   if (is_sql_server_url(text)) return unexpected<std::string>(kSqlServer);
+  const std::string guess = guessed_database(text);
   std::string scheme = take_scheme(text);
   Keys keys;
   if (auto error = read_keys(text, keys)) return unexpected<std::string>(std::move(*error));
@@ -320,14 +334,14 @@ expected<std::string, std::string> url_of_connection_string(std::string_view tex
   if (scheme.empty() && keys.contains("datasource") && keys.contains("initialcatalog"))
     return unexpected<std::string>(kSqlServer);
   if (scheme.empty())
-    return unexpected<std::string>(
-        "cannot determine the database type; prefix the connection string with postgresql: or mysql:");
+    return unexpected<std::string>(std::string("cannot determine the database type; ") + kStateTheType);
   const std::string hosts = take_any(keys, {"host", "server", "datasource", "address"});
   const std::string port = take_any(keys, {"port"});
   const std::string database = take_any(keys, {"database", "initialcatalog", "db"});
   if (hosts.empty() || database.empty())
     return unexpected<std::string>(
-        "a connection string needs a server and a database, as in Host=db;Database=shop");
+        "a connection string needs a server and a database, as in Host=db;Database=shop" +
+        (guess.empty() ? "" : "; " + guess));
   return url_of_keys(scheme, authority_of(hosts, port), database, std::move(keys));
 }
 

@@ -15,6 +15,9 @@ namespace redlock::options {
 // Whether the text begins like such a string.
 bool is_connection_string(std::string_view text);
 
+// Says which database a string without a prefix is taken for. Empty for any other text.
+std::string guessed_database(std::string_view text);
+
 // Returns the URL that means the same. The error quotes nothing.
 expected<std::string, std::string> url_of_connection_string(std::string_view text);
 

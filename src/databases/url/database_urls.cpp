@@ -104,7 +104,10 @@ void check_database(std::string_view text, const NodeUrl& url, const std::string
                     std::vector<std::string>& errors) {
   if (const auto error = ambiguous_file(text, url)) errors.push_back(place + *error);
   const auto parameters = read_parameters(url);
-  if (!parameters) return errors.push_back(place + parameters.error());
+  if (!parameters) {
+    const std::string guess = guessed_database(text);
+    return errors.push_back(place + parameters.error() + (guess.empty() ? "" : "; " + guess));
+  }
   for (const auto& [name, value] : parameters->for_driver) {
     const bool is_file =
         name == "sslcert" || name == "sslcrl" || (name == "sslrootcert" && value != "system");
@@ -134,6 +137,7 @@ void check_combination(const std::vector<NodeUrl>& urls, std::size_t nodes,
 
 constinit const DatabaseUrls kDatabaseUrls = {.is_connection_string = is_connection_string,
                                               .url_of_connection_string = url_of_connection_string,
+                                              .guess = guessed_database,
                                               .has_scheme = has_database_scheme,
                                               .parse = parse_database_url,
                                               .label = database_label,

@@ -21,6 +21,7 @@ struct DatabaseUrls {
   bool (*is_connection_string)(std::string_view text);
   // Returns the URL that means the same as a connection string.
   expected<std::string, std::string> (*url_of_connection_string)(std::string_view text);
+  std::string (*guess)(std::string_view text);  // for guessed_server()
   // Whether the text begins with the scheme of a database.
   bool (*has_scheme)(std::string_view text);
   // Parses a text for which has_scheme() is true.

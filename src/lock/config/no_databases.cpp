@@ -12,7 +12,7 @@ namespace {
 
 constexpr const char* kNotLinked =
     "this looks like a database, but redlock::lock supports only Redis; on Linux, link redlock::redlock "
-    "and the database's driver, such as redlock::postgresql";
+    "and the database's driver, such as redlock::postgresql. If it is a Redis server, use a redis:// URL";
 
 // Matches Key=value and user:password@tcp(host)/database. A Redis node has a comma or a slash before any '=',
 // and a comma or a scheme before its password.
@@ -45,6 +45,7 @@ REDLOCK_WEAK extern const DatabaseUrls kDatabaseUrls = {
     .url_of_connection_string = [](std::string_view) -> expected<std::string, std::string> {
       return unexpected<std::string>(kNotLinked);
     },
+    .guess = [](std::string_view) { return std::string(); },
     .has_scheme = resembles_database_url,
     .parse = [](std::string_view, NodeUrl&) { return ParseError(kNotLinked); },
     .label = [](const NodeUrl&) { return std::string("database"); },

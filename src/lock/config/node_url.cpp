@@ -133,6 +133,7 @@ ParseError parse_cluster(std::string_view text, NodeUrl& url) {
 
 ParseError parse(std::string_view text, NodeUrl& url) {
   if (text.empty()) return "it is empty";
+  if (const auto same = options::with_commas(text)) return options::parse_redis_string(*same, url);
   if (kDatabaseUrls.is_connection_string(text)) {
     const auto same = kDatabaseUrls.url_of_connection_string(text);
     return same ? kDatabaseUrls.parse(*same, url) : same.error();

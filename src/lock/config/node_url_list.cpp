@@ -93,7 +93,7 @@ std::vector<std::string_view> split_at_commas(std::string_view list) {
 
 // Like parse_node_url(), but refuses a host with a semicolon or a quote: in a list, these are separators.
 bool is_url(std::string_view text) {
-  if (is_redis_string(text) || is_host_and_port(text)) return false;
+  if (is_redis_string(text) || with_commas(text) || is_host_and_port(text)) return false;
   const auto url = parse_node_url(text);
   if (text.find(";sqlite:") != std::string_view::npos) return false;
   return url && (url->host.starts_with('/') || url->host.find_first_of(";'") == std::string::npos);
@@ -207,6 +207,8 @@ std::size_t joined(const std::vector<std::string_view>& parts, std::size_t first
 
 // Splits a list that has no connection string of StackExchange.Redis.
 std::vector<ListEntry> url_entries(std::string_view list, Split split) {
+  if (const auto same = with_commas(unquoted(list)))
+    return {{url_of_redis_string(*same).value_or(*same), true, true}};
   if (const auto whole = unquoted(list); kDatabaseUrls.is_connection_string(whole))
     return {{is_url(whole) ? *kDatabaseUrls.url_of_connection_string(whole) : std::string(whole)}};
   auto parts = split_at_commas(list);
@@ -260,6 +262,14 @@ std::vector<ListEntry> list_entries(std::string_view list, Split split) {
       for (auto& entry : url_entries(piece, split)) entries.push_back(std::move(entry));
   }
   return entries;
+}
+
+std::string guessed_server(std::string_view node) {
+  node = unquoted(node);
+  if (with_commas(node) || (is_host_and_port(node) && !node.ends_with(":6379")))
+    return "the server was assumed to be Redis; to state its type, use a redis://, postgresql:// or mysql:// "
+           "URL";
+  return kDatabaseUrls.guess(node);
 }
 
 ClientOptions with_split_nodes(ClientOptions options) {

@@ -25,4 +25,8 @@ std::vector<ListEntry> list_entries(std::string_view list, Split split);
 // library, because all other code expects one node in each entry.
 ClientOptions with_split_nodes(ClientOptions options);
 
+// If the text of a node leaves the type of its server open, returns a clause for error messages that says
+// what was assumed, and how to state it. Otherwise returns an empty text.
+std::string guessed_server(std::string_view node);
+
 }  // namespace redlock::options

@@ -182,6 +182,40 @@ bool is_redis_string(std::string_view text) {
          begins_with_key(text.substr(comma + 1));
 }
 
+std::optional<std::string> with_commas(std::string_view text) {
+  text = trimmed(text);
+  // Quotes and line ends may delimit a value or another node.
+  if (text.find_first_of("\"'\n") != std::string_view::npos) return std::nullopt;
+  const bool starts_with_host = !begins_with_key(text);
+  std::string_view host;
+  std::string parameters;
+  bool has_number = false;
+  for (const auto part : split_at(text, ';')) {
+    if (starts_with_host && host.empty()) {
+      host = trimmed(part);
+      if (!is_host_and_port(host)) return std::nullopt;
+      continue;
+    }
+    if (trimmed(part).empty()) continue;
+    if (!begins_with_key(part)) return std::nullopt;
+    const std::string key = plain_name(part.substr(0, part.find('=')));
+    const auto value = trimmed(part.substr(part.find('=') + 1));
+    if (key == "server" && host.empty()) {
+      host = value;
+      continue;
+    }
+    if (key == "db" && parse_number(value, 65535))
+      has_number = true;
+    else if (!starts_with_host && !has_term("password username timeout", key))
+      return std::nullopt;
+    (parameters += ',') += part;
+  }
+  const bool has_sql_port = host.ends_with(":3306") || host.ends_with(":5432") || host.ends_with(":1433");
+  if (host.empty() || has_sql_port || !(has_number || is_host_and_port(host))) return std::nullopt;
+  std::string same = std::string(host) + (parameters.empty() && !starts_with_host ? ",db=0" : parameters);
+  return is_redis_string(same) ? std::optional(std::move(same)) : std::nullopt;
+}
+
 ParseError parse_redis_string(std::string_view text, NodeUrl& url) {
   StringParts parts;
   if (auto error = read_parts(text, parts)) return error;

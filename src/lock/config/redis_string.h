@@ -3,6 +3,7 @@
 // Sentinels name.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -19,6 +20,10 @@ inline constexpr std::string_view kSeveralStrings =
 // Whether the text has the form of such a string: a host, and after some comma a key with '='. Hosts alone
 // are no connection string, since host1,host2 is a list of two nodes.
 bool is_redis_string(std::string_view text);
+
+// Rewrites a string with semicolons, such as server=host:6379;password=x;db=3 or host:6379;password=x, into
+// the form above. Returns nothing for any other text, including one that may describe a SQL database.
+std::optional<std::string> with_commas(std::string_view text);
 
 // Whether the text begins with a key and '='.
 bool begins_with_key(std::string_view text);

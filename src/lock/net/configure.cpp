@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "lock/config/check.h"
+#include "lock/config/node_url_list.h"
 #include "lock/config/redis_parameters.h"
 #include "lock/core/messages/holder_note.h"
 #include "lock/net/link/node_link.h"
@@ -100,6 +101,7 @@ expected<Configuration, Error> configure(const ClientOptions& options, bool admi
   made.host.min_node_timeout = options.min_node_timeout;
   made.host.log = guarded(options.log, options.log_level);
   made.client.machine = os::machine_name();
+  if (options.nodes.size() == 1) made.client.guessed_server = options::guessed_server(options.nodes.front());
   made.client.prefix = options.prefix;
   made.client.max_ttl = options.max_ttl;
   // The guard detects nodes that may have forgotten locks. Session locks need none: they end with their

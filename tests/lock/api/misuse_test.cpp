@@ -122,6 +122,17 @@ TEST_F(MisuseTest, AdministrationAcceptsAListOfNodes) {
   EXPECT_TRUE(admin::break_lock(listed, name, {}));
 }
 
+TEST(GuessedServer, IsNamedIfItCannotBeReached) {
+  const std::string address = "127.0.0.1:" + std::to_string(free_port());
+  const auto detail = [](const std::string& node) {
+    return LockManager::create({.nodes = {node}}).value().try_acquire("a").error().detail;
+  };
+  EXPECT_TRUE(mentions(detail("server=" + address + ";db=3"), {"Redis", "mysql://"}));
+  EXPECT_EQ(detail("redis://" + address), "");
+  EXPECT_TRUE(
+      mentions(validate({.nodes = {"server=h;db=3;expire=5"}}).value().detail, {"MySQL", "redis://"}));
+}
+
 TEST(ListInNodes, IsCheckedLikeSeparateEntries) {
   EXPECT_FALSE(validate({.nodes = {"127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003"}}));
   EXPECT_FALSE(validate({.nodes = {"redis://:a,b@x,redis://:a,b@y,redis://:a,b@z"}}));

@@ -137,5 +137,26 @@ TEST(RedisString, EndsInAListWithItsQuotesOrItsLine) {
             (std::vector<std::string>{"redis://a", "redis://b", "rediss://c:6380"}));
 }
 
+TEST(RedisString, MayHaveSemicolons) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"server=h:7;password=x;db=3", "redis://:x@h:7/3"},
+      {" Db=0; Server = h ;UserName=u;Password=a=;Timeout=3000;", "redis://u:a%3D@h"},
+      {"server=h:7", "redis://h:7"},
+      {"h:7;password=x;ssl=true", "rediss://:x@h:7"}};
+  for (const auto& [text, url] : cases) {
+    EXPECT_EQ(parse_node_url(text), parse_node_url(url).value()) << text;
+    EXPECT_EQ(parse_node_url(split_node_urls(text).at(0)), parse_node_url(url)) << text;
+  }
+}
+
+TEST(RedisString, IsNeitherADatabaseNorAListWithSemicolons) {
+  for (const char* text : {"server=h;password=x;db=shop", "server=h;uid=u;db=3", "server=h:3306;db=3",
+                           "mysql:server=h;db=3", "a:1;password=x;b:2", "server=a:1;db=3;server=b:2",
+                           "server=a:1,b:2;db=3", "a:1;password=x,b:2", "server=h:7;password='x'"}) {
+    const auto url = parse_node_url(text);
+    EXPECT_TRUE(!url || url->is_database()) << text;
+  }
+}
+
 }  // namespace
 }  // namespace redlock

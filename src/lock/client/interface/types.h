@@ -107,6 +107,7 @@ struct ClientConfig {
   // For the first so many locks of this client, the holder note is stored at the grant, not at the first
   // extension.
   int early_notes = 0;
+  std::string guessed_server{};  // the detail of errors about unusable nodes; see options::guessed_server()
   // The only node is a database with ?lock=session. It frees a lock when the client's connection ends, and
   // supports neither shared locks nor min_hold nor adopting a lease.
   bool session_locks = false;

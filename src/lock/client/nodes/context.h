@@ -20,8 +20,7 @@ struct Context {
   const int nodes = static_cast<int>(config.node_labels.size());
   Scheduler scheduler{host};                         // decides when calls, timers and users' callbacks run
   Subscriptions subscriptions{host, config.waiter};  // the nodes that can send this client hand-over messages
-  const Reporter reporter{host,
-                          config.node_labels};  // makes errors and reports that contain the nodes' names
+  const Reporter reporter{host, config.node_labels, config.guessed_server};
   SettlingNodes settling{};
   SilentNodes silent{scheduler};
 };

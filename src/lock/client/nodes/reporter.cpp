@@ -9,6 +9,7 @@ namespace redlock::client {
 Error Reporter::error(ErrorCode code, const core::Votes& votes, const Messages& messages) const {
   Error error;
   error.code = code;
+  if (code == ErrorCode::no_quorum || code == ErrorCode::too_slow) error.detail = guessed_server_;
   if (votes.tally().nodes() == 0) return error;
   error.nodes = reports(votes, messages).list();
   for (int i = 0; NodeReport & report : error.nodes) {

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <memory>
+#include <string>
+#include <utility>
 
 #include "lock/client/interface/host.h"
 #include "lock/client/interface/reports.h"
@@ -14,7 +16,10 @@ namespace redlock::client {
 
 class Reporter {
  public:
-  Reporter(Host& host, const Labels& labels) : host_(host), labels_(std::make_shared<const Labels>(labels)) {}
+  Reporter(Host& host, const Labels& labels, std::string guessed_server)
+      : host_(host),
+        labels_(std::make_shared<const Labels>(labels)),
+        guessed_server_(std::move(guessed_server)) {}
 
   [[nodiscard]] Reports reports(const core::Votes& votes, const Messages& messages) const {
     return {labels_, votes, messages};
@@ -29,6 +34,7 @@ class Reporter {
  private:
   Host& host_;
   std::shared_ptr<const Labels> labels_;
+  std::string guessed_server_;
 };
 
 }  // namespace redlock::client

@@ -32,7 +32,8 @@ TEST(NoDatabases, EveryFormatGetsOneLineThatSaysWhatToLinkAndHidesThePassword) {
 TEST(NoDatabases, RedisNodesThatResembleDatabasesAreAccepted) {
   for (const char* node :
        {"postgres:6379", "redis://mysql", "redis://:a=b@host", "mysql:6379,password=a@tcp(b)/c",
-        "host,password=a=b", "!/run/redis.sock,user=a,password=b", "unix:///a@tcp(b)/c"}) {
+        "host:7;password=a", "server=host:7;password=a;db=3", "host,password=a=b",
+        "!/run/redis.sock,user=a,password=b", "unix:///a@tcp(b)/c"}) {
     const auto url = parse_node_url(node);
     EXPECT_TRUE(url) << node << ": " << url.error();
   }
