@@ -17,6 +17,7 @@
 #include "cli/parse/pasted_text.h"
 #include "cli/settings/config_file.h"
 #include "cli/system/standard_error.h"
+#include "lock/config/node_url_list.h"
 #include "lock/config/text/prefix.h"
 #include "lock/config/text/setting_name.h"
 #include "redlock/name.h"
@@ -64,9 +65,12 @@ ParseResult read_command_line(const std::vector<std::string>& arguments, Output&
   if (const auto error = pasted_option_error({arguments.begin(), dashes}, parsed)) reject(*error);
   // Without "--", the parser took the program for names and options. Report the cause, and not the errors
   // that follow.
-  if (starts_program && !has_dashes && line.repeated.size() > 1)
+  if (starts_program && !has_dashes && line.repeated.size() > 1) {
+    for (auto at = arguments.begin(); at != dashes && *at != line.repeated.front(); ++at)
+      if (const auto error = flock_option_error(*at); !error.empty()) reject(error);
     reject(fmt::format("{0}: '--' is missing before the command; usage: redlock {0} NAME -- {1} ...",
                        line.command, printable(line.repeated[1])));
+  }
   if (!parsed.error.empty()) reject(parsed.error);
   if (parsed.command->needs == Needs::nothing) return parsed;
   if (wrong_color) reject(*wrong_color);
@@ -99,6 +103,8 @@ void prepare_command(const Command& command, const CommandLine& line, Invocation
     invocation.json_log = log_format && log_format->text == "json";
     invocation.verbosity = line.count("verbose");
     invocation.client = client_options(command, line, settings);
+    if (const auto nodes = settings.find("nodes"))
+      output.guessed_server = options::guessed_server(nodes->text);
   }
   invocation.command = &command;
   invocation.action = command.prepare({line, settings, invocation.client});
@@ -122,7 +128,14 @@ int dispatch(Invocation& invocation, Output& output) {
     without_prefix.prefix.clear();
     for (const std::string& line : warnings(without_prefix)) output.note(line);
   }
-  if (with_signals == nullptr) return std::get<SimpleAction>(invocation.action)(client, output);
+  if (with_signals == nullptr) {
+    const int code = std::get<SimpleAction>(invocation.action)(client, output);
+    // Commands such as `status` show unreachable nodes in a table, without an error message.
+    if (code == number(Exit::no_quorum) && !output.guessed_server.empty() &&
+        invocation.command->needs == Needs::nodes)
+      output.note(output.guessed_server);
+    return code;
+  }
   const int code = (*with_signals)(client, *signals, output);
   // After ^C, die of that signal instead of returning an exit code, so that a shell ends its loop, too.
   const int signal = invocation.command->exits_on_interrupt ? 0 : signals->ended_by();

@@ -75,6 +75,7 @@ TEST(List, OfASharedLockTheOldestHolderIsShown) {
   EXPECT_EQ(shared->age, 90s);
   const std::string table = locks_table({*shared}, 80, false);
   EXPECT_THAT(table, HasSubstr("3 readers: old worker[4711]"));
+  EXPECT_THAT(locks_table({*shared}, 50, false), HasSubstr("3 readers  "));
 }
 
 TEST(List, SortsAndSelects) {

@@ -1,4 +1,5 @@
 // The library's part of `redlock doctor`: reads facts from the nodes, then checks them.
+#include <algorithm>
 #include <cstddef>
 #include <utility>
 
@@ -42,6 +43,10 @@ std::vector<NodeFacts> gather_facts(const ClientOptions& options, OneShot& shot,
 
 std::vector<Finding> run_checks(const ClientOptions& options, const std::vector<NodeFacts>& nodes) {
   Findings out(options);
+  const auto votes = [](const NodeFacts& node) {
+    return node.probe.state == GuardState::ready || node.probe.state == GuardState::off;
+  };
+  out.majority_votes = std::ranges::count_if(nodes, votes) > std::ssize(nodes) / 2;
   check_options(out);
   for (const NodeFacts& node : nodes)
     for (const auto check : {check_state, check_eviction, check_hidden_replication, check_replicas,

@@ -39,6 +39,7 @@ class Findings {
 
   const ClientOptions& options;
   std::vector<NodeUrl> urls;
+  bool majority_votes = true;
 
  private:
   void put(Finding finding) {

@@ -83,17 +83,19 @@ void report_evicting(const NodeFacts& node, Findings& out) {
 }
 
 void report_quarantine(const NodeFacts& node, Findings& out) {
-  const auto add = [&](Severity severity, const char* id, const std::string& what, const char* remedy) {
+  const auto add = [&](Severity severity, const char* id, std::string what, std::string remedy) {
+    if (!out.majority_votes) what += "; no lock can be granted until a majority of the nodes votes";
+    remedy.insert(0, out.majority_votes ? "no action needed; " : "wait; ");
     if (!core::has_evicted(node.probe.found)) return out.add(severity, id, node, what, remedy);
     out.add(severity, id, node, what + "; " + std::string(core::kEvicted.problem),
             std::string(core::kEvicted.remedy));
   };
   if (node.probe.state == GuardState::settling)
     return add(Severity::note, "settling", "the node is settling (quarantined) and cannot vote yet",
-               "no action needed; 'redlock status' shows the remaining time");
+               "'redlock status' shows the remaining time");
   add(Severity::warning, "guard-changed",
       "the node was restarted or promoted, or may have evicted keys; it will be quarantined on next use",
-      "no action needed; the node will vote again after its quarantine");
+      "the node will vote again after its quarantine");
 }
 
 const char* consequence(const NodeProbe& probe) {

@@ -117,7 +117,7 @@ std::optional<Failure> confirm_plan(const ClientOptions& client, const std::vect
                              : longest > client.max_ttl
                                  ? "Some TTLs exceed max_ttl. Holders that acquired such a lock through an "
                                    "agent will not be notified and may keep working."
-                                 : fmt::format("The last lease expires in about {}.", time_text(longest));
+                                 : expected_wait(client, longest);
   write_error(bulk_table(locks, STDERR_FILENO, output) + "\n" +
               indented(effect, terminal_width(STDERR_FILENO)));
   const Confirmation answer = ask_to_confirm(

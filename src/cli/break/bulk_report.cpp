@@ -114,7 +114,7 @@ std::string bulk_table(const std::vector<BulkLock>& locks, int descriptor, const
   rows.reserve(locks.size());
   for (const BulkLock& lock : locks)
     rows.push_back({{name_in_table(lock.seen.name)},
-                    {holder_cell(lock.seen), lock.seen.holder ? Paint::none : Paint::dim},
+                    holder_cell(lock.seen),
                     {age_cell(lock.seen)},
                     {lock.seen.left ? ttl_text(*lock.seen.left) : "-"},
                     {std::string(result_cell(lock)), result_names(lock.result).paint}});

@@ -5,14 +5,17 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <mutex>
 #include <thread>
 #include <utility>
 
+#include "cli/display/lock_table.h"
 #include "cli/output/progress.h"
 #include "cli/system/descriptor.h"
 #include "cli/system/text.h"
+#include "redlock/guard_admin.h"
 
 namespace redlock::cli {
 
@@ -37,6 +40,20 @@ Confirmation ask_to_confirm(std::string_view question, Signals& signals) {
   }
   const std::string_view reply = trimmed(line);
   return {reply == "y" || reply == "Y" || reply == "yes", 0};
+}
+
+// Predicts Revocation::may_have_lost_keys().
+std::string expected_wait(const ClientOptions& client, std::chrono::milliseconds left) {
+  const auto remembers = [](const admin::NodeStatus& node) {
+    using enum admin::GuardState;
+    return node.state != settling && node.state != unmarked && node.state != changed &&
+           node.state != unreachable;
+  };
+  const auto status = admin::status(client, {.count_locks = false});
+  if (!status || !client.guard.enabled || std::ranges::count_if(status->nodes, remembers) >= status->quorum)
+    return fmt::format("The break waits for the remaining TTL, about {}.", time_text(left));
+  return fmt::format("Nodes may have lost data, so the break waits for --max-ttl, about {}.",
+                     time_text(client.max_ttl));
 }
 
 int work_until_signal(const std::function<void(const std::stop_token&, const ShowProgress&)>& work,

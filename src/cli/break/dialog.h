@@ -1,6 +1,7 @@
 // How `break` talks to its user: it asks for confirmation, and shows progress while it waits.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <optional>
 #include <stop_token>
@@ -18,6 +19,9 @@ struct Confirmation {
 };
 
 Confirmation ask_to_confirm(std::string_view question, Signals& signals);
+
+// Returns a sentence on how long the break takes if the keys have this much time `left`. Queries the nodes.
+std::string expected_wait(const ClientOptions& client, std::chrono::milliseconds left);
 
 using ShowProgress = std::function<void(std::string line)>;
 

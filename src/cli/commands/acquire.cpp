@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "cli/acquire/acquire_locks.h"
+#include "cli/display/lock_table.h"
 #include "cli/output/json.h"
 #include "cli/parse/command.h"
 
@@ -51,7 +52,13 @@ int acquire(const ClientOptions& client, const AcquireArguments& arguments, Sign
   const auto detached = std::chrono::steady_clock::now();
   const auto validity = lease->detach().front().validity;
   acquired.manager.reset();  // waits a moment for nodes that do not answer
-  if (std::chrono::steady_clock::now() - detached < validity) return number(Exit::ok);
+  if (std::chrono::steady_clock::now() - detached < validity) {
+    if (::isatty(STDERR_FILENO) == 1 && !output.json)
+      output.note(fmt::format(
+          "'{}' expires in {} unless you extend it; 'redlock run' holds a lock for as long as a command runs",
+          name, time_text(validity)));
+    return number(Exit::ok);
+  }
   output.leave_stdout();
   return output.fail(
       failure(ErrorCode::lost,
@@ -74,7 +81,9 @@ extern const Command kAcquireCommand{
     .summary = "acquire a lock and print its token",
     .description =
         "Acquires the lock, prints its token and exits. The lock expires after --ttl unless you extend or "
-        "release it.",
+        "release it. To hold a lock for as long as a script runs, start the script with this instead:"
+        "\n\n  [ \"${REDLOCK_NAME-}\" = deploy ] ||"
+        "\n    exec redlock run deploy -- \"$(realpath \"$0\")\" \"$@\"",
     .footer =
         "  token=$(redlock acquire --ttl 30s deploy) || exit"
         "\n  ./deploy"

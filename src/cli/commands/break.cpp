@@ -45,17 +45,15 @@ std::string break_json(std::string_view name, const admin::Break& broken) {
                {"nodes", nodes}});
 }
 
-std::string question(const admin::Inspection& seen, bool now, milliseconds max_ttl) {
+std::string question(const admin::Inspection& seen, bool now, const ClientOptions& client) {
   milliseconds left{0};
   for (const admin::NodeKey& key : seen.nodes) left = std::max(left, key.time_left.value_or(milliseconds{0}));
   if (now)
     return "Delete it immediately? A running holder would continue as if it still held the lock. [y/N] ";
-  if (left > max_ttl)
+  if (left > client.max_ttl)
     return "Break it? This lock's TTL exceeds max_ttl, so a holder that acquired it through an agent will "
            "not be notified and may keep working. [y/N] ";
-  return fmt::format(
-      "Break it? The lock will become available when the holder's lease expires, in about {}. [y/N] ",
-      time_text(left));
+  return fmt::format("Break it? {} [y/N] ", expected_wait(client, left));
 }
 
 struct BreakAttempt {
@@ -142,7 +140,7 @@ expected<std::vector<std::string>, int> look_and_ask(const ClientOptions& client
   // Without an owner there is nothing to ask: admin::break_lock() reports that nobody holds the lock.
   if (owners.empty() || arguments.yes) return owners;
   write_error(inspection_table({seen}, terminal_width(STDERR_FILENO), output.colored(STDERR_FILENO)));
-  const Confirmation answer = ask_to_confirm(question(seen, arguments.now, client.max_ttl), signals);
+  const Confirmation answer = ask_to_confirm(question(seen, arguments.now, client), signals);
   if (answer.signal != 0)
     return unexpected<int>(output.fail(
         cancelled(kSignalBase + answer.signal,

@@ -88,8 +88,11 @@ std::string doctor_json(const std::vector<admin::Finding>& findings) {
 }
 
 int doctor(const ClientOptions& client, const admin::DoctorOptions& options, Output& output) {
-  const auto findings = admin::doctor(client, options);
+  auto findings = admin::doctor(client, options);
   if (!findings) return output.fail(failure(client, findings.error()));
+  for (Finding& finding : *findings)
+    if (!output.guessed_server.empty() && (finding.id == "unreachable" || finding.id == "refused"))
+      finding.remedy = output.guessed_server + ". If the type is right, " + finding.remedy;
   const std::string text = output.json
                                ? doctor_json(*findings)
                                : findings_table(*findings, client.nodes.size(), terminal_width(STDOUT_FILENO),

@@ -111,8 +111,10 @@ std::string format_table(std::vector<Column> columns, std::vector<std::vector<Ce
     for (auto& row : rows) row.erase(row.begin() + at);
   }
   for (auto& row : rows)
-    for (std::size_t i = 0; i < columns.size(); ++i)
+    for (std::size_t i = 0; i < columns.size(); ++i) {
+      if (!row[i].brief.empty() && columns_of(row[i].text) > wide[i]) row[i].text = row[i].brief;
       if (columns[i].min_width > 0) row[i].text = shortened(row[i].text, wide[i], columns[i].loses_end);
+    }
   const auto line = [&](const std::vector<Cell>& cells) {
     std::string text(kIndent, ' ');
     for (std::size_t i = 0; i < columns.size(); ++i) {

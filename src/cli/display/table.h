@@ -15,6 +15,7 @@ enum class Paint { none, green, yellow, red, dim };
 struct Cell {
   std::string text;  // printable
   Paint paint = Paint::none;
+  std::string brief{};  // if set, it replaces a text that would have to be cut
 };
 
 struct Column {

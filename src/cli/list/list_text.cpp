@@ -37,12 +37,15 @@ std::string some_of(const std::vector<std::string>& names) {
 
 }  // namespace
 
-std::string holder_cell(const HeldLock& lock) {
-  if (!lock.state.empty()) return std::string(lock.state);
+Cell holder_cell(const HeldLock& lock) {
+  const Paint paint = lock.holder ? Paint::none : Paint::dim;
+  if (!lock.state.empty()) return {std::string(lock.state), paint};
   std::string text = lock.holder ? fmt::format("{} {}[{}]", visible(lock.holder->host),
                                                visible(lock.holder->program), lock.holder->process_id)
                                  : fmt::format("token {}", visible(lock.token.substr(0, 8)));
-  return lock.holders.empty() ? text : holders_text(lock.holders) + ": " + text;
+  if (lock.holders.empty()) return {text, paint};
+  const std::string count = holders_text(lock.holders);
+  return {count + ": " + text, paint, count};
 }
 
 std::string age_cell(const HeldLock& lock) {
@@ -63,7 +66,7 @@ std::string locks_table(const std::vector<HeldLock>& locks, std::size_t width, b
   for (const HeldLock& lock : locks) {
     auto& row = rows.emplace_back();
     row = {{name_in_table(lock.name)},
-           {holder_cell(lock), lock.holder ? Paint::none : Paint::dim},
+           holder_cell(lock),
            {age_cell(lock)},
            {lock.left ? ttl_text(*lock.left) : "-"},
            {waiting_text(lock), lock.waiting.value_or(0) > 0 ? Paint::yellow : Paint::none}};

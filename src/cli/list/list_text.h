@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/display/table.h"
 #include "cli/list/list_locks.h"
 
 namespace redlock::cli {
@@ -13,7 +14,7 @@ namespace redlock::cli {
 inline constexpr std::size_t kMinNameWidth = 20;
 
 // Shorter than the text that `inspect` shows, since a table has little room.
-std::string holder_cell(const HeldLock& lock);
+Cell holder_cell(const HeldLock& lock);
 std::string age_cell(const HeldLock& lock);
 
 // Returns the table, with a row for each lock. `width` is that of the terminal; 0 means no limit.

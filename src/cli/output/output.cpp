@@ -13,6 +13,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
+#include <utility>
 
 #include "cli/display/fold.h"
 #include "cli/display/table.h"
@@ -40,12 +41,12 @@ bool end_is_pending() {
 }
 
 // Returns errno, or 0 if all was written. It waits for a full pipe until the CLI is asked to terminate.
-int write_out(std::string_view text) {
+int write_out(std::string_view text, const std::stop_token& stop = {}) {
   const bool piped = is_pipe(STDOUT_FILENO);
   while (!text.empty()) {
     pollfd event{STDOUT_FILENO, POLLOUT, 0};
     while (piped && ::poll(&event, 1, 100) <= 0)
-      if (end_is_pending()) return EINTR;
+      if (end_is_pending() || stop.stop_requested()) return EINTR;
     const ssize_t written = ::write(STDOUT_FILENO, text.data(),
                                     piped ? std::min<std::size_t>(text.size(), PIPE_BUF) : text.size());
     if (written < 0 && errno != EINTR && (errno != EAGAIN || !piped)) return errno;
@@ -200,7 +201,11 @@ std::string message_line(std::string_view label, std::string_view message) {
 }
 
 int Output::fail(const Failure& failure) {
-  const std::string message = mask_passwords(failure.message);
+  std::string message = mask_passwords(failure.message);
+  const bool is_unreachable =
+      failure.exit == number(Exit::no_quorum) && failure.code != to_string(ErrorCode::settling);
+  if (const std::string guess = std::exchange(guessed_server, {}); is_unreachable && !guess.empty())
+    message += "; " + guess;
   write_error(message_line(painted(kProgramLabel, Paint::red, colored(STDERR_FILENO)), message));
   if (json && stdout_is_ours_)
     write_out(
@@ -216,8 +221,8 @@ void Output::prompt(std::string_view text) {
   write_error(folded(text, terminal_width(STDERR_FILENO)));
 }
 
-bool Output::print(std::string_view text) {
-  const int error = write_out(text);
+bool Output::print(std::string_view text, const std::stop_token& stop) {
+  const int error = write_out(text, stop);
   if (error == 0) return true;
   stdout_is_ours_ = false;
   fail(internal(fmt::format("cannot write to standard output: {}", std::strerror(error))));

@@ -4,6 +4,7 @@
 //   {"error": {"code": "contended", "message": "...", "nodes": [{"node", "vote", "ms", "error"}, ...]}}
 #pragma once
 
+#include <stop_token>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -46,6 +47,8 @@ class Output {
   bool quiet = false;
   bool verbose = false;
   Color color = Color::automatic;
+  // See options::guessed_server(). fail() clears it, and prints it if the nodes could not be used.
+  std::string guessed_server;
 
   // Prints the failure and returns the exit code.
   int fail(const Failure& failure);
@@ -56,8 +59,9 @@ class Output {
   void note(std::string_view line) const;
   // Prints a question to standard error.
   static void prompt(std::string_view text);
-  // Prints all of `text`. If that fails, prints the error and returns false.
-  [[nodiscard]] bool print(std::string_view text);
+  // Prints all of `text`. If that fails, prints the error and returns false. A thread that does not read the
+  // signals passes `stop` to end the wait for a full pipe.
+  [[nodiscard]] bool print(std::string_view text, const std::stop_token& stop = {});
   // Prints a command's result. Returns the exit code: `code`, unless printing fails.
   [[nodiscard]] int finish(std::string_view text, Exit code = Exit::ok) {
     return number(print(text) ? code : Exit::internal);

@@ -14,6 +14,7 @@
 #include "cli/settings/node_list.h"
 #include "cli/settings/secrets.h"
 #include "lock/config/check.h"
+#include "lock/config/node_url_list.h"
 #include "lock/config/password_file.h"
 #include "redlock/node_url.h"
 
@@ -111,7 +112,6 @@ ClientOptions client_options(const Command& command, const CommandLine& line, co
   client.tls = tls_options(settings, client.nodes, nodes && nodes->source == Source::file);
   if (const auto prefix = settings.find("prefix")) client.prefix = prefix->text;
   client.max_ttl = settings.duration("max-ttl").value_or(client.max_ttl);
-  client.default_ttl = AcquireOptions::kDefaultTtl;  // so that --ttl 10s means 10 s
   if (const auto deployment = settings.find("deployment")) client.guard.deployment = deployment->text;
   client.guard.grace = settings.duration("guard-grace").value_or(client.guard.grace);
   if (const auto off = settings.find("no-guard")) client.guard.enabled = off->text != "true";
@@ -124,12 +124,13 @@ ClientOptions client_options(const Command& command, const CommandLine& line, co
   if (client.nodes.empty()) return client;
   const auto checked =
       options::check(client, [&](std::string_view field) { return origin_of(settings, field); });
-  if (checked.error) {
-    const std::string& detail = checked.error->detail;
-    reject(checked.has_bad_nodes ? fmt::format("{}: {}", nodes->where, detail) : detail);
-  }
-  if (const auto left_out = left_out_database(checked.urls))
-    reject(fmt::format("{}: {}", nodes->where, *left_out));
+  const std::string guess = options::guessed_server(nodes->text);
+  const auto reject_nodes = [&](const std::string& why) {
+    reject(fmt::format("{}: {}{}{}", nodes->where, why, guess.empty() ? "" : "; ", guess));
+  };
+  if (checked.error && checked.has_bad_nodes) reject_nodes(checked.error->detail);
+  if (checked.error) reject(checked.error->detail);
+  if (const auto left_out = left_out_database(checked.urls)) reject_nodes(*left_out);
   return client;
 }
 

@@ -80,6 +80,16 @@ std::vector<std::string> long_options(const CLI::App& app, const std::string& co
   return names;
 }
 
+// Returns our equivalent of an option of flock(1), or an empty text.
+std::string_view instead_of_flock(std::string_view option) {
+  if (!option.starts_with('-')) return {};
+  if (!option.starts_with("--")) option = option.substr(option.starts_with("-x") ? 2 : 1, 1);  // -xn, -w5
+  if (option == "n" || option == "--nonblock" || option == "--nb") return "--try";
+  if (option == "w" || option == "--timeout") return "--wait 10s";
+  if (option == "s") return "--shared";
+  return option == "E" ? "--conflict-exit-code N" : "";
+}
+
 // `name` is that of the command; empty if there is none.
 std::string describe(const CLI::App& app, const std::string& name, const CLI::ParseError& error) {
   const std::string hint =
@@ -88,6 +98,8 @@ std::string describe(const CLI::App& app, const std::string& name, const CLI::Pa
   const std::string what = error.what();
   if (!extra.empty() && extra.front().size() > 1 && extra.front().front() == '-') {
     const std::string option = extra.front().substr(0, extra.front().find('='));
+    if (name.empty() || name == "run" || name == "acquire")
+      if (auto advice = flock_option_error(option); !advice.empty()) return advice;
     const auto meant = nearest(option, long_options(app, name));
     if (meant == option)
       return fmt::format("{0} must come after the command: redlock {1} {0} ...", option,
@@ -156,7 +168,18 @@ ParseResult parse_arguments(const std::vector<std::string>& arguments) {
   return result;
 }
 
+std::string flock_option_error(const std::string& option) {
+  const std::string_view ours = instead_of_flock(option);
+  if (ours.empty()) return {};
+  return fmt::format("unknown option '{}'; the equivalent of flock's option is: redlock run {} NAME -- CMD",
+                     printable(option), ours);
+}
+
 std::string unknown_command(const std::string& name) {
+  // The commands of etcdctl and Consul.
+  if (name == "lock")
+    return "unknown command 'lock'; to hold a lock while a command runs, use: redlock run NAME -- CMD";
+  if (name == "elect") return "unknown command 'elect'; use 'redlock run --campaign' and 'redlock leader'";
   if (const auto meant = nearest(name, command_names()))
     return fmt::format("unknown command '{}'; did you mean '{}'?", printable(name), *meant);
   return fmt::format("unknown command '{}'; expected {}", printable(name), command_alternatives());

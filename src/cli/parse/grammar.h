@@ -22,4 +22,7 @@ ParseResult parse_arguments(const std::vector<std::string>& arguments);
 // Returns the error message for a name that is no command.
 std::string unknown_command(const std::string& name);
 
+// If `option` is one of flock(1), returns an error that names our equivalent. Otherwise an empty text.
+std::string flock_option_error(const std::string& option);
+
 }  // namespace redlock::cli

@@ -132,42 +132,39 @@ Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>
   const auto decide = [&](std::initializer_list<Cause> causes) {
     return !nodes.empty() && nodes.size() - count(causes) <= nodes.size() / 2;
   };
-  const auto lost = [](const std::string& why, const char* remedy) {
-    return Loss{"the lease was lost: " + why, remedy};
-  };
   constexpr const char* kStatus = "check the nodes with 'redlock status'";
 
   if (count({Cause::mismatch}) > 0)
-    return lost("another client or 'redlock init --reconfigure' changed a node's deployment settings",
-                "'redlock status' shows what to do");
+    return {"another client or 'redlock init --reconfigure' changed a node's deployment settings",
+            "'redlock status' shows what to do"};
   if (decide({Cause::held}))
-    return lost("its keys were removed, possibly by 'redlock break'",
-                "'redlock inspect' shows the current holder");
+    return {"the lease's keys were removed, possibly by 'redlock break'",
+            "'redlock inspect' shows the current holder"};
   if (count({Cause::own_clock}) > 0)
-    return lost(
-        "this machine's clock stopped (as happens when a VM is paused) or is running at the wrong rate",
-        "check the clock source, and avoid pausing the machine");
+    return {"this machine's clock stopped (as happens when a VM is paused) or is running at the wrong rate",
+            "check the clock source, and avoid pausing the machine"};
   if (count({Cause::settling}) > 0 && decide({Cause::settling, Cause::held}))
-    return lost("most nodes are settling (quarantined) after " + why_settling(nodes, client, held), kStatus);
+    return {"most nodes are settling (quarantined) after " + why_settling(nodes, client, held), kStatus};
   if (count({Cause::no_owner}) > 0 && decide({Cause::no_owner, Cause::settling, Cause::held}))
-    return lost("its cluster slots had no confirmed owner, which can happen during a failover or resharding",
-                kStatus);
+    return {"its cluster slots had no confirmed owner, which can happen during a failover or resharding",
+            kStatus};
   if (count({Cause::read_only}) > 0 && decide({Cause::read_only, Cause::settling, Cause::held}))
-    return lost("one or more nodes became read-only replicas, possibly because of a failover", kStatus);
+    return {"one or more nodes became read-only replicas, possibly because of a failover", kStatus};
   if (decide({Cause::authentication, Cause::permission}))
-    return lost("the nodes denied access", "check the password and the user's permissions");
+    return {"the nodes denied access", "check the password and the user's permissions"};
   if (decide({Cause::timed_out, Cause::connecting, Cause::backlog}))
-    return lost("the nodes did not respond in time", "if the nodes are up but slow, increase --ttl");
+    return {"the nodes did not respond in time to extend the lease",
+            "if the nodes are up but slow, increase --ttl"};
   const std::size_t fine = count({Cause::none});
   if (!nodes.empty() && fine <= nodes.size() / 2)
-    return lost("too few nodes were available to extend it", kStatus);
+    return {"too few nodes were available to extend the lease", kStatus};
   // With several locks, `detail` may only name the lock that failed, which explains nothing.
   const bool only_names_lock = error && std::ranges::any_of(names, [&](const LockName& name) {
                                  return error->detail == core::detail_for_lock(name.str());
                                });
-  if (error && !error->detail.empty() && !only_names_lock) return lost(error->detail, kStatus);
-  return lost("it was not extended in time because this process was paused or the nodes were slow",
-              "increase --ttl to tolerate longer delays");
+  if (error && !error->detail.empty() && !only_names_lock) return {error->detail, kStatus};
+  return {"its lease was not extended in time because this process was paused or the nodes were slow",
+          "increase --ttl to tolerate longer delays"};
 }
 
 // Call this before the lease is released.

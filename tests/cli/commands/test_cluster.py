@@ -207,7 +207,7 @@ class LostLease(ClusterTest):
         master.kill()
         replica.call("CLUSTER", "FAILOVER", "TAKEOVER")
         for holder, cause in zip(holders, ("resharding", "failover"), strict=True):
-            reason = holder.communicate(timeout=support.LIMIT)[1].splitlines()[-1].partition("was lost")[2]
+            reason = holder.communicate(timeout=support.LIMIT)[1].splitlines()[-1].partition("': ")[2]
             self.assertIn(cause, reason)
             self.assertNotRegex(reason, "restart|reconfigure")
 
