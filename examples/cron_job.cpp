@@ -1,7 +1,7 @@
 // A job that cron starts on many hosts at the same minute, but only one of them must do. Put this line in
 // every crontab:
 //
-//   * * * * *  cron_job "$(date -u +\%FT\%H:\%M)" redis://10.0.0.1 redis://10.0.0.2 redis://10.0.0.3
+//   * * * * * ./cron_job "$(date -u +\%FT\%H:\%M)" redis://10.0.0.1 redis://10.0.0.2 redis://10.0.0.3
 //
 // The hosts' clocks differ, and a busy cron starts late. A late host must not find the lock free and repeat a
 // finished job. So this program never releases the lock: the keys stay for a full ttl after the job. The

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "cli/display/table.h"
+#include "cli/settings/databases.h"
 #include "lock/core/api/lock_request.h"
 
 namespace redlock::cli {
@@ -48,6 +49,9 @@ AcquireArguments read_acquire_arguments(const Input& input) {
   lock.options.max_hold = input.settings.duration("max-hold");
   lock.options.fencing = input.line.has("fence");
   lock.options.note = input.line.text("note").value_or("");
+  lock.options.value = input.line.text("value").value_or("");
+  if (input.line.text("value") && has_session_locks(input.client.nodes))
+    reject("--value cannot be used with lock=session, which stores no data; switch to lock=table");
   lock.shared = input.line.has("shared");
   if (const auto permits = input.line.text("permits")) {
     constexpr int kMaxPermits = 999;

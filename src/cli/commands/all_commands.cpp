@@ -5,11 +5,11 @@ namespace redlock::cli {
 
 // The help and the shell completions show the commands in this order. This is a macro because the list is
 // needed twice: to declare the objects, and to collect them.
-#define REDLOCK_COMMANDS                                                                                     \
-  kRunCommand, kAcquireCommand, kExtendCommand, kReleaseCommand, kInspectCommand, kListCommand, kTopCommand, \
-      kBreakCommand, kReplaceCommand, kStatusCommand, kProbeCommand, kHealthCommand, kDoctorCommand,         \
-      kExporterCommand, kAgentCommand, kBenchCommand, kSlotsCommand, kInitCommand, kConfigCommand,           \
-      kCompletionCommand, kHelpCommand
+#define REDLOCK_COMMANDS                                                                             \
+  kRunCommand, kAcquireCommand, kExtendCommand, kReleaseCommand, kInspectCommand, kLeaderCommand,    \
+      kListCommand, kTopCommand, kBreakCommand, kReplaceCommand, kStatusCommand, kProbeCommand,      \
+      kHealthCommand, kDoctorCommand, kExporterCommand, kAgentCommand, kBenchCommand, kSlotsCommand, \
+      kInitCommand, kConfigCommand, kCompletionCommand, kHelpCommand
 
 extern const Command REDLOCK_COMMANDS;
 

@@ -18,6 +18,7 @@
 #include "cli/run/child.h"
 #include "cli/run/command_environment.h"
 #include "cli/run/finish.h"
+#include "cli/run/leftovers.h"
 #include "cli/run/metrics_file.h"
 #include "cli/run/not_started.h"
 #include "cli/run/run_health.h"
@@ -55,6 +56,16 @@ void warn_of_background(const Child& child, const std::string& name, bool lost, 
                   name));
 }
 
+std::string obstacle_text(Supervisor::Obstacle obstacle, const std::string& name) {
+  if (obstacle == Supervisor::Obstacle::stuck)
+    return fmt::format(
+        "'{}': the command is still running after SIGKILL; holding the lock until the command exits", name);
+  return fmt::format(
+      "'{}': cannot terminate the command because it runs as another user; holding the lock until the "
+      "command exits. To let redlock terminate such commands, use: sudo redlock run ...",
+      name);
+}
+
 // Returns the names as the metrics show them.
 std::string lock_label(const std::vector<LockName>& names) {
   std::string label;
@@ -67,6 +78,7 @@ struct Course {
   // If ^C ended the command, this is its signal. This process must then end by the same signal, so that a
   // shell ends its loop, too.
   int interrupt = 0;
+  bool campaigns_again = false;  // set only once no process of the command is left
   RunRecord record;
 };
 
@@ -84,6 +96,7 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
   const bool is_nested = std::getenv("REDLOCK_TOKEN") != nullptr;
   const Warden::Setup warden{is_nested ? milliseconds{0} : arguments.plan.grace,
                              has_session_locks(client.nodes), health.descriptor()};
+  const Leftovers leftovers;
   auto child = Child::prepare(arguments.command, environment, signals, warden);
   if (!child) {
     lease.release_now();
@@ -99,6 +112,7 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
     { const Child called_off = std::move(*child); }
     lease.release_now();
     if (signal) return output.fail(interrupted(*signal, name));
+    course.campaigns_again = arguments.campaign;
     return output.fail(failure(
         ErrorCode::lost,
         fmt::format("'{}': the lease had almost expired by the time it was granted, so the command was "
@@ -106,18 +120,7 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
                     name)));
   }
   Terminal terminal;
-  const auto keeps_lock = [&](Supervisor::Obstacle obstacle) {
-    output.note(
-        obstacle == Supervisor::Obstacle::stuck
-            ? fmt::format("'{}': the command is still running after SIGKILL; holding the lock until the "
-                          "command exits",
-                          name)
-            : fmt::format(
-                  "'{}': cannot terminate the command because it runs as another user; holding the lock "
-                  "until the command exits. To let redlock terminate such commands, use: sudo redlock run "
-                  "...",
-                  name));
-  };
+  const auto keeps_lock = [&](Supervisor::Obstacle obstacle) { output.note(obstacle_text(obstacle, name)); };
   Supervisor supervisor(
       lease, {arguments.plan, arguments.max_hold, arguments.background, Terminal::wanted_at_once()}, *child,
       signals, terminal, keeps_lock);
@@ -133,7 +136,14 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
   // The lock also counts as lost if the release found it gone. But the exit code Exit::lost does not prove
   // that if the command itself returned this code.
   course.record.lost = outcome.lost || (code == number(Exit::lost) && code != outcome.change.exit_code);
-  if (outcome.survived || outcome.change.exec_error != 0) return code;
+  if (outcome.change.exec_error != 0) return code;
+  if (arguments.campaign && outcome.lost && outcome.asked_to_end == 0 && outcome.interrupt == 0) {
+    if (const auto end = leftovers.wait(*child, name, signals, output))
+      return output.fail(interrupted(*end, name));
+    course.campaigns_again = true;
+    return code;
+  }
+  if (outcome.survived) return code;
   warn_of_background(*child, name, outcome.lost, output);
   if (code == kNotFound)
     if (const auto why = why_not_found(arguments.command.front())) output.note(*why);
@@ -188,16 +198,19 @@ int run_command(const ClientOptions& client, const RunArguments& arguments, Sign
   if (arguments.health)
     if (const auto error = health.serve(*arguments.health, arguments.lock.title(), named, output))
       return output.fail(*error);
-  Course course;
-  course.record.start = std::chrono::system_clock::now();
-  const int code = run_locked(named, arguments, signals, health, course, output);
-  course.record.exit_code = code;
-  if (!file.empty()) update_metrics_file(file, lock_label(arguments.lock.names), course.record, output);
-  if (course.interrupt != 0) {
-    flush_errors();
-    signals.end_group(course.interrupt);
+  while (true) {
+    Course course;
+    course.record.start = std::chrono::system_clock::now();
+    const int code = run_locked(named, arguments, signals, health, course, output);
+    course.record.exit_code = code;
+    if (!file.empty()) update_metrics_file(file, lock_label(arguments.lock.names), course.record, output);
+    if (course.interrupt != 0) {
+      flush_errors();
+      signals.end_group(course.interrupt);
+    }
+    if (!course.campaigns_again) return code;
+    output.note(fmt::format("standing by for '{}' again", arguments.lock.title()));
   }
-  return code;
 }
 
 Action prepare_run(const Input& input) {
@@ -216,6 +229,9 @@ Action prepare_run(const Input& input) {
   run.max_hold = std::exchange(run.lock.options.max_hold, std::nullopt);
   run.health = input.address("health");
   run.background = input.line.has("background");
+  run.campaign = input.line.has("campaign");
+  if (run.campaign && (run.lock.try_once || run.lock.options.wait == milliseconds{0}))
+    reject("--campaign waits for the lock, so it cannot be used with --try, --wait-settling or --wait 0");
   run.metrics_file = input.line.text("metrics-file").value_or("");
   if (input.line.text("at-least") && input.line.has("no-release"))
     reject("--at-least and --no-release cannot be used together; use --at-least alone");
@@ -253,7 +269,8 @@ extern const Command kRunCommand{
     .footer =
         "To run a cron job on only one of several hosts, set --at-least to more than the clock skew between "
         "the hosts but less than the interval between runs:"
-        "\n\n  redlock run --wait-settling --at-least 30s --conflict-exit-code 0 NAME -- CMD",
+        "\n\n  redlock run --wait-settling --at-least 30s --conflict-exit-code 0 NAME -- CMD"
+        "\n\ncron does not have your shell's environment, so set PATH and REDLOCK_NODES in the crontab.",
     .prepare = prepare_run};
 
 }  // namespace redlock::cli

@@ -166,6 +166,13 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .default_text = "none", .field = "AcquireOptions::note",
    .help = "description of the holder, shown by 'redlock inspect' and 'redlock list'",
    .more = "Both commands also show the holder's host, process ID and command name, but not the command's arguments. Notes are stored on the nodes, so do not include secrets."},
+  {.name = "value", .kind = Kind::text, .value = "TEXT", .commands = "run acquire",
+   .default_text = "none", .field = "AcquireOptions::value",
+   .help = "text to publish for 'redlock leader', such as an address"},
+  {.name = "campaign", .commands = "run",
+   .help = "after losing the lock, wait for it again and restart CMD",
+   .more = "redlock first waits until every process that CMD started has exited. Reaching --max-hold counts as a loss, "
+           "and --wait limits each wait. If CMD exits by itself, so does redlock."},
   {.name = "max-hold", .kind = Kind::duration, .value = "D", .commands = "run",
    .default_text = "no limit", .field = "AcquireOptions::max_hold",
    .help = "maximum time to hold the lock; CMD is terminated if it does not finish in time"},
@@ -211,6 +218,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "refresh at this interval until interrupted",
    .more = "On a terminal, the screen is redrawn, and a footer shows how many lines did not fit. If the output is "
            "not a terminal, each update is printed as a separate block, or as one line with --json."},
+  {.name = "watch", .commands = "leader",
+   .help = "print a line for each change, and 'unknown' during an outage"},
   {.name = "listen", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "exporter agent", .repeatable = true,
    .default_text = "127.0.0.1:19637 for the exporter, 127.0.0.1:6380 for the agent",
    .help = "IP address and port to listen on",

@@ -43,8 +43,8 @@ class Bash(unittest.TestCase):
         return result.stdout.split()
 
     def test_commands(self):
-        every = ["run", "acquire", "extend", "release", "inspect", "list", "top", "break", "replace", "status", "probe", "health",
-                 "doctor", "exporter", "agent", "bench", "slots", "init", "config", "completion", "help"]
+        every = ["run", "acquire", "extend", "release", "inspect", "leader", "list", "top", "break", "replace", "status",
+                 "probe", "health", "doctor", "exporter", "agent", "bench", "slots", "init", "config", "completion", "help"]
         self.assertEqual(self.complete(""), every)
         self.assertEqual(self.complete("re"), ["release", "replace"])
         self.assertEqual(self.complete("--json", "--nodes", "redis://a", "ins"), ["inspect"])

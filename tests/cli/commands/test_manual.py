@@ -72,7 +72,8 @@ class FirstLock(unittest.TestCase):
 
 
 class Using(ProgramTest):
-    COMMANDS = "report.sh job.sh scheduler prepare.sh deploy.sh move-goods.sh export-prices import-prices import-feed".split()
+    COMMANDS = "report.sh job.sh scheduler migrate.sh prepare.sh deploy.sh move-goods.sh".split()
+    COMMANDS += ["export-prices", "import-prices", "import-feed"]
 
     def write_programs(self, *names: str) -> None:
         for name in names:
@@ -88,14 +89,26 @@ class Using(ProgramTest):
         done = subprocess.run(command, cwd=self.directory, env=env, capture_output=True, text=True, timeout=LIMIT)
         self.assertEqual(self.expect(done, 0).stdout.splitlines()[-2:], ["report.sh", "move.sh"])
 
+    def as_cron_does(self, crontab: str) -> tuple[list[str], dict[str, str]]:
+        """Returns the job and its whole environment, as in crontab(5). The build stands in for the installed CLI."""
+        crontab = manual.with_nodes(crontab, self.cluster.urls()).replace("/usr/local/bin", str(Path(PROGRAM).parent))
+        *settings, job = crontab.splitlines()
+        self.assertNotIn("%", job, "cron reads it as the end of the command")
+        env = {"PATH": "/usr/bin:/bin", "HOME": self.directory, "SHELL": "/bin/sh", "LOGNAME": "job"}
+        return ["/bin/sh", "-c", job.split(maxsplit=5)[5]], env | dict(line.split("=", 1) for line in settings)
+
     def test_each_command_runs_its_program_under_a_lock(self) -> None:
         self.write_programs(*self.COMMANDS)
         output = ""
         for block in manual.RUN.blocks():
-            command = ["sh", "-ec", block.code.removeprefix("0 * * * * ")]
-            env = self.env(PATH=f"{self.directory}:{PATH}")
+            if block.language == "cron":
+                command, env = self.as_cron_does(block.code)
+            else:
+                manual.stand_in(Path(self.directory), "script", "set -eu\n" + block.code)
+                command, env = ["sh", "script"], self.env(PATH=f"{self.directory}:{PATH}")
             done = subprocess.run(command, cwd=self.directory, env=env, capture_output=True, text=True, timeout=LIMIT)
             output += self.expect(done, 0).stdout
+            self.assertEqual(done.stderr, "", "cron would send mail")
         self.assertEqual([line for line in output.splitlines() if line in self.COMMANDS], self.COMMANDS)
 
 

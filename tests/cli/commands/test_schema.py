@@ -60,6 +60,8 @@ class Schema(ProgramTest):
         self.call("lease", 0, "extend", self.name, token)
         self.assertIsInstance(self.call("lease", 0, "acquire", "--fence", "fenced")["fencing_token"], int)
         self.call("inspection", 0, "inspect", self.name, "free")
+        self.call("leader", 0, "leader", "fenced")
+        self.call("leader", 1, "leader", "free")
         self.assertEqual(len(self.call("list", 0, "list", self.name)["locks"]), 1)
         self.assertEqual(self.call("list", 0, "list", "free")["locks"], [])
         self.call("release", 0, "release", self.name, token)

@@ -1,0 +1,147 @@
+"""Leader election: `run --campaign`, `--value` and `redlock leader`."""
+
+import os
+import signal
+import socket
+import subprocess
+import time
+from pathlib import Path
+
+from health_support import becomes
+from support import LIMIT, PATIENT, PROGRAM, OwnNodesTest, TimedProgramTest, eventually, free_port, main
+
+from shared.timed import on_time, with_margin
+
+# All processes of a term inherit its file lock, so the kernel detects any overlap.
+TERM = 'exec 9>>witness; flock -n 9 || echo "$0" >>overlaps; echo "$0 $REDLOCK_FENCE" >>terms; '
+
+
+class ElectionTest(OwnNodesTest):
+    count = 3
+
+    def lines(self, name: str) -> list[list[str]]:
+        file = Path(self.path(name))
+        return [line.split() for line in file.read_text().split("\n")[:-1]] if file.exists() else []
+
+    def candidate(self, value: str, *options: str, script: str = "exec sleep 600") -> subprocess.Popen[str]:
+        arguments = ("run", "--campaign", "--fence", "--value", value, *options, "boss", "--", "sh", "-c", TERM + script, value)
+        return self.start(*arguments, cwd=self.directory)
+
+    def watcher(self, *options: str) -> subprocess.Popen[str]:
+        with open(self.path("watched"), "w", encoding="utf-8") as file:
+            return self.start(*options, "leader", "--watch", "boss", stdout=file)
+
+    def sees(self, *fields: str) -> None:
+        eventually(lambda: [line[: len(fields)] for line in self.lines("watched")[-1:]] == [list(fields)], f"it shows {fields}")
+
+    def leader_after(self, terms: int) -> str:
+        """Waits until a later term has begun, and the watcher shows it. Returns its value."""
+
+        def shown() -> str | None:
+            latest = self.lines("terms")[terms:][-1:]
+            return latest[0][0] if latest and [line[1:3] for line in self.lines("watched")[-1:]] == latest else None
+
+        return eventually(shown, "the watcher shows the new leader", limit=2 * LIMIT)
+
+
+class Campaign(ElectionTest):
+    def test_a_command_that_exits_ends_the_campaign(self) -> None:
+        for code in (0, 76):
+            self.assertEqual(self.candidate("a", script=f"exit {code}").wait(LIMIT), code)
+
+    def test_sigterm_ends_the_campaign_even_if_the_command_then_loses_the_lock(self) -> None:
+        host = self.candidate("a", "--max-hold", "3s", script="trap '' TERM; kill $PPID; exec sleep 600")
+        self.assertEqual((host.wait(LIMIT), len(self.lines("terms"))), (76, 1))
+
+    def test_the_next_term_waits_for_a_process_outside_the_group_but_not_for_a_stranger(self) -> None:
+        escapes = "[ -e escaped ] || setsid sh -c 'echo $$ >escaped; exec sleep 60' & exec sleep 600"
+        run = [PROGRAM, "run", "--campaign", "--max-hold", "2s", "--grace", "100ms", "boss", "--", "sh", "-c", TERM + escapes]
+        shell = ["sh", "-c", 'sleep 600 & exec "$@"', "sh", *run]
+        host = subprocess.Popen(shell, env=self.env(), cwd=self.directory, stderr=subprocess.PIPE, start_new_session=True)
+        self.addCleanup(self.end, host)
+        self.addCleanup(os.killpg, host.pid, signal.SIGTERM)
+        escaped = int(self.content(self.path("escaped")))
+        assert host.stderr
+        self.assertIn(b"--max-hold", host.stderr.readline())
+        time.sleep(1)  # a term that begins too early would show by now
+        os.kill(escaped, signal.SIGKILL)
+        eventually(lambda: self.lines("terms")[1:], "the next term has begun")
+        self.assertEqual(self.lines("overlaps"), [])
+
+    def test_a_deposed_leader_is_a_healthy_standby(self) -> None:
+        address = f"127.0.0.1:{free_port()}"
+        self.candidate("a", "--health", address)
+        self.content(self.path("terms"))
+        for node in self.cluster.nodes:
+            node.command("SET", "lock:boss", "0" * 32, "PX", 30000)
+        becomes(address, 200, "waiting")
+        becomes(address, 503, path="/leader")
+        self.expect(self.redlock(*PATIENT, "break", "--yes", "--now", "boss"), 0)
+        becomes(address, 200, path="/leader")
+
+
+class Finding(ElectionTest):
+    def shows(self, name: str, line: str) -> None:
+        eventually(lambda: self.redlock("leader", name).stdout == line, f"the leader of {name} is {line}")
+
+    def test_the_fencing_token_is_the_leaders_own(self) -> None:
+        host = self.start("run", "--fence", "--value", "v", "x", "y", "--", "sh", "-c", "echo $REDLOCK_FENCE; exec sleep 600")
+        fence = host.stdout.readline().strip()
+        for name in "xy":
+            self.shows(name, f"leader\tv\t{fence}\t{socket.gethostname()}\n")
+        self.end(host)
+        self.expect(self.redlock("acquire", "--ttl", "30s", "x"), 0)
+        self.shows("x", f"leader\t-\t-\t{socket.gethostname()}\n")
+
+    def test_a_value_stays_one_field(self) -> None:
+        self.expect(self.redlock("acquire", "--ttl", "30s", "--value", "a\tb\n\x1b", "x"), 0)
+        self.assertRegex(self.redlock(*PATIENT, "leader", "x").stdout, r"\Aleader\ta[ -~]+\t-\t\S+\n\Z")
+
+    def test_neither_a_reader_nor_a_minority_nor_other_data_leads(self) -> None:
+        self.expect(self.redlock("acquire", "--shared", "read"), 0)
+        self.cluster.nodes[0].command("SET", "lock:minority", "0" * 32, "PX", 30000)
+        for node in self.cluster.nodes:
+            node.command("SET", "lock:data", "x")
+        for name in ("read", "minority", "data"):
+            self.assertEqual(self.expect(self.redlock(*PATIENT, "leader", name), 1).stdout, "none\n")
+
+    def test_without_a_majority_there_is_no_answer(self) -> None:
+        for node in self.cluster.nodes[1:]:
+            node.kill()
+        self.expect_json_error(self.redlock("--json", "leader", "x"), 69, "no_quorum")
+
+    def test_a_watcher_keeps_its_connection_and_only_reads(self) -> None:
+        node = self.cluster.nodes[0]
+        self.take("boss")
+        self.watcher(*PATIENT)
+        self.sees("leader")
+
+        def state() -> tuple[list[str], str]:
+            clients = [line.split()[0] for line in node.command("CLIENT", "LIST").splitlines() if "cmd=client" not in line]
+            return clients[:1], node.facts("INFO", "persistence")["rdb_changes_since_last_save"]
+
+        before, polls = state(), node.calls("pttl")
+        eventually(lambda: node.calls("pttl") > polls + 5, "it has polled")
+        self.assertTrue(before[0])
+        self.assertEqual((state(), len(self.lines("watched"))), (before, 1))
+
+
+class ElectionTimed(TimedProgramTest, ElectionTest):
+    @with_margin(0.2)
+    def test_a_change_shows_within_half_a_second_although_a_node_hangs(self) -> None:
+        self.watcher()
+        self.sees("none")
+        self.cluster.nodes[0].command("CLIENT", "PAUSE", 60000)
+        first = self.candidate("a")
+        self.leader_after(0)
+        self.candidate("b")
+        first.terminate()
+        eventually(lambda: self.lines("terms")[1:], "b leads")
+        began = time.monotonic()
+        self.assertEqual(self.leader_after(1), "b")
+        seconds = time.monotonic() - began
+        on_time(seconds < 0.5, f"it took {seconds} s")
+
+
+if __name__ == "__main__":
+    main()
