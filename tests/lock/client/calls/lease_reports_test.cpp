@@ -52,6 +52,16 @@ TEST_F(LeaseReports, ANoteIsStoredWithAnExtensionAndEndsWithTheKeys) {
   EXPECT_EQ(notes(), "++");
 }
 
+TEST_F(LeaseReports, TheNotesOfSeveralLocksGetTheCommonFencingToken) {
+  const Granted both = get("ab", {.fencing = true, .value = "v"}).lease.value();
+  for (const Token& token : both.all) {
+    std::string latest;
+    for (const Note& note : nodes->notes)
+      if (note.token == token) latest = note.text;
+    EXPECT_EQ(latest.substr(latest.rfind('\n') + 1), std::to_string(both.fencing));
+  }
+}
+
 TEST_F(LeaseReports, AValueIsStoredAndDeletedWithEachAttempt) {
   taken = {'a'};
   get("a", {.wait = 0s, .value = "v"});
