@@ -2,7 +2,10 @@
 redlock_test(keeper_test GROUP quick FOLDERS keeper keeper/commands keeper/deferred keeper/jobs keeper/locks
   ../storage LINK redlock_keeper redlock_sim_world)
 if(redlock_with_agent)
-  redlock_test(agent_test GROUP quick FOLDERS server LINK redlock_agent)
+  redlock_test(agent_test GROUP quick FOLDERS server session LINK redlock_agent redlock_sim_world)
+  redlock_test(agent_sockets_test GROUP main SECONDS 3 LABELS redis FOLDERS sockets NEEDS clock_shim
+    LINK redlock_agent redlock_sim_world redlock_fixtures)
+  target_compile_definitions(agent_sockets_test PRIVATE REDLOCK_CLOCK_SHIM="$<TARGET_FILE:clock_shim>")
 endif()
 
 # The agent's many processes take long with sanitizers.

@@ -10,6 +10,7 @@ namespace {
 
 class KeeperPolling : public KeeperDriver {
  protected:
+  using KeeperDriver::KeeperDriver;
   static constexpr Token kOfLibrary{9, 9};
 
   void library_acquires(Millis ttl) { on_all_nodes(core::AcquireRequest{kOfLibrary, ttl}); }
@@ -22,6 +23,23 @@ class KeeperPolling : public KeeperDriver {
   }
   std::size_t queued() { return nodes[0].live_entries(now()).size(); }
   bool is_free() { return nodes[0].keys(now()).empty(); }
+  // These use `polling` instead of the agent's own object.
+  void refuse(int times, const std::string& name = "n") {
+    for (int i = 0; i < times; ++i) run(first, [&] { polling.on_refusal(name, true); });
+  }
+  Token kept() {
+    Token token;
+    run(first, [&] { token = polling.take("n"); });
+    return token;
+  }
+  void expect_to_leave_after(Millis time) {
+    pass(time - 1ms);
+    EXPECT_EQ(queued(), 1U);
+    pass(2ms);
+    EXPECT_EQ(queued(), 0U);
+  }
+
+  Polling polling{first.keeper->nodes};
 };
 
 TEST_F(KeeperPolling, OnlyTheSecondRefusalShowsThatAClientPolls) {
@@ -64,6 +82,126 @@ TEST_F(KeeperPolling, AKeptLockIsReleasedIfTheClientStopsPolling) {
   poll(3);
   ASSERT_FALSE(is_free());
   pass(300ms);
+  EXPECT_TRUE(is_free());
+}
+
+TEST_F(KeeperPolling, TheWaitForTheNextTryIsBoundedAndShrinksGradually) {
+  library_acquires(20s);
+  refuse(2);
+  expect_to_leave_after(100ms);
+  for (const int tries : {1, 2}) {
+    refuse(1);
+    pass(2900ms);
+    refuse(tries);
+    expect_to_leave_after(tries == 1 ? 3000ms : 2950ms);
+  }
+}
+
+TEST_F(KeeperPolling, TriesKeepOnePlaceInTheQueueUntilTheLockIsUncontested) {
+  library_acquires(20s);
+  refuse(3);
+  EXPECT_EQ(kept(), Token{});
+  EXPECT_EQ(queued(), 1U);
+  run(first, [&] { polling.on_refusal("n", false); });
+  refuse(1);
+  EXPECT_EQ(queued(), 0U);
+}
+
+TEST_F(KeeperPolling, AKeptLockIsGivenOutOnceAndLastsFourSeconds) {
+  refuse(2);
+  const Token token = kept();
+  EXPECT_TRUE(core::is_for_poller(token));
+  EXPECT_EQ(kept(), Token{});
+  refuse(2);
+  EXPECT_EQ(queued(), 1U);
+  pass(3999ms);
+  EXPECT_EQ(keys_of(token), 3);
+  pass(2ms);
+  EXPECT_TRUE(is_free());
+}
+
+TEST_F(KeeperPolling, AKeptLockIsNotExtendedButRequestedAgain) {
+  refuse(1);
+  for (int i = 0; i < 4; ++i) {
+    pass(1s);
+    refuse(1);
+  }
+  pass(1100ms);
+  EXPECT_TRUE(is_free());
+  library_acquires(50ms);
+  refuse(1);
+  EXPECT_EQ(kept(), Token{});
+  pass(500ms);
+  EXPECT_EQ(keys_of(kept()), 3);
+}
+
+TEST_F(KeeperPolling, TheEndOfAnEarlierCallDoesNotAffectTheNextOne) {
+  library_acquires(20s);
+  refuse(2);
+  run(first, [&] {
+    for (const bool contested : {false, true, true}) polling.on_refusal("n", contested);
+  });
+  expect_to_leave_after(100ms);
+}
+
+TEST_F(KeeperPolling, TheNumberOfPollersIsLimited) {
+  run(first, [&] {
+    for (int i = 0; i < 20'000; ++i) polling.on_refusal(std::to_string(i), true);
+  });
+  refuse(2);
+  EXPECT_TRUE(is_free());
+  refuse(1, "19999");
+  EXPECT_FALSE(is_free());
+}
+
+TEST_F(KeeperPolling, ASingleRefusalIsForgottenAfterThreeSeconds) {
+  refuse(1);
+  pass(3s);
+  refuse(1);
+  EXPECT_TRUE(is_free());
+}
+
+TEST_F(KeeperPolling, ACallThatCannotStartOrFailsIsRepeatedWithTheNextTry) {
+  library_acquires(20ms);
+  client::Client& client = *first.host.client;
+  std::vector<client::CallId> others;
+  while (const auto call = client.acquire({*LockName::make("n"), {}}, [](const auto&) {}, {}))
+    others.push_back(*call);
+  refuse(2);
+  run(first, [&] {
+    for (const client::CallId call : others) client.cancel(call);
+  });
+  pass(30ms);
+  first.unreachable = NodeSet::first(3);
+  first.why_unreachable = Cause::permission;
+  refuse(1);
+  first.unreachable = {};
+  refuse(1);
+  EXPECT_EQ(keys_of(kept()), 3);
+}
+
+TEST_F(KeeperPolling, ALockThatIsLostInTheEventOfTheNextTryIsNotGivenOut) {
+  refuse(2);
+  for (int i = 0; i < 79; ++i) {
+    pass(50ms);
+    refuse(1);
+  }
+  std::optional<Token> token;
+  Nodes::Alarm next_try(first.keeper->nodes);
+  run(first, [&] { next_try.set(first.host.now() + 60ms, [&] { token = polling.take("n"); }); });
+  first.host.stop(70ms, 70ms);
+  first.host.wake();
+  EXPECT_EQ(token, Token{});
+}
+
+class KeeperPollingWithoutQueue : public KeeperPolling {
+ protected:
+  KeeperPollingWithoutQueue()
+      : KeeperPolling([](client::ClientConfig& config) { config.waiter = core::kNobody; }) {}
+};
+
+TEST_F(KeeperPollingWithoutQueue, NoLockIsKept) {
+  refuse(2);
   EXPECT_TRUE(is_free());
 }
 
