@@ -136,5 +136,23 @@ TEST(NodeChange, HealedNodeMayHaveGrantedALockAlone) {
   expect_verdicts(change_by_healing(5, NodeSet::first(2), 10s), {"--k--"}, {"-k---"});
 }
 
+TEST(NodeChange, AStepThatWritesNothingNeedsNoCheck) {
+  EXPECT_FALSE(change_by_replacement({ReplacementStep::Kind::nodes}, std::vector<SeenNode>(4), 0, 3, 30s));
+}
+
+TEST(NodeChange, TheSmallestOldDeploymentDecidesWhichLocksMayBeHeld) {
+  std::vector<Verification> nodes(3);
+  for (Verification& node : nodes) {
+    node.reading.mark_state = MarkState::present;
+    node.reading.mark.settings = {3, 30s, Deployment("d")};
+  }
+  nodes[1].reading.mark.settings.nodes = 1;
+  expect_verdicts(change_by_reconfiguration(nodes, {}, 30s).value(), {"kk-"}, {"-k-"});
+}
+
+TEST(NodeChange, ASingleRemainingNodeCanBeChecked) {
+  EXPECT_TRUE(reconfiguration(2, 1, 1).value().is_covered_by(NodeSet::first(1)));
+}
+
 }  // namespace
 }  // namespace redlock::core

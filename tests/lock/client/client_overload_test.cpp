@@ -224,5 +224,18 @@ TEST_F(ClientReaders, InStrictOrderEachAsksAtItsOwnPosition) {
   EXPECT_EQ(sent<EnterRequest>().back().arrival, core::Micros{1000s + 7ms}.count());
 }
 
+TEST_F(ClientReaders, InStrictOrderNoneAsksAheadOfTheFirst) {
+  make([](ClientConfig& config) { config.cohorts = false; });
+  read();
+  each(kHeld);
+  core::Reply entered = queued();
+  entered.node_time = 1000s;
+  entered.arrival = core::Micros{1001s}.count();
+  answer_all(entered);
+  read();
+  hand_over(core::Share::reader);
+  EXPECT_EQ(sent<EnterRequest>().back().arrival, entered.arrival);
+}
+
 }  // namespace
 }  // namespace redlock::client::test

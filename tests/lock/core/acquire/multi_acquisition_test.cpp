@@ -72,6 +72,7 @@ class MultiAcquisitionTest : public testing::Test {
 TEST_F(MultiAcquisitionTest, FreeLocksAreTakenWithOneAttemptEach) {
   begin({.names = 3});
   EXPECT_EQ(take(), (Lines{"attempt 0", "attempt 1", "attempt 2"}));
+  EXPECT_EQ(call.state(), MultiAcquisition::State::trying);
   call.on_granted(2, at(1ms), actions);
   call.on_granted(0, at(1ms), actions);
   EXPECT_EQ(take(), Lines{});
