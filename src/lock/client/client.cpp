@@ -364,6 +364,13 @@ Hosting Client::admit(Guest& guest) {
   return {context_.host, scheduler_, config_, context_.reporter, context_.settling};
 }
 
+void Client::name_holder(CallId lease, const std::string& identity) {
+  if (identity.empty()) return;
+  for (const CallId one : MultiCalls::is_multi(lease) ? multi_.sessions_of(lease) : std::vector{lease})
+    if (sessions_.held(one) != nullptr)
+      notes_.name_holder(sessions_.find(one)->value, scheduler_.now(), identity);
+}
+
 std::optional<core::LiveVotes> Client::abandon(CallId lease, bool holds_back) {
   const SessionSlot* const held = sessions_.held(lease);
   if (held == nullptr) return std::nullopt;

@@ -79,6 +79,8 @@ class Client {
   // Call this right after acquire(). Unless `prefix` is 0, it replaces the first 32 bits of the call's
   // tokens.
   void set_token_prefix(CallId call, std::uint32_t prefix) { admission_.set_token_prefix(call, prefix); }
+  // Names another holder than this client in the notes of a lease, unless `identity` is empty.
+  void name_holder(CallId lease, const std::string& identity);
   // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.
   // Returns its votes, or nothing if the lease is lost. With `holds_back`, the next call for this lock does
   // not start before resume(), but waits at most for core::Cohort::kDuration (calls/admission.cpp).

@@ -27,6 +27,12 @@ void HolderNotes::on_extended(SessionSlot& slot, core::Instant now) {
   store(slot, now, ttl);
 }
 
+void HolderNotes::name_holder(SessionSlot& slot, core::Instant now, const std::string& identity) {
+  slot.note.identity = identity;
+  if (slot.note.stored_at != core::Micros{0})
+    store(slot, now, core::holder_note_ttl(slot.session.setup().ttl));
+}
+
 void HolderNotes::on_ended(SessionSlot& slot) {
   if (slot.note.stored_at == core::Micros{0}) return;
   slot.note.stored_at = core::Micros{0};
@@ -47,8 +53,9 @@ void HolderNotes::store(SessionSlot& slot, core::Instant now, core::Millis ttl) 
   slot.note.stored_on = connected_;
   slot.note.stored_fencing = slot.holds() ? slot.session.fencing() : core::kNoFencing;
   const core::Micros since = host_.wall() - (now.boot - slot.note.granted_at);
+  const std::string& holder = slot.note.identity.empty() ? config_.holder : slot.note.identity;
   const std::string text =
-      core::holder_text(config_.holder, since, slot.note.text, slot.note.value, slot.note.stored_fencing);
+      core::holder_text(holder, since, slot.note.text, slot.note.value, slot.note.stored_fencing);
   send({slot.session.token(), text, ttl});
 }
 

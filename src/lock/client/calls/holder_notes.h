@@ -36,6 +36,8 @@ class HolderNotes {
   // Stores the note of a lease, so that it lasts for `ttl`. Call this when the holder gives up the lease, but
   // its lock stays on the nodes.
   void store(SessionSlot& slot, core::Instant now, core::Millis ttl);
+  // Replaces the holder, also in a note that is stored already.
+  void name_holder(SessionSlot& slot, core::Instant now, const std::string& identity);
   // Deletes the note of a lease that ends, if it has one.
   void on_ended(SessionSlot& slot);
   // Whether what the nodes store about the lease of `slot` is also right for `next`.

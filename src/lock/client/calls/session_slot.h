@@ -52,6 +52,7 @@ struct SessionSlot {
   struct Note {
     std::string text;            // AcquireOptions::note
     std::string value;           // AcquireOptions::value
+    std::string identity;        // empty: ClientConfig::holder
     core::Micros granted_at{0};  // on CLOCK_BOOTTIME
     core::Micros stored_at{0};   // on the same clock; 0: never
     core::NodeSet stored_on{};
@@ -77,6 +78,7 @@ struct SessionSlot {
     awaits_hand_over = false;
     queue = nullptr;
     holder = {};
+    note.identity.clear();
     note.stored_at = core::Micros{0};
   }
 };

@@ -537,6 +537,13 @@ void MultiCalls::release(CallId lease, ReleaseCallback done, bool at_once) {
         at_once);
 }
 
+std::vector<CallId> MultiCalls::sessions_of(CallId lease) {
+  std::vector<CallId> sessions;
+  if (const CallEntry* entry = find(lease))
+    each_part(entry->value, [&](const PartEntry& part) { sessions.push_back(part.value.session); });
+  return sessions;
+}
+
 std::vector<CallId> MultiCalls::split(CallId lease) {
   std::vector<CallId> sessions;
   CallEntry* entry = find(lease);

@@ -38,6 +38,7 @@ class MultiCalls {
   void cancel(CallId call);
   expected<void, Error> extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done);
   void release(CallId lease, ReleaseCallback done, bool at_once);
+  [[nodiscard]] std::vector<CallId> sessions_of(CallId lease);
   // Divides the common lease into the leases of the single locks, and returns these. No lock is released.
   std::vector<CallId> split(CallId lease);
   // Ends all calls, but not their sessions. So Sessions and Admission must be closed as well.
