@@ -212,6 +212,18 @@ groups:
             New connections fail once the certificate has expired. Run `redlock doctor` to find the affected nodes. Renew
             the certificate and restart the nodes one at a time, because Redis does not reload certificates automatically.
 
+      # The ratio is estimated from a sample, so it is averaged.
+      - alert: RedlockManyLongLocks
+        expr: avg_over_time(redlock_deployment_long_lock_usage_ratio[10m]) > 0.6
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Long locks use more than 60% of their limit.
+          description: >-
+            At the limit, agents refuse new keys of the largest group, so duplicate requests may be processed again. Run
+            `redlock doctor` to find that group, and shorten its TTL.
+
       # 5% of the lock commands, so that PINGs cannot hide the failures. When all nodes restart, the errors leave the window
       # before `for` has passed.
       - alert: RedlockAgentNoQuorum

@@ -347,6 +347,29 @@ tests:
     alert_rule_test:
       - {alertname: RedlockNodeDown, eval_time: 30m, exp_alerts: []}
 
+  - name: Markers fill the room for long locks
+    interval: 1m
+    input_series:
+      - series: redlock_deployment_long_lock_usage_ratio
+        values: 0.7x20
+    alert_rule_test:
+      - alertname: RedlockManyLongLocks
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: Long locks use more than 60% of their limit.
+              description: >-
+                At the limit, agents refuse new keys of the largest group, so duplicate requests may be processed again. Run
+                `redlock doctor` to find that group, and shorten its TTL.
+  - name: Half of the room for long locks is in use
+    interval: 1m
+    input_series:
+      - series: redlock_deployment_long_lock_usage_ratio
+        values: 0.5x20
+    alert_rule_test:
+      - {alertname: RedlockManyLongLocks, eval_time: 12m, exp_alerts: []}
+
   - name: A certificate has 10 days left
     interval: 1m
     input_series:

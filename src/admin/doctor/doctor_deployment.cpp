@@ -49,6 +49,11 @@ void check_vulnerabilities(const NodeFacts& node, Via via, const std::string& wh
 
 // A node that settles while an agent runs is being repaired, as after any restart.
 void check_long_locks(const NodeFacts& node, Findings& out) {
+  if (const auto& usage = node.long_locks; usage && usage->ratio >= LongLockUsage::kWarningRatio)
+    out.add(Severity::warning, "many-long-locks",
+            "long locks use about " + std::to_string(static_cast<int>(usage->ratio * 100)) +
+                "% of their limit; at 100%, agents refuse new keys like '" + usage->largest_group + "*'",
+            "shorten the TTL of these keys, or store them in your database or another deployment");
   if (node.missing_long_locks == 0) return;
   const bool is_routine = node.has_agent && node.probe.state == GuardState::settling;
   out.add(

@@ -14,6 +14,7 @@
 #include "admin/access/scan.h"
 #include "redlock/guard_admin.h"
 #include "redlock/options.h"
+#include "redlock/slots.h"
 
 namespace redlock::admin {
 
@@ -46,6 +47,7 @@ struct NodeFacts {
   std::vector<std::string> unread_replicas;  // their addresses
   std::string sentinel_refusal;              // why no Sentinel listed the replicas
 
+  std::optional<LongLockUsage> long_locks;  // of the deployment, so only the first node has it
   std::size_t missing_long_locks = 0;
   bool has_agent = false;  // an agent has audited long locks lately
 

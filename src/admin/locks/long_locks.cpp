@@ -6,6 +6,7 @@
 
 #include "admin/access/node_admin.h"
 #include "redlock/name.h"
+#include "storage/core/long_quota.h"
 
 namespace redlock::admin {
 namespace {
@@ -75,6 +76,31 @@ EndangeredLocks find_endangered_locks(OneShot& shot, const core::NodeChange& cha
                             });
   found.is_complete = change.is_covered_by(found.scan.answered);
   return found;
+}
+
+std::optional<LongLockUsage> sample_long_locks(OneShot& shot, const std::vector<NodeProbe>& probes,
+                                               const std::string& prefix) {
+  // Near the limit, so many buckets give a standard error of 3 %. Far below it, one is enough.
+  constexpr std::uint16_t kBuckets = 16;
+  constexpr double kFarBelow = 0.1;
+  core::LongLockQuota quota;
+  core::NodeSet nodes = core::NodeSet::first(static_cast<int>(probes.size())).where([&](core::Node node) {
+    const NodeProbe& probe = probes[core::position(node)];
+    return will_vote(probe.state) && !probe.unguarded;
+  });
+  for (std::uint16_t bucket = 0; bucket == 0 || (bucket < kBuckets && quota.usage() > kFarBelow); ++bucket) {
+    const auto answers = shot.ask_all<IndexAnswer>([&](std::size_t i, auto done) {
+      if (!nodes.has(core::node_at(static_cast<int>(i)))) return done({});
+      shot.node(i).read_index({bucket, 1}, std::move(done));
+    });
+    const auto fullest = std::ranges::max_element(
+        answers, {}, [](const IndexAnswer& one) { return one.page ? one.page->entries.size() + 1 : 0; });
+    if (!fullest->page) return std::nullopt;
+    nodes = {};
+    nodes.add(core::node_at(static_cast<int>(fullest - answers.begin())));
+    quota.sample(*fullest->page, prefix, core::IndexRange::kBuckets, bucket + 1U);
+  }
+  return LongLockUsage{quota.usage(), quota.largest_group()};
 }
 
 MissingCopies count_missing_copies(OneShot& shot, const std::vector<NodeProbe>& probes,

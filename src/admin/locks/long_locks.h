@@ -4,12 +4,14 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "admin/access/node_probe.h"
 #include "admin/access/one_shot.h"
 #include "admin/rules/node_change.h"
+#include "redlock/slots.h"
 
 namespace redlock::admin {
 
@@ -39,6 +41,10 @@ struct MissingCopies {
 };
 // Ignores locks that clients are just changing, and those that end before an emptied node would vote again.
 MissingCopies count_missing_copies(OneShot& shot, const std::vector<NodeProbe>& probes, core::Millis max_ttl);
+
+// Samples the index of the fullest node, for the locks with this prefix.
+std::optional<LongLockUsage> sample_long_locks(OneShot& shot, const std::vector<NodeProbe>& probes,
+                                               const std::string& prefix);
 
 // Such as "1 long lock".
 std::string long_locks_text(std::size_t count);

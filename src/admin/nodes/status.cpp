@@ -83,6 +83,7 @@ expected<StatusWithMasters, Error> status_with_masters(const ClientOptions& give
   const auto missing =
       call.count_locks ? count_missing_copies(*shot, probes, options.max_ttl) : MissingCopies{};
   StatusWithMasters found;
+  found.long_locks = sample_long_locks(*shot, probes, options.prefix);
   Status& result = found.status;
   for (std::size_t i = 0; i < probes.size(); ++i) {
     NodeStatus& node = result.nodes.emplace_back(status_of(probes[i], options));

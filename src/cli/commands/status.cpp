@@ -53,13 +53,16 @@ std::string status_json(const admin::StatusWithMasters& found) {
   }
   for (std::size_t i = 0; i < found.masters.size(); ++i)
     if (!found.masters[i].empty()) nodes[i]["master"] = found.masters[i];
-  return line({{"ready", status.ready},
+  Json json = {{"ready", status.ready},
                {"ready_in_ms", time_or_null(status.ready_in)},
                {"quorum", status.quorum},
                {"voting", status.voting},
                {"leaving", text_or_null(status.leaving)},
                {"joining", text_or_null(status.joining)},
-               {"nodes", nodes}});
+               {"nodes", nodes}};
+  if (found.long_locks && found.long_locks->ratio >= admin::LongLockUsage::kWarningRatio)
+    json["long_lock_usage"] = found.long_locks->ratio;
+  return line(json);
 }
 
 Exit status_exit(const admin::Status& status) {

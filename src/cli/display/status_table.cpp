@@ -178,7 +178,12 @@ std::string status_table(const admin::StatusWithMasters& found, std::size_t widt
     columns[kRole] = {.title = "MASTER", .min_width = kMinAddressWidth, .loses_end = true};
     for (std::size_t i = 0; i < rows.size(); ++i) rows[i][kRole] = {or_dash(found.masters[i])};
   }
-  const std::string verdict_text = indented(summary(status, colored), width);
+  std::string verdict_text = indented(summary(status, colored), width);
+  if (const auto& usage = found.long_locks; usage && usage->ratio >= admin::LongLockUsage::kWarningRatio)
+    verdict_text +=
+        indented(fmt::format("{}: long locks use about {:.0f}% of their limit; see 'redlock doctor'",
+                             painted("warning", Paint::yellow, colored), usage->ratio * 100),
+                 width);
   std::string text = format_table(columns, std::move(rows), width, colored);
   std::vector<std::pair<std::string, std::string>> said;
   for (const NodeStatus& node : status.nodes) said.emplace_back(node.node, error_text(node));

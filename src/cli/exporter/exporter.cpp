@@ -107,6 +107,10 @@ std::vector<MetricFamily> deployment_metrics(const Survey& survey) {
   if (survey.status) {
     add_nodes(survey.status->status, families);
     add_certificates(*survey.status, families);
+    if (const auto& usage = survey.status->long_locks)
+      Gauge(families, "redlock_deployment_long_lock_usage_ratio",
+            "Estimated share of the limit for long locks that is in use.")
+          .set(usage->ratio);
   }
   add_kinds(survey.kinds, families);
   Gauge(families, "redlock_deployment_scan_complete", "1 if the last scan found every lock.")
