@@ -127,6 +127,8 @@ std::string key_table(const std::vector<NodeKey>& keys, const std::vector<std::s
 std::string one_table(const Inspection& lock, std::size_t width, bool colored) {
   std::string text = fmt::format("  {}\n", verdict_text(lock));
   if (lock.info) text += fmt::format("  holder: {}\n", info_text(*lock.info));
+  if (lock.info && !shown_value(*lock.info).empty())
+    text += fmt::format("  value: {}\n", shown_value(*lock.info));
   if (lock.waiting > 0U)
     text += fmt::format("  {} client{} for it (threads of one client count once)\n", *lock.waiting,
                         lock.waiting == 1U ? " is waiting" : "s are waiting");

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cli/display/holder.h"
 #include "cli/display/lock_table.h"
 #include "cli/display/status_table.h"
 #include "cli/display/table.h"
@@ -18,6 +19,16 @@ namespace {
 
 std::string waiting_text(const HeldLock& lock) {
   return lock.waiting ? fmt::format("{}", *lock.waiting) : "-";
+}
+
+std::string process_text(const admin::HolderInfo& info) {
+  const std::string process = info.process_id == 0 ? "" : fmt::format("[{}]", info.process_id);
+  return fmt::format("{} {}{}", visible(info.host), visible(info.program), process);
+}
+
+std::string note_text(const HeldLock& lock) {
+  if (!lock.holder) return "";
+  return lock.holder->note.empty() ? shown_value(*lock.holder) : visible(lock.holder->note);
 }
 
 std::string clients_wait(const std::vector<HeldLock>& locks) {
@@ -40,9 +51,8 @@ std::string some_of(const std::vector<std::string>& names) {
 Cell holder_cell(const HeldLock& lock) {
   const Paint paint = lock.holder ? Paint::none : Paint::dim;
   if (!lock.state.empty()) return {std::string(lock.state), paint};
-  std::string text = lock.holder ? fmt::format("{} {}[{}]", visible(lock.holder->host),
-                                               visible(lock.holder->program), lock.holder->process_id)
-                                 : fmt::format("token {}", visible(lock.token.substr(0, 8)));
+  std::string text =
+      lock.holder ? process_text(*lock.holder) : fmt::format("token {}", visible(lock.token.substr(0, 8)));
   if (lock.holders.empty()) return {text, paint};
   const std::string count = holders_text(lock.holders);
   return {count + ": " + text, paint, count};
@@ -59,8 +69,8 @@ std::string locks_table(const std::vector<HeldLock>& locks, std::size_t width, b
                                  {.title = "AGE", .right = true},
                                  {.title = "LEFT", .rank = 2, .right = true},
                                  {.title = "WAIT", .rank = 1, .right = true}};
-  const bool notes = std::ranges::any_of(
-      locks, [](const HeldLock& lock) { return lock.holder && !lock.holder->note.empty(); });
+  const bool notes =
+      std::ranges::any_of(locks, [](const HeldLock& lock) { return !note_text(lock).empty(); });
   if (notes) columns.push_back({.title = "NOTE", .rank = 3, .min_width = 10, .loses_end = true});
   std::vector<std::vector<Cell>> rows;
   for (const HeldLock& lock : locks) {
@@ -70,7 +80,7 @@ std::string locks_table(const std::vector<HeldLock>& locks, std::size_t width, b
            {age_cell(lock)},
            {lock.left ? ttl_text(*lock.left) : "-"},
            {waiting_text(lock), lock.waiting.value_or(0) > 0 ? Paint::yellow : Paint::none}};
-    if (notes) row.push_back({lock.holder ? visible(lock.holder->note) : ""});
+    if (notes) row.push_back({note_text(lock)});
   }
   return format_table(std::move(columns), std::move(rows), width, colored);
 }

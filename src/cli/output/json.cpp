@@ -8,9 +8,11 @@ namespace redlock::cli {
 Json holder(const std::optional<admin::HolderInfo>& who) {
   if (!who) return nullptr;
   const auto since = std::chrono::duration_cast<std::chrono::milliseconds>(who->since.time_since_epoch());
-  return {{"host", text_or_null(who->host)}, {"program", text_or_null(who->program)},
-          {"pid", who->process_id},          {"since", utc_time(since)},
-          {"held_ms", age(*who).count()},    {"note", text_or_null(who->note)}};
+  Json json = {{"host", text_or_null(who->host)}, {"program", text_or_null(who->program)},
+               {"pid", who->process_id},          {"since", utc_time(since)},
+               {"held_ms", age(*who).count()},    {"note", text_or_null(who->note)}};
+  if (const std::string value = shown_value(*who); !value.empty()) json["value"] = value;
+  return json;
 }
 
 Json holders(const std::vector<admin::Holder>& all) {
