@@ -35,7 +35,7 @@ redlock_test(sim_test GROUP main OPTIMISED LABELS computes SECONDS 20 SOURCES ${
   ENVIRONMENT REDLOCK_SIM_SEEDS=${seeds})
 redlock_command_test(sim_test_long GROUP seeds LABELS computes SECONDS 100 NEEDS sim_test ENVIRONMENT REDLOCK_SIM_SEEDS=5000
   COMMAND $<TARGET_FILE:sim_test> --gtest_filter=Simulation.*-*.NoSeedBreaksARule)
-foreach(mode turns lists isolation cluster restarts agents libraries durable slow)
+foreach(mode turns lists isolation cluster restarts agents libraries resumes durable slow)
   redlock_simulation(sim_${mode} main 300 --${mode})
 endforeach()
 foreach(mode agents cluster lists several)

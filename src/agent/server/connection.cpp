@@ -36,6 +36,7 @@ void Connection::count() {
 }
 
 void Connection::start() {
+  session_->on_accepted(stream());
   if (stream()->type == UV_TCP) uv_tcp_nodelay(&handle_.tcp, 1);
   pause_or_go_on();
 }

@@ -17,7 +17,7 @@ OldServer::Done MovingLocks::then(const Made& failed, std::function<void(bool)> 
 }
 
 void MovingLocks::look(const std::string& name, keeper::Looked done) {
-  keeper_.locks.look(name, [this, name, done = std::move(done)](expected<KeyState, std::string> found) {
+  locks_.look(name, [this, name, done = std::move(done)](expected<KeyState, std::string> found) {
     if (!found || found->kind != KeyState::Kind::missing) return done(std::move(found));
     old_->look(name, [this, done](const expected<KeyState, std::string>& old) {
       keeper_.nodes.later([=] { done(old); });
@@ -34,7 +34,7 @@ void MovingLocks::make(const Change& change, Made done) {
     });
   if (change.kind == Change::Kind::take) return take(change, done);
   if (change.token == Token{}) return take_over(change, done);
-  keeper_.locks.make(change, [this, change, done = std::move(done)](expected<Outcome, std::string> outcome) {
+  locks_.make(change, [this, change, done = std::move(done)](expected<Outcome, std::string> outcome) {
     if (outcome && outcome->made) return follow(change, *outcome, done);
     if (outcome || change.kind != Change::Kind::release) return done(std::move(outcome));
     // The nodes may have deleted the keys nevertheless, so that a repetition would find nothing to release.
@@ -57,9 +57,8 @@ void MovingLocks::take_over(const Change& change, const Made& done) {
     return old_->release(change.name, change.before,
                          then(done, [done](bool is_ours) { done(Outcome{is_ours}); }));
   const Change take{Change::Kind::take, change.name, change.value, change.ttl};
-  old_->extend(for_old(change), false, then(done, [=, this](bool is_ours) {
-                 is_ours ? keeper_.locks.make(take, done) : done(Outcome{});
-               }));
+  old_->extend(for_old(change), false,
+               then(done, [=, this](bool is_ours) { is_ours ? locks_.make(take, done) : done(Outcome{}); }));
 }
 
 void MovingLocks::take(const Change& change, const Made& done) {
@@ -71,7 +70,7 @@ void MovingLocks::take(const Change& change, const Made& done) {
   // If the old server gives no answer, do not delete the key, although it may have been set. The key could
   // belong to another holder with the same value.
   old_->take(for_old(change), then(done, [=, this](bool is_ours) {
-               is_ours ? keeper_.locks.make(change, on_nodes) : done(Outcome{});
+               is_ours ? locks_.make(change, on_nodes) : done(Outcome{});
              }));
 }
 
@@ -87,9 +86,8 @@ void MovingLocks::follow(const Change& change, const Outcome& outcome, const Mad
   old_->extend(for_old(change), true, then(done, [=, this](bool is_ours) {
                  if (is_ours) return done(outcome);
                  // Somebody else has the lock on the old server. So the nodes must not keep it either.
-                 keeper_.locks.make(
-                     {.kind = Change::Kind::release, .name = change.name, .token = change.token},
-                     [done](const auto&) { done(Outcome{}); });
+                 locks_.make({.kind = Change::Kind::release, .name = change.name, .token = change.token},
+                             [done](const auto&) { done(Outcome{}); });
                }));
 }
 

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "agent/keeper/keeper.h"
+#include "agent/server/long_keys.h"
 #include "agent/server/old_server.h"
 
 namespace redlock::agent {
@@ -22,13 +23,13 @@ class MovingLocks final : public keeper::Store {
   MovingLocks(keeper::Keeper& keeper, std::unique_ptr<OldServer> old)
       : keeper_(keeper), old_(std::move(old)) {}
 
-  KeyState known(const std::string& name) override { return keeper_.locks.known(name); }
+  KeyState known(const std::string& name) override { return locks_.known(name); }
   std::optional<keeper::Sighting> last_write(const std::string& name) override {
-    return keeper_.locks.last_write(name);
+    return locks_.last_write(name);
   }
   void look(const std::string& name, keeper::Looked done) override;
   void peek(const std::string& name, Token expected, keeper::Peeked done) override {
-    keeper_.locks.peek(name, expected, std::move(done));
+    locks_.peek(name, expected, std::move(done));
   }
   void make(const Change& change, keeper::Made done) override;
   void close() { old_->close(); }
@@ -43,6 +44,7 @@ class MovingLocks final : public keeper::Store {
   OldServer::Done then(const keeper::Made& failed, std::function<void(bool is_ours)> next);
 
   keeper::Keeper& keeper_;
+  LongKeys locks_{keeper_.locks};  // the old server gets the whole key
   std::unique_ptr<OldServer> old_;
 };
 

@@ -6,21 +6,34 @@
 #include <optional>
 #include <utility>
 
+#include "agent/keeper/commands/limits.h"
+#include "agent/server/base/ticket_text.h"
+#include "agent/server/long_keys.h"
 #include "lock/core/api/lock_request.h"
 #include "lock/core/messages/holder_note.h"
+#include "redlock/duration.h"
 
 namespace redlock::agent {
 namespace {
 
-// For Caller::times_out: the longest wait, and the latest grant that is sure to arrive in time.
-constexpr Millis kClientTimeout{5000};
-constexpr Millis kMaxTimedWait{4500};
-constexpr Millis kMaxTimedGrant{4800};
-constexpr const char* kTimesOut =
-    "ERR no lock within 4.5 s, and StackExchange.Redis drops replies after 5 s; use REDLOCK.REQUEST, or "
-    "raise its "
-    "timeouts and connect with setlib=false";
 constexpr std::size_t kMaxIdBytes = 256;  // also for the channel
+
+// For Caller::times_out: the longest wait, and the latest grant that is sure to arrive in time.
+Millis max_timed_wait(Millis timeout) {
+  return timeout - std::min(timeout / 10, Millis{500});
+}
+
+Millis max_timed_grant(Millis timeout) {
+  return timeout - std::min(timeout / 25, Millis{200});
+}
+
+Reply timed_out(Millis timeout) {
+  return Reply::error("ERR no lock within " + format_duration(max_timed_wait(timeout)) +
+                      ", and StackExchange.Redis is assumed to drop replies after " +
+                      format_duration(timeout) +
+                      "; use REDLOCK.REQUEST. If the clients' timeout is longer, start the agent with "
+                      "--client-timeout, or connect with setlib=false");
+}
 
 std::optional<Millis> read_time(std::string_view text) {
   constexpr std::int64_t kMaxMillis = 1'000'000'000'000;
@@ -50,7 +63,7 @@ keeper::Leases::Released reply_to_release(OnReply answer) {
 }
 
 Reply reply_of(const keeper::Requests::Status& status) {
-  constexpr std::array kStates{"waiting", "held", "timeout", "lost", "cancelled"};
+  constexpr std::array kStates{"waiting", "held", "timeout", "lost", "cancelled", "resuming"};
   Reply state = Reply::bulk(kStates.at(static_cast<std::size_t>(status.state)));
   if (status.state != keeper::Requests::State::held) return Reply::array({std::move(state)});
   return Reply::array({std::move(state), Reply::bulk(status.token.to_string()),
@@ -66,6 +79,7 @@ struct OwnCommands::Wanted {
   bool shared = false;
   std::optional<int> permits{};
   std::optional<std::string> channel{};
+  std::optional<std::string> ticket{};
 };
 
 // For REDLOCK.ACQUIRE and REDLOCK.REQUEST.
@@ -98,9 +112,11 @@ expected<OwnCommands::Wanted, std::string> OwnCommands::read_wanted(const Argume
       wanted.options.note = args[++i];
     } else if (option == "NOTIFY" && has_value && is_request) {
       wanted.channel = args[++i];
+    } else if (option == "RESUME" && has_value && is_request) {
+      wanted.ticket = args[++i];
     } else {
       return Wrong("ERR syntax error; " + command +
-                   (is_request ? " name id ttl [NOTIFY channel]" : " name ttl") +
+                   (is_request ? " name id ttl [NOTIFY channel] [RESUME ticket]" : " name ttl") +
                    " [WAIT ms] [FENCE] [NOTE text] [SHARED | PERMITS n | AND name ...]");
     }
   }
@@ -125,8 +141,9 @@ Arguments OwnCommands::keys_of(const Arguments& args) {
 CommandOrder::Traits OwnCommands::traits_of(std::uint32_t database, const Arguments& args) const {
   const auto wanted = read_wanted(args);
   if (!wanted) return {};
-  const std::string name = LockPlace{database, args[1]}.name();
-  if (upper(args.front()) == "REDLOCK.REQUEST") return {.takes = !requests_.knows(name, args[2])};
+  const std::string name = stored_name(LockPlace{database, args[1]}.name());
+  if (upper(args.front()) == "REDLOCK.REQUEST")
+    return {.takes = wanted->ticket.value_or("").empty() && !requests_.knows(name, args[2])};
   const bool is_plain = wanted->keys.size() == 1 && !wanted->shared && !wanted->permits;
   return {.waits = wanted->options.wait != Millis{0}, .takes = true, .queue = is_plain ? name : ""};
 }
@@ -140,6 +157,9 @@ CommandOrder::Abort OwnCommands::execute(const Caller& caller, const Arguments& 
                         "REDLOCK.FENCE or REDLOCK.INSPECT"));
   } else if (args.size() < min_size || (args.size() > min_size && !has_options(command))) {
     answer(wrong_number(args));
+  } else if (auto refusal =
+                 keeper::refusal_of_size(std::ranges::max(keys_of(args), {}, &std::string::size))) {
+    answer(Reply::error(std::move(*refusal)));
   } else if (!has_options(command)) {
     on_one_lock(caller, command, args, std::move(answer));
   } else if (old_server_) {
@@ -156,7 +176,7 @@ CommandOrder::Abort OwnCommands::execute(const Caller& caller, const Arguments& 
 
 void OwnCommands::on_one_lock(const Caller& caller, const std::string& command, const Arguments& args,
                               OnReply answer) {
-  const auto name = LockName::make(LockPlace{caller.database, args[1]}.name());
+  const auto name = LockName::make(stored_name(LockPlace{caller.database, args[1]}.name()));
   if (!name) return answer(Reply::error(keeper::error_text(name.error())));
   if (command == "REDLOCK.RELEASE") return release(*name, args[2], std::move(answer));
   if (command == "REDLOCK.CANCEL")
@@ -165,24 +185,23 @@ void OwnCommands::on_one_lock(const Caller& caller, const std::string& command, 
 }
 
 expected<keeper::Leases::Request, std::string> OwnCommands::lease_for(const Wanted& wanted,
-                                                                      std::uint32_t database) const {
+                                                                      const Caller& caller) const {
   using Wrong = unexpected<std::string>;
   Arguments keys = wanted.keys;
-  for (std::string& key : keys) key = LockPlace{database, key}.name();
+  for (std::string& key : keys) key = stored_name(LockPlace{caller.database, key}.name());
   if (const auto first = LockName::make(keys.front()); !first)
     return Wrong(keeper::error_text(first.error()));
   if (const auto error = validate(wanted.options, options_)) return Wrong(keeper::error_text(*error));
   auto names = core::distinct_names(keys);
   const auto sharing = core::sharing_of(wanted.shared, wanted.permits);
   if (!names || !sharing) return Wrong(keeper::error_text(names ? sharing.error() : names.error()));
-  return keeper::Leases::Request{std::move(*names), wanted.options, *sharing};
+  return keeper::Leases::Request{std::move(*names), wanted.options, *sharing, {}, caller.holder};
 }
 
 // The agent cannot tell a client that has timed out from one that holds the lock in silence, so it must never
 // end such a lease. Instead it grants none that may come too late.
 CommandOrder::Abort OwnCommands::acquire(const Caller& caller, const Arguments& args, const OnReply& answer) {
-  auto request =
-      read_wanted(args).and_then([&](const Wanted& wanted) { return lease_for(wanted, caller.database); });
+  auto request = read_wanted(args).and_then([&](const Wanted& wanted) { return lease_for(wanted, caller); });
   if (!request) {
     answer(Reply::error(std::move(request.error())));
     return {};
@@ -192,7 +211,7 @@ CommandOrder::Abort OwnCommands::acquire(const Caller& caller, const Arguments& 
   };
   const Millis wait = request->options.wait.value_or(Millis{0});
   request->options.wait =
-      std::max((caller.times_out ? std::min(wait, kMaxTimedWait) : wait) - age(), Millis{0});
+      std::max((caller.times_out ? std::min(wait, max_timed_wait(client_timeout)) : wait) - age(), Millis{0});
   // Earlier commands of the connection may have used up the wait. A free lock is still granted, but a stall
   // is not ridden out.
   if (wait > Millis{0}) request->options.try_timeout = options_.min_node_timeout;
@@ -200,10 +219,10 @@ CommandOrder::Abort OwnCommands::acquire(const Caller& caller, const Arguments& 
                      fenced = request->options.fencing](const auto& lease) {
     if (!lease) return answer(Reply::error(lease.error()));
     if (!*lease)
-      return answer(caller.times_out && wait > kClientTimeout ? Reply::error(kTimesOut) : Reply::nil());
-    if (caller.times_out && age() > kMaxTimedGrant) {
+      return answer(caller.times_out && wait > client_timeout ? timed_out(client_timeout) : Reply::nil());
+    if (caller.times_out && age() > max_timed_grant(client_timeout)) {
       keeper_.leases.release(name, (*lease)->token, [](const auto&) {});
-      return answer(Reply::error(kTimesOut));
+      return answer(timed_out(client_timeout));
     }
     Reply token = Reply::bulk((*lease)->token.to_string());
     answer(fenced ? Reply::array({std::move(token), Reply::integer((*lease)->fencing)}) : token);
@@ -223,13 +242,22 @@ Reply OwnCommands::request(const Caller& caller, const Arguments& args) {
   if (wanted->channel && wanted->channel->size() > kMaxIdBytes)
     return Reply::error("ERR the channel after NOTIFY has " + std::to_string(wanted->channel->size()) +
                         " bytes; the maximum is " + std::to_string(kMaxIdBytes));
-  auto lease = lease_for(*wanted, caller.database);
+  auto lease = lease_for(*wanted, caller);
   if (!lease) return Reply::error(std::move(lease.error()));
+  const auto ticket = wanted->ticket ? read_ticket(*wanted->ticket, id, *lease) : std::nullopt;
+  if (wanted->ticket && !ticket)
+    return Reply::error(
+        "ERR the ticket after RESUME is not for this name, ID and kind of lock; pass an empty string at "
+        "first, and then the last element of the 'held' reply");
   std::function<void()> notify;
   if (wanted->channel)
     notify = [this, message = keeper::Message{*wanted->channel, id}] { publish_(message); };
-  const auto status = requests_.ask(caller.client, id, std::move(*lease), std::move(notify));
-  return status ? reply_of(*status) : Reply::error(status.error());
+  const auto status = requests_.ask(caller.client, id, *lease, std::move(notify), ticket);
+  if (!status) return Reply::error(status.error());
+  Reply reply = reply_of(*status);
+  if (ticket && status->state == keeper::Requests::State::held)
+    reply.parts.push_back(Reply::bulk(ticket_text(status->ticket.value(), id, *lease)));
+  return reply;
 }
 
 // For REDLOCK.FENCE, and for INCR, which has no owner argument.

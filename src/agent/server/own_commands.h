@@ -29,9 +29,10 @@ class OwnCommands {
     std::uint64_t client;
     std::uint32_t database;
     core::Instant arrived;  // WAIT counts from here, even if the command starts later
-    // The client is StackExchange.Redis, which by default stops waiting for a reply after 5 s. It neither
+    // The client is StackExchange.Redis, which stops waiting for a reply after `client_timeout`. It neither
     // says so nor disconnects, so it looks like a holder.
     bool times_out;
+    std::string holder{};  // as in Change
   };
   using Publish = std::function<void(const keeper::Message&)>;
 
@@ -52,12 +53,14 @@ class OwnCommands {
   // The keys that such a command names. It must have at least one argument.
   static Arguments keys_of(const Arguments& args);
 
+  Millis client_timeout{5000};  // the default of StackExchange.Redis
+
  private:
   struct Wanted;
 
   static expected<Wanted, std::string> read_wanted(const Arguments& args);
   [[nodiscard]] expected<keeper::Leases::Request, std::string> lease_for(const Wanted& wanted,
-                                                                         std::uint32_t database) const;
+                                                                         const Caller& caller) const;
   CommandOrder::Abort acquire(const Caller& caller, const Arguments& args, const OnReply& answer);
   Reply request(const Caller& caller, const Arguments& args);
   void on_one_lock(const Caller& caller, const std::string& command, const Arguments& args, OnReply answer);

@@ -128,7 +128,7 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
                 if (!keeper_.locks.losses().lose(name)) channels_.report_loss(name, token.to_string());
               }),
       moving_(old ? std::make_unique<MovingLocks>(keeper_, std::move(old)) : nullptr),
-      operations_(keeper_.nodes, moving_ ? static_cast<keeper::Store&>(*moving_) : keeper_.locks,
+      operations_(keeper_.nodes, moving_ ? static_cast<keeper::Store&>(*moving_) : locks_,
                   options.strict_ttl),
       own_(keeper_, client, moving_ != nullptr,
            [this](const keeper::Message& message) {
@@ -162,6 +162,7 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
     if (readiness_) readiness_->on_verdict(node, found, verdict.cause);
   };
   host_.client().set_guard_hooks({.on_verdict = on_verdict});
+  own_.client_timeout = options.client_timeout.value_or(own_.client_timeout);
   shared_.password = options.password;
   uv_prepare_init(loop, &iteration_end_);
   uv_idle_init(loop, &no_sleep_);

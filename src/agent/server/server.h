@@ -30,6 +30,7 @@ struct ServerOptions {
   std::string password{};
   bool strict_ttl = false;  // refuse locks that last longer than max_ttl
   std::string also{};       // the URL of a server where other clients still lock; empty: there is none
+  std::optional<Millis> client_timeout{};  // see OwnCommands
   std::size_t max_clients = 20'000;
   Readiness::Report on_readiness{};  // empty: readiness is not checked
 };
@@ -81,6 +82,7 @@ class Server {
   Journal journal_;
   net::UvHost host_;
   keeper::Keeper keeper_;
+  LongKeys locks_{keeper_.locks};
   std::unique_ptr<MovingLocks> moving_;  // null without --also
   keeper::Operations operations_;
   OwnCommands own_;

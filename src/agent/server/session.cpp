@@ -34,6 +34,7 @@ Session::Session(Shared& shared, std::function<void(Reply)> push)
       order_(std::make_shared<CommandOrder>(shared.nodes, shared.operations)),
       multi_(shared.keys, shared.scripts.budget(), [this](Program program, Respond answer) {
         program.client = id_;
+        program.holder = holder_;
         order_->run(std::move(program), std::move(answer));
       }) {}
 
@@ -42,6 +43,16 @@ Session::~Session() {
   shared_.own.end(id_);
   shared_.channels.end(id_);
   shared_.signals.end(id_);
+}
+
+void Session::on_accepted(uv_stream_t* connection) {
+  peer_ = Peer::of(connection, shared_.nodes.config().machine);
+  rename({});
+}
+
+void Session::rename(std::string name) {
+  name_ = std::move(name);
+  holder_ = peer_.identity(name_);
 }
 
 void Session::execute(Arguments args, Respond answer) {
@@ -76,6 +87,7 @@ void Session::execute(Arguments args, Respond answer) {
   if (!program) return answer(std::move(program.error()), {});
   if (reads) program->use = multi_.is_watching() ? Program::Use::watches : Program::Use::reads;
   program->client = id_;
+  program->holder = holder_;
   if (program->script.id == nullptr) program->bytes = bytes;
   order_->run(std::move(*program), std::move(answer));
 }
@@ -89,7 +101,7 @@ void Session::execute_own(const std::string& name, const Arguments& args, Respon
     };
     return order_->run({.waits = true}, wait, std::move(reply_to));
   }
-  const OwnCommands::Caller caller{id_, database_, shared_.nodes.now(), times_out_};
+  const OwnCommands::Caller caller{id_, database_, shared_.nodes.now(), times_out_, holder_};
   auto start = [&own = shared_.own, caller, args](OnReply done) {
     return own.execute(caller, args, std::move(done));
   };
@@ -154,7 +166,7 @@ std::optional<Reply> Session::answer_at_once(const std::string& name, const Argu
 Reply Session::reset() {
   multi_.clear();
   database_ = 0;
-  name_.clear();
+  rename({});
   shared_.channels.end(id_);
   protocol_ = 2;
   logged_in_ = shared_.password.empty();
@@ -174,7 +186,7 @@ Reply Session::hello(const Arguments& args) {
       if (Reply refused = log_in(args, at + 1); refused.is_error()) return refused;
       at += 2;
     } else if (option == "SETNAME" && at + 1 < args.size()) {
-      name_ = args[++at];
+      rename(args[++at]);
     } else {
       return Reply::error("ERR Syntax error in HELLO option '" + args[at].substr(0, 40) + "'");
     }
@@ -208,7 +220,7 @@ Reply Session::log_in(const Arguments& args, std::size_t at) {
 Reply Session::client(const Arguments& args) {
   const std::string what = args.size() > 1 ? upper(args[1]) : "";
   if (what == "SETNAME" && args.size() == 3) {
-    name_ = args[2];
+    rename(args[2]);
     return Reply::ok();
   }
   if (what == "GETNAME") return name_.empty() ? Reply::nil() : Reply::bulk(name_);

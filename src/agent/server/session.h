@@ -10,6 +10,7 @@
 
 #include "agent/server/base/journal.h"
 #include "agent/server/base/names.h"
+#include "agent/server/base/peer.h"
 #include "agent/server/command_order.h"
 #include "agent/server/key_policy.h"
 #include "agent/server/lua/scripts.h"
@@ -45,6 +46,7 @@ class Session {
   Session& operator=(const Session&) = delete;
   ~Session();
 
+  void on_accepted(uv_stream_t* connection);
   // Executes a command. The answer may come later, and after those of later commands.
   void execute(Arguments args, Respond answer);
   // The bytes held for queued commands, watched keys, subscriptions and the client's name.
@@ -67,6 +69,7 @@ class Session {
   Reply select(const Arguments& args);
   std::optional<Reply> subscribe(const std::string& name, const Arguments& args);
   Reply reset();
+  void rename(std::string name);
 
   void execute_own(const std::string& name, const Arguments& args, Respond answer);
   // A program for one command, or an error.
@@ -76,6 +79,8 @@ class Session {
   std::function<void(Reply)> push_;
   const std::uint64_t id_;
   std::string name_;
+  Peer peer_;
+  std::string holder_;          // Peer::identity()
   std::uint32_t database_ = 0;  // the selected one
   int protocol_ = 2;
   bool logged_in_;

@@ -85,6 +85,7 @@ int serve_agent(const ClientOptions& given, const AgentArguments& arguments, Sig
   if (!arguments.also.empty() && agent::is_cluster_member(given, arguments.also))
     return output.fail(usage(fmt::format("--also: {}", AgentArguments::kAlsoIsCluster)));
   ClientOptions client = given;
+  client.strict_order = arguments.strict_order;
   DevNode dev_node;
   if (arguments.dev)
     if (const auto error = dev_node.create(client)) return output.fail(internal("--dev: " + *error));
@@ -103,6 +104,7 @@ int serve_agent(const ClientOptions& given, const AgentArguments& arguments, Sig
     };
   }
   options.strict_ttl = arguments.strict_ttl;
+  options.client_timeout = arguments.client_timeout;
   options.keys = arguments.keys;
   options.also = arguments.also;
   options.password = arguments.password;

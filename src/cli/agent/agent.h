@@ -1,6 +1,7 @@
 // The service that `redlock agent` starts. A build without Lua has left_out.cpp instead.
 #pragma once
 
+#include <chrono>
 #include <optional>
 #include <string>
 #include <vector>
@@ -27,6 +28,8 @@ struct AgentArguments {
   std::vector<AgentAddress> listen;
   std::string password;  // the password that clients must give; empty: none
   bool strict_ttl = false;
+  bool strict_order = false;
+  std::optional<std::chrono::milliseconds> client_timeout{};
   std::vector<std::string> keys{};  // patterns of the keys that clients may use; empty: all
   std::optional<ListenAddress> metrics{};
   bool metrics_required = true;  // false: the agent also starts if it cannot serve them

@@ -5,6 +5,7 @@
 #include "cli/parse/command.h"
 #include "cli/settings/node_list.h"
 #include "cli/settings/secrets.h"
+#include "redlock/duration.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
 
@@ -57,6 +58,11 @@ Action prepare_agent(const Input& input) {
   agent.strict_ttl = input.line.has("strict-ttl");
   if (agent.strict_ttl && input.line.has("long-locks"))
     reject("--strict-ttl and --long-locks cannot be used together");
+  agent.strict_order = input.line.has("strict-order");
+  agent.client_timeout = input.settings.duration("client-timeout");
+  if (agent.client_timeout && *agent.client_timeout < std::chrono::milliseconds{100})
+    reject(fmt::format("--client-timeout: {} is too short; the minimum is 100ms",
+                       format_duration(*agent.client_timeout)));
   const auto required_metrics = input.address("metrics");
   const auto optional_metrics = input.address("optional-metrics");
   agent.metrics_required = required_metrics.has_value();

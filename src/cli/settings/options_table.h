@@ -246,6 +246,10 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "reject locks that last longer than --max-ttl or never expire",
    .more = "By default, such locks are stored with their full TTL. If a node loses its data, a running agent must "
            "copy these locks back to that node. The locks may be lost if another node fails before the copy is complete."},
+  {.name = "strict-order", .commands = "agent",
+   .help = "serve waiters in order of arrival across all agents; slower for hot locks"},
+  {.name = "client-timeout", .kind = Kind::duration, .value = "D", .commands = "agent", .default_value = "5s",
+   .help = "the shortest command timeout of your StackExchange.Redis clients, which limits WAIT"},
   {.name = "long-locks", .commands = "agent", .hidden = true},  // has no effect
   {.name = "metrics", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "agent",
    .help = "serve Prometheus metrics at this address"},

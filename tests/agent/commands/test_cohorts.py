@@ -55,6 +55,10 @@ class Acquire(AgentTest):
         # A busy machine may need longer than a cohort lasts.
         self.assertTrue(any(self.neighbor_is_next(f"{self.name}-{attempt}") for attempt in range(20)))
 
+    def test_strict_order_lets_nobody_overtake(self) -> None:
+        self.ports = self.agent("--strict-order")[1], self.ports[1]
+        self.assertFalse(any(self.neighbor_is_next(f"{self.name}-{attempt}") for attempt in range(10)))
+
     def test_a_latecomer_waits_for_the_other_agent(self) -> None:
         self.assertFalse(self.neighbor_is_next(self.name, is_late=True))
 

@@ -26,6 +26,14 @@ class MovingTest(AgentTest):
         _, port = self.agent("--also", f"redis://127.0.0.1:{self.old.port}")
         return self.connect(port)
 
+    def test_the_old_server_gets_the_whole_of_a_long_key(self) -> None:
+        moved, stays = self.moving(), self.connect(self.old.port)
+        key = "k" * 20_000
+        for holder, rival in ((stays, moved), (moved, stays)):
+            self.assertEqual(take(holder, key), "OK")
+            self.assertIsNone(take(rival, key))
+            self.assertEqual(holder.ask("DEL", key), 1)
+
     def test_locks_of_both_kinds(self) -> None:
         moved, stays = self.moving(), self.connect(self.old.port)
         self.assertEqual(stays.ask("SET", "both", "old", "NX", "PX", "20000"), "OK")

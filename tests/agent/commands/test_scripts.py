@@ -79,10 +79,11 @@ class Scripts(AgentTest):
         probe = "redis.call('time') redis.call('set', KEYS[1], '1', 'PX', 1) return 1"
         self.assertEqual([other.ask("EVAL", probe, "1", self.name), other.ask("GET", self.name)], [1, "me"])
 
-    def test_plain_set_needs_the_same_value(self) -> None:
+    def test_plain_set_neither_shortens_a_lock_nor_comes_with_a_take(self) -> None:
         one, other = self.two_agents()
         self.assertEqual([take(one, self.name), other.ask("PSETEX", self.name, "600000", "me")], ["OK", "OK"])
-        self.assertIn("from its holder", other.ask("MSET", "beside", "you", self.name, "you").text)
+        self.assertIn("from its holder", other.ask("PSETEX", self.name, "1000", "you").text)
+        self.assert_mentions(other.ask("MSET", "beside", "you", self.name, "you").text, "ERR", "beside")
         self.assertEqual(one.ask("MGET", self.name, "beside"), ["me", None])
         self.assertGreater(one.ask("PTTL", self.name), 500_000)
 

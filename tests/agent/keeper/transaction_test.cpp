@@ -63,14 +63,25 @@ TEST_F(AgentTransaction, HolderExtendsAndReleases) {
   EXPECT_EQ(one.execute({"GET", "k"}), Reply::bulk("me"));
   EXPECT_EQ(one.execute({"PTTL", "k"}), Reply::integer(5000));
   EXPECT_EQ(one.execute({"PEXPIRE", "k", "9000"}), Reply::integer(1));
-  EXPECT_EQ(one.changes(),
-            (std::vector<Change>{{Change::Kind::extend, "k", "me", Millis{9000}, false, kToken, 0, "me"}}));
+  Change extension{Change::Kind::extend, "k", "me", Millis{9000}, false, kToken, 0, "me"};
+  extension.ttl_before = Millis{5000};
+  EXPECT_EQ(one.changes(), std::vector{extension});
   EXPECT_EQ(one.execute({"UNLINK", "k"}), Reply::integer(1));
-  EXPECT_EQ(one.changes(),
-            (std::vector<Change>{{Change::Kind::release, "k", {}, {}, false, kToken, 0, "me"}}));
+  Change release{Change::Kind::release, "k", {}, {}, false, kToken, 0, "me"};
+  release.ttl_before = Millis{5000};
+  EXPECT_EQ(one.changes(), std::vector{release});
   auto moment = with(held("me"));
   EXPECT_EQ(moment.execute({"EXPIREAT", "k", "1007"}), Reply::integer(1));
   EXPECT_EQ(moment.changes().at(0).ttl, Millis{7000});
+}
+
+TEST_F(AgentTransaction, WhoeverWritesANewValueIsNamedAsTheHolder) {
+  auto one = with(held("me"));
+  one.holder = "writer";
+  one.execute({"PEXPIRE", "k", "9000"});
+  EXPECT_EQ(one.changes().at(0).holder, "");
+  one.execute({"GETSET", "k", "you"});
+  EXPECT_EQ(one.changes().at(0).holder, "writer");
 }
 
 TEST_F(AgentTransaction, LockOfAnotherProgramStaysAsItIs) {
@@ -84,7 +95,7 @@ TEST_F(AgentTransaction, LockOfAnotherProgramStaysAsItIs) {
 
 TEST_F(AgentTransaction, NobodyTakesALockFromItsHolder) {
   auto one = with(held("me"));
-  EXPECT_TRUE(one.execute({"SET", "k", "you", "PX", "9000"}).is_error());
+  EXPECT_TRUE(one.execute({"SET", "k", "you", "PX", "4000"}).is_error());
   ASSERT_TRUE(one.error());
   EXPECT_NE(one.error()->find("use SET with NX"), std::string::npos) << *one.error();
   auto compares = with(held("me"));

@@ -141,13 +141,24 @@ TEST(Verdicts, ChangeOfAnEndedLockIsDeniedOnlyIfNobodyCanHaveSeenIt) {
   const PendingChange release{
       .based_on = kBase, .releases = true, .id = kOurChange, .deleted = NodeSet::first(1)};
   const std::vector<std::tuple<const char*, PendingChange, FewKeysVerdict>> rows{
-      {"-p -p ?", unsent, ended_before},       {"kp3 -p ?", unsent, undecided},
-      {"kp3 -p s", update, undecided},         {"kp4c -p3 -p3", update, ended_before},
-      {"-p4c -p3 ?", update, ended_unknown},   {"-p5ct -p -p", update, ended_unknown},
-      {"-h5c -p3 -p3", update, ended_unknown}, {"-p -p -p", old, ended_unknown},
-      {"-p4c kp3 -p", update, ended_before},   {"-p4c kp3 -p", shortening, ended_unknown},
-      {"-p kp3 ?", release, finish_release},   {"-p -p4xt ?", release, finish_release},
-      {"-p kp4x -p", release, ended_unknown},  {"-p -p4x -p", release, ended_before}};
+      {"-p -p ?", unsent, ended_before},
+      {"kp3 -p ?", unsent, undecided},
+      {"kp3 -p s", update, undecided},
+      {"kp4c -p3 -p3", update, ended_before},
+      {"-p4c -p3 ?", update, ended_unknown},
+      {"-p5ct -p -p", update, ended_after},
+      {"-p5cta -p -p", update, ended_unknown},
+      {"-h5c -p3 -p3", update, ended_unknown},
+      {"-p -p -p", old, ended_unknown},
+      {"-p4c kp3 -p", update, ended_before},
+      {"-p4c kp3 -p", shortening, ended_unknown},
+      {"-p kp3 ?", release, finish_release},
+      {"-p -p4xt ?", release, finish_release},
+      {"-p kp4x -p", release, finish_release},
+      {"-p3ct kp4x -p", release, finish_release},
+      {"-p kp4x -p4x", release, ended_unknown},
+      {"-p kp4x -h3", release, ended_unknown},
+      {"-p -p4x -p", release, ended_before}};
   for (const auto& [nodes, change, verdict] : rows)
     EXPECT_EQ(judge_few_keys(round_of(nodes), change), verdict) << nodes;
 }

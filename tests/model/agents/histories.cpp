@@ -315,14 +315,15 @@ void lock_of_version_0_3(Script& s) {
 void too_many_long_locks(Script& s) {
   const int agent = holder(s, 1h);
   auto& data = s.server(0).redis().data;
-  for (std::uint64_t i = 0; i < keeper::Locks::kMaxLongLocks * 11 / 10; ++i) {
-    const std::string key = "lock:" + std::to_string(i);
-    data.keys[key] = {{99, i}, 2h};
-    data.index[{99, i}] = {key, {}, 2h};
+  for (std::uint64_t i = 0; i < 110'000; ++i) {
+    const std::string key = "lock:done:" + std::to_string(i);
+    data.keys[key] = {{99, i}, 48h};
+    data.index[{99, i}] = {key, {}, 48h};
   }
   s.wait(7s);
-  s.expect(s.ask(agent, {"SET", "more", "b", "NX", "EX", "31"}) == "error");
-  s.expect(s.ask(agent, {"SET", "more", "b", "NX", "EX", "30"}) == "OK");
+  s.expect(s.ask(agent, {"SET", "done:a", "b", "NX", "EX", "7200"}) == "error");
+  s.expect(s.ask(agent, {"SET", "report", "b", "NX", "EX", "7200"}) == "OK");
+  s.expect(s.ask(agent, {"SET", "done:a", "b", "NX", "EX", "31"}) == "OK");
   s.expect(s.ask(agent, {"EXPIRE", "n", "7200"}) == "1");
 }
 

@@ -50,7 +50,8 @@ target_link_libraries(redlock_fuzzed PUBLIC tl::expected redlock_os redlock_exte
 if(redlock_with_agent)
   foreach(file keeper/commands/lock_place keeper/commands/reply keeper/commands/transaction keeper/commands/key_commands
       keeper/commands/member_commands keeper/commands/string_commands keeper/state/contents keeper/state/value
-      server/request_parser server/base/digest server/lua/cpu_ticks server/lua/heap server/lua/json server/lua/libraries
+      server/request_parser server/base/digest server/base/ticket_text
+      server/lua/cpu_ticks server/lua/heap server/lua/json server/lua/libraries
       server/lua/lua_values server/lua/script)
     target_sources(redlock_fuzzed PRIVATE "${PROJECT_SOURCE_DIR}/src/agent/${file}.cpp")
   endforeach()

@@ -6,6 +6,7 @@
 
 #include "agent/keeper/commands/transaction.h"
 #include "agent/keeper/state/value.h"
+#include "agent/server/base/ticket_text.h"
 #include "agent/server/request_parser.h"
 #include "storage/core/value.h"
 #include "tests/model/fuzz/check.h"
@@ -66,6 +67,13 @@ void agent_requests(const std::uint8_t* data, std::size_t size) {
     FUZZ_CHECK(keeper::read_body(keeper::body_of(*value)) == value);
   if (const auto found = core::read_found(text_of(data, size)))
     FUZZ_CHECK(core::read_found(core::found_text(*found)) == found);
+  // Or a ticket, which fits only its own request.
+  const keeper::Leases::Request request{{*LockName::make("a")}};
+  const keeper::Ticket ticket{{Token{1, size}}, data[0]};
+  const std::string id(text_of(data, size));
+  const std::string issued = agent::ticket_text(ticket, id, request);
+  FUZZ_CHECK(agent::read_ticket(issued, id, request) == ticket);
+  FUZZ_CHECK(!agent::read_ticket(id, id, request) && !agent::read_ticket(issued, id + "x", request));
   const std::string_view bytes = text_of(data + 1, size - 1);
   const Commands whole = read(bytes, std::max<std::size_t>(bytes.size(), 1));
   const Commands cut = read(bytes, std::size_t{data[0]} + 1);

@@ -17,7 +17,7 @@ constexpr std::string_view kUsage =
                [--expect KIND | --expect-two-holders | --expect-fault]
                                                        fails unless a seed has such a fault
        always: [--unguarded] [--turns] [--several | --ring | --slow | --contention | --overload]
-               [--lists] [--agents | --libraries | --durable]
+               [--lists] [--agents | --libraries | --resumes | --durable]
                [--cluster | --isolation] [--restarts] [--cohorts] [--adoptions]
                [--settle-percent N] [--apart-percent N]
        to shorten a history: [--without A,B,...] [--only crash.0,cut.3,... | none] [--nodes N]
@@ -59,6 +59,7 @@ constexpr Mode kModes[] = {
     {"--cohorts", &Arguments::cohorts},       {"--slow", &Arguments::slow},
     {"--contention", &Arguments::contention}, {"--durable", &Arguments::durable},
     {"--overload", &Arguments::overload},     {"--adoptions", &Arguments::adoptions},
+    {"--resumes", &Arguments::resumes},
 };
 
 void add_system_options(test::CommandLine& line, Arguments& args) {
@@ -101,6 +102,7 @@ Swarm Arguments::drawn(std::uint64_t seed) const {
   if (lists) swarm.use_lists(seed);
   if (agents && !libraries) swarm.use_agents(seed);
   if (libraries) swarm.use_libraries(seed);
+  if (resumes) swarm.use_resumes(seed);
   if (isolation) swarm.use_isolation(seed);
   if (cluster) swarm.use_cluster(seed);
   if (restarts) swarm.use_restarts(seed);

@@ -43,6 +43,7 @@ struct Arguments {
   bool isolation = false;  // misconfigured clients, a bad node and an operator
   bool agents = false;     // most processes are agents
   bool libraries = false;  // and their clients do what lock libraries do
+  bool resumes = false;    // or move between agents with resumable requests
   std::uint64_t settle_percent = 100;
   std::uint64_t apart_percent = 5;
   Smaller smaller;  // leaves out parts of the run, to shorten its history (shrink.h)

@@ -159,7 +159,7 @@ class Model {
     for (auto [one, end] = doubtful_.equal_range(key.value); one != end; ++one) {
       const Numbered& command = commands_[one->second];
       if (key.born > command.answered) continue;  // it was about an earlier lock with this value
-      const bool shortens = command.ttl >= TrueTime{0} && command.end() < key.sure;
+      const bool shortens = !command.never_shortens && command.ttl >= TrueTime{0} && command.end() < key.sure;
       may_seem_free = may_seem_free || command.kind == Kind::release || (shortens && command.end() <= now_);
       if (command.kind != Kind::extend) continue;
       TrueTime& sure = soonest.try_emplace(command.to, key.sure).first->second;
@@ -191,6 +191,7 @@ class Model {
     if (command.kind == Kind::get) return unchanged(key.value == (is_yes ? command.from : kFree));
     if (!is_yes || key.value != command.from) return unchanged(!is_yes && key.value != command.from);
     if (command.kind == Kind::release) return Key{};
+    if (command.never_shortens) return Key{command.to, std::max(key.sure, command.end()), key.born};
     return Key{command.to, command.ttl < TrueTime{0} ? key.sure : command.end(), key.born};
   }
 

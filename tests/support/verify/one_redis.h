@@ -40,7 +40,8 @@ struct Command {
   TrueTime sent{0};
   TrueTime answered{0};  // without an answer: when the agent had certainly ended the command
   Answer answer = Answer::unknown;
-  bool meets_keys = false;  // keys of a failed take or of the library may have been in its way
+  bool meets_keys = false;      // keys of a failed take or of the library may have been in its way
+  bool never_shortens = false;  // of an extension: the former holder may still rely on its TTL
 };
 
 struct Excused {

@@ -1,5 +1,5 @@
-// Remembers which connection has acquired a lock, so that this one may overwrite it with a plain SET. That is
-// how applications replace their claim on an idempotency key with the result.
+// Remembers which connection has acquired a lock, so that this one may overwrite it with a plain SET even if
+// that reduces its TTL.
 #pragma once
 
 #include <cstddef>

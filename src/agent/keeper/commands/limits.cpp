@@ -10,14 +10,22 @@ namespace redlock::keeper {
 namespace {
 
 constexpr Millis kStrictMargin{50};
+// Keys may contain an Authorization header. Common web servers accept at most so many bytes of headers.
+constexpr std::size_t kMaxKeyBytes = 32U << 10U;
 
 }  // namespace
 
+std::optional<std::string> refusal_of_size(const std::string& name) {
+  if (name.size() <= kMaxKeyBytes) return std::nullopt;
+  return "ERR a key is limited to " + std::to_string(kMaxKeyBytes) + " bytes; this one has " +
+         std::to_string(name.size());
+}
+
 std::optional<std::string> refusal_of(const client::ClientConfig& config, const std::string& name) {
-  if (const auto made = LockName::make(name); !made) return error_text(made.error());
+  if (name.empty()) return error_text(LockName::make(name).error());
   if (config.prefix.empty() && name.starts_with(core::kOwnKeys))
     return "ERR a lock name cannot start with " + std::string(core::kOwnKeys) + " when the prefix is empty";
-  return std::nullopt;
+  return refusal_of_size(name);
 }
 
 std::optional<std::string> refusal_of(const client::ClientConfig& config, const std::vector<Change>& changes,
@@ -34,7 +42,7 @@ std::optional<std::string> refusal_of(const client::ClientConfig& config, const 
     Value value;
     value.plan(change.ttl, kStrictMargin, max_ttl);
     if (value.is_long())
-      return "ERR '" + printable(change.name) + "' has a TTL of " + format_duration(change.ttl) + ", but " +
+      return "ERR " + quoted_key(change.name) + " has a TTL of " + format_duration(change.ttl) + ", but " +
              format_duration(without_drift(max_ttl - kStrictMargin - drift_allowance({}))) +
              " is the maximum that --strict-ttl allows; use a shorter TTL, or raise max_ttl for the whole "
              "deployment";

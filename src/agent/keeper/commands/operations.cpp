@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/keeper/commands/limits.h"
+#include "agent/keeper/commands/signal_program.h"
 #include "agent/keeper/commands/watched_read.h"
 #include "lock/core/api/lock_request.h"
 
@@ -16,7 +17,8 @@ using Kind = KeyState::Kind;
 
 // How often a program may run before it fails. It runs again whenever another client has changed one of its
 // locks.
-constexpr int kMaxRuns = 40;
+constexpr int kMaxRuns = 400;
+constexpr int kMaxCostlyRuns = 40;  // of a script or transaction
 // After this many refusals of a lock that reads as free, the agent reports it as held. Either another agent
 // keeps it for a client that polls, or leftover keys prevent a majority.
 constexpr int kMaxRefusals = 2;
@@ -27,6 +29,11 @@ constexpr Micros kTurn{2'000};
 // A key that comes with the change of another lock, and lasts no longer than this, may be over before the
 // reply.
 constexpr Millis kMomentary{100};
+
+// See kMaxRefusals.
+KeyState placeholder() {
+  return {.kind = Kind::held, .left = Millis{1}};
+}
 
 bool takes(const Change& change) {
   return change.kind == Change::Kind::take;
@@ -123,7 +130,8 @@ void Operations::advance(const Shared& one) {
     const auto* const known = said(*one, *one->names.begin());
     if (known == nullptr || *known) return backlog_.catch_up(one->names, [this, one] { make_ready(one); });
   }
-  if (++one->runs > kMaxRuns) one->error = "ERR too many concurrent changes to this lock; try again";
+  if (++one->runs > (one->program.rank ? kMaxCostlyRuns : kMaxRuns))
+    one->error = "ERR too many concurrent changes to this lock; try again";
   if (one->error) return finish(one, Reply::error(*one->error));
   States states = one->states;
   // Use the remembered state only on the first run, and only for a program with one lock. With several locks,
@@ -140,6 +148,9 @@ void Operations::advance(const Shared& one) {
   const auto checks_it = [&](const Change& change) { return change.name == *one->names.begin(); };
   if (states.size() != one->states.size() && std::none_of(changes.begin(), changes.end(), checks_it))
     return advance(one);
+  // The key is changing hands, and the program cannot do with a placeholder for its value.
+  const auto is_placeholder = [](const auto& named) { return named.second == placeholder(); };
+  if (transaction.error() && std::erase_if(one->states, is_placeholder) > 0) return make_ready(one);
   one->error = transaction.error() ? transaction.error() : refusal_of(nodes_.config(), changes, strict_ttl_);
   for (const auto& [name, made] : one->made) {
     const auto is_made = [&made = made](const Change& change) { return is_same(change, made); };
@@ -148,8 +159,8 @@ void Operations::advance(const Shared& one) {
     if (!is_harmless && std::none_of(changes.begin(), changes.end(), is_made))
       one->error =
           "ERR the update was only partially applied because one of the locks expired or was modified by "
-          "another client; the change to '" +
-          printable(name) + "' did take effect";
+          "another client; the change to " +
+          quoted_key(name) + " did take effect";
   }
   if (one->error) return finish(one, Reply::error(*one->error));
   one->signals = transaction.signals();
@@ -208,7 +219,7 @@ void Operations::see(Operation& one, const std::string& name, const expected<Key
   KeyState& state = one.states[name];
   const bool is_kept =
       state.kind == Kind::taken && found->kind == Kind::missing && one.refusals >= kMaxRefusals;
-  state = is_kept ? KeyState{.kind = Kind::held, .left = Millis{1}} : *found;
+  state = is_kept ? placeholder() : *found;
 }
 
 void Operations::look(const Shared& one, const std::vector<std::string>& names) {
@@ -276,6 +287,8 @@ void Operations::on_made(Operation& one, const Change& change, const KeyState& b
   if (!outcome) {
     one.error = outcome.error();
     if (!takes(change)) one.in_doubt.push_back(change);
+  } else if (!outcome->doubt.empty()) {
+    one.error = outcome->doubt;
   } else if (!outcome->made) {
     one.is_refused = true;
     one.states.erase(change.name);
@@ -371,21 +384,8 @@ void Operations::fail(const Shared& one, const Reply& reply) {
   rank == 0 ? end() : slow_.add(rank, end);
 }
 
-// A signal is stored like a lock, so that exactly one client of any agent can take it away.
 void Operations::signal(const Shared& one, const Change& change) {
-  const LockPlace place = LockPlace::of(change.name);
-  // As a long lock, it would outlive a node's quarantine, and stale data could deliver it a second time.
-  const Millis longest = std::max((nodes_.config().max_ttl - nodes_.margin()) / 2, Millis{1});
-  const auto set = [change, longest, name = place.key](Transaction& keys) {
-    Key& key = keys.at(name);
-    if (auto refusal = keys.refusal(name, Contents::Type::signal)) return std::move(*refusal);
-    if (key.is_foreign()) return Reply::nil();
-    key.exists = key.changed = key.sets_ttl = true;
-    key.contents = {Contents::Type::signal, change.value};
-    key.ttl = std::min(change.ttl, longest);
-    return Reply::ok();
-  };
-  start({{place.key}, place.database, set},
+  start(signal_program(change, nodes_),
         [this, one, name = change.name](const Reply& /*reply*/, auto /*until*/) {
           if (signalled) signalled(name);
           if (--one->missing == 0) one->done(std::move(one->reply), one->good_until);

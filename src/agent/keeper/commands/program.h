@@ -37,10 +37,12 @@ struct Program {
   Script script{};
   // If `run` only wraps the client's command, this is the command itself. It may run after the reply.
   std::function<Reply(Transaction&)> wrapped{};
+  std::string holder{};  // as in Change
 
   // Returns the transaction for one run. `now` is the time since 1970.
   [[nodiscard]] Transaction begin(const States& states, Micros now, const Claims& claims) const {
     Transaction transaction(states, database, now);
+    transaction.holder = holder;
     transaction.is_claimed = [&claims, who = client](const KeyState& state) {
       return state.value && claims.has(who, state.token, *state.value);
     };

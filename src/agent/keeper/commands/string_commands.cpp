@@ -13,6 +13,9 @@ namespace redlock::keeper {
 namespace {
 
 constexpr auto kString = Contents::Type::string;
+// Delays and rounding can make a key seem to last a little longer than a command with the same TTL or
+// deadline.
+constexpr Millis kTtlUncertainty{100};
 constexpr const char* kUnsupportedCondition =
     "ERR redlock agent does not support this condition; use IFEQ to compare the lock's value";
 
@@ -65,8 +68,8 @@ expected<SetOptions, const char*> read_options(const Transaction& keys, const Ar
   return options;
 }
 
-// Returns the reply to a SET that must leave this existing key as it is.
-std::optional<Reply> keep(Transaction& keys, const Arguments& args, const SetOptions& options) {
+// Returns the reply to a SET that must leave this existing key as it is. May raise the TTL in `options`.
+std::optional<Reply> keep(Transaction& keys, const Arguments& args, SetOptions& options) {
   const Key& key = keys.at(args[1]);
   if (options.if_missing) return options.wants_old ? get(keys, args) : Reply::nil();
   if (!keys.sees(args[1])) return Transaction::wait();
@@ -79,11 +82,13 @@ std::optional<Reply> keep(Transaction& keys, const Arguments& args, const SetOpt
   if (key.is_foreign()) return refuse_theft(keys, args[1]);
   if (key.compared || options.has_condition() || key.changed || is_same) return std::nullopt;
   if (keys.is_claimed && keys.is_claimed(key.before)) return std::nullopt;
-  if (!options.wants_old) return refuse_theft(keys, args[1]);
-  // The old value tells the client that the lock was held, and the key lasts as long as its holder expects.
+  if (key.contents.type != kString) return refuse_theft(keys, args[1]);
+  // Any client may replace the value, as long as the key lasts as long as its holder expects.
   if (!options.ttl) return std::nullopt;
   if (!keys.sees_ttl(args[1])) return Transaction::wait();
-  return *options.ttl < key.ttl ? std::optional(refuse_theft(keys, args[1])) : std::nullopt;
+  if (*options.ttl + kTtlUncertainty < key.ttl) return refuse_theft(keys, args[1]);
+  options.ttl = std::max(*options.ttl, key.ttl);
+  return std::nullopt;
 }
 
 // Libraries test whether a script may write after TIME by setting a key for 1 ms, all of their processes the
@@ -93,7 +98,7 @@ bool is_probe(const Transaction& keys, const Arguments& args, const SetOptions& 
 }
 
 Reply set(Transaction& keys, const Arguments& args) {
-  const auto options = read_options(keys, args);
+  auto options = read_options(keys, args);
   if (!options) return Reply::error(options.error());
   if (args[2].size() > Value::kMaxBytes)
     return keys.fail("ERR a lock value is limited to " + std::to_string(Value::kMaxBytes) +

@@ -22,6 +22,7 @@ constexpr Millis kSignalTtl{5000};
 // The most signals and messages of one program.
 constexpr std::size_t kMaxSignals = 16;
 constexpr std::size_t kMaxMessages = 100;
+constexpr std::size_t kMaxNameBytes = 2U << 20U;  // of all its keys together
 // A script may ask a server about itself with these, under redis.pcall, and go on after an error. That is not
 // so for other refused commands: a script that ignored their errors could report a lock that it has not
 // stored.
@@ -45,10 +46,6 @@ bool works_on_counters(std::string_view name, const Arguments& args) {
   return sets_ttl || name == "DEL" || name == "UNLINK" || name == "EXISTS" || name == "TYPE";
 }
 
-std::string quoted(const std::string& name) {
-  return "'" + printable(name) + "'";
-}
-
 Change change_of(Change::Kind kind, const std::string& name, const Key& key) {
   Change made{kind, name};
   if (kind != Change::Kind::release) {
@@ -61,6 +58,7 @@ Change change_of(Change::Kind kind, const std::string& name, const Key& key) {
     made.token = key.before.token;
     made.change = key.before.change;
     made.before = key.before.value.value_or("");
+    made.ttl_before = key.before.left;
     made.is_counter = key.before.is_counter;
   }
   return made;
@@ -73,9 +71,9 @@ Reply wrong_number(const Arguments& args) {
 }
 
 Reply refuse_theft(Transaction& keys, const std::string& key) {
-  return keys.fail("ERR cannot overwrite the key " + quoted(key) +
+  return keys.fail("ERR cannot overwrite the key " + quoted_key(key) +
                    ", because this would take the lock away from its holder. To acquire it, use SET with "
-                   "NX; to replace your own value, use the connection that acquired it, or IFEQ");
+                   "NX; to replace your own value, keep at least its TTL, or add IFEQ");
 }
 
 std::string upper(std::string_view text) {
@@ -112,7 +110,7 @@ Reply Transaction::execute(const Arguments& args) {
   const Command* const command = find(name);
   if (command == nullptr) {
     const std::string why =
-        "ERR " + quoted(args.front().substr(0, 40)) +
+        "ERR " + quoted_key(args.front().substr(0, 40)) +
         " is not supported. The redlock agent stores only locks; send other data to a Redis "
         "server. For semaphores and shared locks, use REDLOCK.ACQUIRE";
     return std::ranges::find(kProbes, name) != std::end(kProbes) ? Reply::error(why) : fail(why);
@@ -123,7 +121,7 @@ Reply Transaction::execute(const Arguments& args) {
   const std::vector<std::string> named = keys_of(args);
   for (const std::string& key : named)
     if (has_used(key) && at(key).is_pushed && name != "EXPIRE" && name != "PEXPIRE")
-      return fail("ERR the list " + quoted(key) +
+      return fail("ERR the list " + quoted_key(key) +
                   " can hold only one element, because the agent supports lists only for release "
                   "notifications. For semaphores, use REDLOCK.ACQUIRE");
   Reply reply = command->run(*this, args);
@@ -155,6 +153,9 @@ Key& Transaction::at(const std::string& key) {
   const std::string name = lock_of(key);
   const auto found = keys_.find(name);
   if (found != keys_.end()) return found->second;
+  if ((name_bytes_ += name.size()) > kMaxNameBytes)
+    fail("ERR the keys of a script or transaction are limited to " + std::to_string(kMaxNameBytes) +
+         " bytes in total");
   Key& made = keys_[name];
   if (const auto state = states_.find(name); state != states_.end()) made.before = state->second;
   if (made.before.is_counter)
@@ -229,6 +230,7 @@ Reply Transaction::publish(Message message) {
 // A key that was assumed to be free must be read from the nodes, unless the program takes it. Taking it tests
 // the assumption anyway.
 std::vector<std::string> Transaction::wanted() const {
+  if (name_bytes_ > kMaxNameBytes) return {};
   std::set<std::string> names = wanted_;
   for (const auto& [name, key] : keys_)
     if (key.before.kind == KeyState::Kind::assumed && !(key.changed && key.exists)) names.insert(name);
@@ -244,6 +246,7 @@ std::vector<Change> Transaction::changes() {
                       : existed   ? Change::Kind::extend
                                   : Change::Kind::take;
     changes.push_back(change_of(kind, name, key));
+    if (key.exists && (!existed || key.before.value != changes.back().value)) changes.back().holder = holder;
   }
   check(changes);
   check_signals();
@@ -287,22 +290,22 @@ void Transaction::check(const std::vector<Change>& changes) {
     const bool takes = change.kind == Change::Kind::take;
     const bool is_new_value = change.kind == Change::Kind::extend && change.value != change.before;
     if (is_new_value && key.before.noted)
-      fail("ERR a version 0.2 agent granted " + quoted(change.name) +
+      fail("ERR a version 0.2 agent granted " + quoted_key(change.name) +
            ", and only that agent can change the lock's value");
     if (!takes && (change.kind != first->kind || (has_takes && !key.compared)))
-      fail("ERR " + quoted(changes.front().name) + " and " +
-           quoted(change.name == changes.front().name ? changes.back().name : change.name) +
+      fail("ERR " + quoted_key(changes.front().name) + " and " +
+           quoted_key(change.name == changes.front().name ? changes.back().name : change.name) +
            " cannot be changed in different ways by one script or transaction; apply the same operation "
            "(acquire, extend or release) to all of the locks");
     if ((is_new_value || takes) && !others.empty())
-      fail("ERR a script or transaction cannot set " + quoted(change.name) + " based on the state of " +
-           quoted(others.front()) +
+      fail("ERR a script or transaction cannot set " + quoted_key(change.name) + " based on the state of " +
+           quoted_key(others.front()) +
            ", which could change concurrently; acquire both locks, or access only one of the two keys");
     // A change is allowed if the program has compared that lock's own value. So a script that compares each
     // of its locks may skip those that it has lost.
     if (!key.compared && owned != others.end())
-      fail("ERR a script or transaction cannot change " + quoted(change.name) + " based on the state of " +
-           quoted(*owned) +
+      fail("ERR a script or transaction cannot change " + quoted_key(change.name) +
+           " based on the state of " + quoted_key(*owned) +
            ", which could change concurrently; check each lock's own value before changing that lock");
   }
 }
@@ -319,7 +322,7 @@ void Transaction::check_signals() {
   const auto releases = [](const auto& entry) { return entry.second.is_deleted && !entry.second.is_pushed; };
   const auto keeps = [](const auto& entry) { return entry.second.differs() && entry.second.exists; };
   if (pushed != keys_.end() && (std::ranges::none_of(keys_, releases) || std::ranges::any_of(keys_, keeps)))
-    fail("ERR the list " + quoted(pushed->first) +
+    fail("ERR the list " + quoted_key(pushed->first) +
          " cannot be modified: the agent supports lists only for release notifications. A script that pushes "
          "to a list must release a lock and must not acquire or extend one. For semaphores, use "
          "REDLOCK.ACQUIRE");

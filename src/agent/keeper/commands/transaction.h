@@ -80,6 +80,7 @@ class Transaction {
   // Tells whether the program's connection has acquired the lock that has this state (claims.h). May be
   // empty.
   std::function<bool(const KeyState&)> is_claimed;
+  std::string holder;  // as in Change
   std::uint32_t database;
   bool is_in_script = false;
   bool is_read_only = false;
@@ -126,6 +127,7 @@ class Transaction {
   bool has_read_clock_ = false;
   std::map<std::string, Key> keys_;  // by the name of the lock
   std::function<std::string(const std::string&)> reveal_;
+  std::size_t name_bytes_ = 0;
   std::set<std::string> wanted_;
   std::vector<Message> messages_;
   std::optional<std::string> error_;

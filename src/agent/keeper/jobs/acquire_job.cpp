@@ -20,7 +20,8 @@ constexpr const char* kMayBeTaken =
 
 void AcquireJob::begin() {
   const Token token = kept_ != Token{} ? std::exchange(kept_, {}) : nodes_.random().token;
-  value_ = {.since = std::chrono::floor<Millis>(nodes_.wall()), .text = change_.value};
+  value_ = {
+      .since = std::chrono::floor<Millis>(nodes_.wall()), .text = change_.value, .holder = change_.holder};
   value_.add(nodes_.next_change());
   key_ttl_ = value_.plan(change_.ttl, nodes_.margin(), nodes_.config().max_ttl);
   is_repeated_ = false;
@@ -62,7 +63,11 @@ bool AcquireJob::on_take(const Round& round, bool last) {
     return true;
   }
   if (is_seen_) {
-    if (verdict != TakeVerdict::split || !ask_again()) fail(kMayBeTaken);
+    if (round.highest_promised_round() > 0) {
+      reclaim(round.request.token);
+    } else if (verdict != TakeVerdict::split || !ask_again()) {
+      fail(kMayBeTaken);
+    }
     return true;
   }
   if (verdict == TakeVerdict::split && round.shows_counter()) {
@@ -164,7 +169,7 @@ void AcquireJob::send_withdrawal() {
 void AcquireJob::complete(const Round& withdrawal) {
   const Token token = withdrawal.request.token;
   const bool was_seen = !(withdrawal.owned_by(token) & withdrawal.with(kSeen)).empty();
-  if (value_.is_long() && !was_seen) return reclaim(token);
+  if (!was_seen && (value_.is_long() || withdrawal.highest_promised_round() > 0)) return reclaim(token);
   if (!was_seen || core::passed(core::vote_end(first_sent_, key_ttl_), nodes_.now()))
     return fail(kMayBeTaken);
   std::exchange(withdrawal_, nullptr)->stop();
@@ -172,8 +177,8 @@ void AcquireJob::complete(const Round& withdrawal) {
   send(token);
 }
 
-// A read may have lengthened the take under an epoch of its own. Then the lock is our client's, and an error
-// would leave it held by nobody for its whole TTL.
+// Another agent may have lengthened or changed the take under an epoch of its own. Then the lock is our
+// client's, and an error would leave it held by nobody for its whole TTL.
 void AcquireJob::reclaim(Token token) {
   withdrawal_.reset();
   const auto done = [this](expected<Outcome, std::string> written) {

@@ -91,6 +91,7 @@ void UpdateJob::send_change() {
   const auto left = std::chrono::ceil<Millis>(core::remaining(known.key_end, now));
   const Millis ttl_before = value.full_ttl(left);
   if (value.kind != Value::Kind::noted) value.text = change_.value;
+  if (!change_.holder.empty()) value.holder = change_.holder;
   Millis key_ttl = change_.ttl;
   if (!is_lease_)
     key_ttl =
@@ -160,14 +161,15 @@ void ReleaseJob::fail(std::string error) {
   const NodeSet rejected = replied(core::ReplyKind::held) & round.settling;
   if (rejected.empty() || !replied(core::ReplyKind::granted).empty())
     return ChangeJob::fail(std::move(error));
-  answer(false);
+  if (round.untouched() == round.all()) return answer(false);
+  finish(Outcome{.doubt = std::move(error)});  // V4
 }
 
 void ReleaseJob::on_few_keys(const Round& round) {
   if (pending_.id != 0 && !is_on_record(affirmed_)) return fail(kTooLate);
   if (judge_few_keys(round, pending()) != FewKeysVerdict::finish_release) return PaxosJob::on_few_keys(round);
   // If another agent has released the lock as well, only one of the two releases may be reported as made.
-  Value tombstone = newest_promised(round, pending_);
+  Value tombstone = newest_promised(round, pending());
   if (tombstone.kind != Value::Kind::released || may_have_caused_leftover(pending(), tombstone)) {
     tombstone.add(pending_.id);
     tombstone.text.clear();

@@ -86,7 +86,7 @@ SharedRound Lock::write(Token token, core::Version version, const Value& value, 
     round->request.listing = context_.refreshes() ? Listing::add : Listing::remove;
   }
   round->texts.body = body_of(value);
-  const std::string& holder = nodes().config().holder;
+  const std::string& holder = value.holder.empty() ? nodes().config().holder : value.holder;
   if (value.kind == Value::Kind::lease)
     round->texts.note = core::holder_text(holder, value.since, value.text);
   if (value.kind == Value::Kind::stored)

@@ -16,6 +16,7 @@
 
 #include "agent/keeper/nodes/nodes.h"
 #include "agent/keeper/state/value.h"
+#include "storage/core/long_quota.h"
 
 namespace redlock::keeper {
 
@@ -33,6 +34,7 @@ struct LockContext {
   std::size_t known_bytes = 0;
   std::size_t long_locks = 0;         // of how many long locks this agent remembers its write
   std::size_t stored_long_locks = 0;  // how many the nodes have, as the audit estimates
+  core::LongLockQuota quota{};
 
   // A refresh costs a node about twenty times as much as the audit of a lock. So with more locks, there are
   // none.

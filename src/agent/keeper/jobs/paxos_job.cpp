@@ -7,6 +7,11 @@
 #include "redlock/name.h"
 
 namespace redlock::keeper {
+namespace {
+
+constexpr int kMaxRetriesForOutcome = 8;
+
+}  // namespace
 
 // ---- getting an epoch
 
@@ -21,6 +26,7 @@ void PaxosJob::promise() {
 }
 
 void PaxosJob::promise_after_a_pause() {
+  has_paused_ = true;
   retry([this] { promise(); });
 }
 
@@ -38,6 +44,8 @@ bool PaxosJob::on_promise(const Round& round, bool last) {
     case PromiseVerdict::outbid:
       if (round.request.version.epoch.round == 1 && retries() == 0 && highest_round_ > 1) {
         promise();  // the first try only guessed the epoch
+      } else if (std::exchange(has_paused_, false) && highest_round_ > round.request.version.epoch.round) {
+        promise();  // agents that take turns have moved on during the pause, and would do so during the next
       } else {
         promise_after_a_pause();
       }
@@ -53,6 +61,7 @@ void PaxosJob::lead(const Round& round, Instant valid_until) {
   auto value = round.value_at(source);
   if (!value) value = initial_value();
   if (!value) return answer(false);
+  value->holder = round.holder_at(source);
   const Millis key_ttl =
       round.key_ttls(holders & round.with(round.version_at(source)), *value).front() + Millis{1};
   lock_.forget();
@@ -69,12 +78,16 @@ void PaxosJob::lead(const Round& round, Instant valid_until) {
 void PaxosJob::on_few_keys(const Round& round) {
   const FewKeysVerdict verdict = judge_few_keys(round, pending());
   REDLOCK_ASSERT(verdict != FewKeysVerdict::finish_release);
-  const Value newest = newest_promised(round, pending_);
+  const Value newest = newest_promised(round, pending());
   const bool is_released = newest.kind == Value::Kind::released;
   if (verdict != FewKeysVerdict::undecided) {
     const bool was_shortened = newest.changes > 0 && !newest.is_long();
     lock_.on_ended(token_, was_shortened || (is_released && newest.text != kLeftoverMark));
     if (verdict == FewKeysVerdict::ended_before) return answer(false);
+    if (verdict == FewKeysVerdict::ended_after) return answer(true);
+    // An agent with a later epoch is still at work, and its tombstone will tell.
+    if (round.counted != round.promised() && retries() < kMaxRetriesForOutcome)
+      return promise_after_a_pause();
     return fail("ERR '" + printable(lock_.name()) +
                 "' expired or was released while the command was updating it");
   }

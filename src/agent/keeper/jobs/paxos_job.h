@@ -56,6 +56,7 @@ class PaxosJob : public JobFor<Outcome> {
   void commit(const Round& round);
 
   std::uint32_t highest_round_ = 0;  // of the epochs seen so far
+  bool has_paused_ = false;
   // The first time, each of these steps follows without a pause.
   bool was_interrupted_ = false;
   bool has_set_keys_ = false;

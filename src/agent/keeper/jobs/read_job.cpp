@@ -116,7 +116,8 @@ void ReadJob::on_free(const Round& round) {
 void ReadJob::spread(const Round& read) {
   const Token token = read.commonest();
   const Node source = read.newest(read.owned_by(token));
-  const Value value = read.value_at(source).value();
+  Value value = read.value_at(source).value();
+  value.holder = read.holder_at(source);
   const NodeSet newest = read.owned_by(token) & read.with(read.version_at(source));
   const Millis key_ttl = read.key_ttls(newest, value).front() + Millis{1};
   ask(lock_.write(token, std::max(read.version_at(source), kSeen), value, key_ttl),

@@ -100,6 +100,9 @@ void Audit::estimate_total(const core::IndexPages& pages) {
   const std::size_t weight =
       sample > 2 * estimate ? 1 : std::min<std::size_t>(cursor_.pages(), kPagesInEstimate);
   estimate = (estimate * (weight - 1) + sample) / weight;
+  const auto fullest = std::ranges::max_element(
+      pages, {}, [](const auto& page) { return page ? page->entries.size() + 1 : 0; });
+  context_.quota.sample(fullest->value(), nodes_.config().prefix, cursor_.pages(), weight);
 }
 
 void Audit::next_page(const core::IndexPages& pages) {

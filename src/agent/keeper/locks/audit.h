@@ -23,7 +23,7 @@ class Audit {
  public:
   using Repair = std::function<void(const std::string& name, Token token, RepairBatch::Done done)>;
 
-  // Keeps LockContext::stored_long_locks up to date.
+  // Keeps LockContext::stored_long_locks and LockContext::quota up to date.
   Audit(LockContext& context, Repair repair);
 
  private:

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "agent/keeper/locks/by_token.h"
 #include "lock/core/vote/validity.h"
 
 namespace redlock::keeper {
@@ -25,32 +26,41 @@ void report(const Leases::Released& done, redlock::Released result) {
 Leases::Leases(Nodes& nodes, Locks& locks, Lost lost, std::size_t max_leases)
     : nodes_(nodes), locks_(locks), lost_(std::move(lost)), max_leases_(max_leases) {
   nodes_.written = [this](const Round& round, Node node) {
-    const auto lease = leases_.find(round.request.token);
-    if (lease != leases_.end() && lease->second.renewal) lease->second.renewal->on_written(round, node);
+    const Lease* const lease = find(round.request.token, round.t0);
+    if (lease != nullptr && lease->renewal) lease->renewal->on_written(round, node);
   };
+}
+
+Leases::Lease* Leases::find(Token token, Instant sent) {
+  const auto lease = leases_.find(token);
+  return lease != leases_.end() && core::passed(lease->second.began, sent) ? &lease->second : nullptr;
+}
+
+expected<std::shared_ptr<Token>, std::string> Leases::count_names(const Request& request) {
+  if (leases_.size() + *further_names_ + request.names.size() > max_leases_)
+    return unexpected<std::string>("ERR this agent has reached its limit of " + std::to_string(max_leases_) +
+                                   " leases");
+  *further_names_ += request.names.size() - 1;
+  return std::shared_ptr<Token>(new Token(),
+                                [all = further_names_, own = request.names.size() - 1](Token* gone) {
+                                  *all -= own;
+                                  delete gone;
+                                });
 }
 
 std::uint64_t Leases::acquire(std::uint64_t client, Request request, const Acquired& done) {
   const std::uint64_t number = ++calls_;
-  if (leases_.size() + *further_names_ + request.names.size() > max_leases_) {
-    done(unexpected<std::string>("ERR this agent has reached its limit of " + std::to_string(max_leases_) +
-                                 " leases"));
+  const auto counted = count_names(request);
+  if (!counted) {
+    done(unexpected<std::string>(counted.error()));
     return number;
   }
-  const bool is_plain = request.names.size() == 1 && request.sharing == core::Sharing::exclusive;
+  const std::shared_ptr<Token>& token = counted.value();
+  const bool is_plain = request.is_plain();
   AcquireOptions& options = request.options;
   options.watchdog = !is_plain;
   options.min_validity = options.ttl / 3;  // with less, its first extension might come too late
-  const Change extension{Change::Kind::extend, request.names.front().str(), std::string(options.note.view()),
-                         options.ttl};
-  // The callbacks below keep this until the call has failed or its lease has ended.
-  *further_names_ += request.names.size() - 1;
-  const std::shared_ptr<Token> token(new Token(),
-                                     [all = further_names_, own = request.names.size() - 1](Token* gone) {
-                                       *all -= own;
-                                       delete gone;
-                                     });
-  const auto granted = [=, this, ended = std::move(request.ended)](expected<client::Granted, Error> lease) {
+  const auto granted = [=, this](expected<client::Granted, Error> lease) {
     const auto holder = holders_.find(client);
     if (holder == holders_.end() || holder->second.calls.erase(number) == 0) {
       if (lease) nodes_.client().release(lease.value().call, nullptr);
@@ -60,14 +70,15 @@ std::uint64_t Leases::acquire(std::uint64_t client, Request request, const Acqui
       if (lease.error().code == ErrorCode::contended) return done(std::nullopt);
       return done(unexpected<std::string>(error_text(lease.error())));
     }
-    if (!keep(client, extension, *lease, is_plain))
+    if (!keep(client, request, *lease))
       return done(unexpected<std::string>("NOQUORUM the lock was lost right after it was acquired"));
     if (core::passed(lease->valid_until, nodes_.now())) {  // this process has stalled since the grant
       give_back(lease->token, {});
       return done(unexpected<std::string>("NOQUORUM the lock was lost right after it was acquired"));
     }
     *token = lease->token;
-    leases_.at(*token).ended = ended;
+    leases_.at(*token).ended = request.ended;
+    leases_.at(*token).counted = token;
     done(std::move(*lease));
   };
   client::LeaseEvents events;
@@ -96,28 +107,76 @@ void Leases::cancel(std::uint64_t client, std::uint64_t number) {
   if (const auto call = holder->second.calls.extract(number)) nodes_.client().cancel(call.mapped());
 }
 
+Leases::Lease& Leases::add(const Request& request, const Ticket& ticket, const core::LiveVotes& votes) {
+  const Token token = ticket.tokens.front();
+  Lease& lease = leases_.try_emplace(token, nodes_).first->second;
+  lease.change = {.kind = Change::Kind::extend,
+                  .name = request.names.front().str(),
+                  .value = std::string(request.options.note.view()),
+                  .ttl = request.options.ttl,
+                  .token = token,
+                  .holder = request.holder};
+  lease.names = request.names;
+  lease.ticket = ticket;
+  if (!request.is_plain()) return lease;
+  const core::ExtendRequest renewal{token, lease.change.ttl, false, ticket.fencing, nodes_.config().max_ttl};
+  lease.renewal = std::make_shared<Renewal>(nodes_, nodes_.config().prefix + lease.change.name, renewal,
+                                            votes, std::bind_front(&Leases::on_renewed, this, token));
+  return lease;
+}
+
 // Returns false if the lease is lost already.
-bool Leases::keep(std::uint64_t client, const Change& extension, const client::Granted& lease,
-                  bool is_plain) {
+bool Leases::keep(std::uint64_t client, const Request& request, const client::Granted& lease) {
+  const bool is_plain = request.is_plain();
+  nodes_.client().name_holder(lease.call, request.holder);
   const auto votes = is_plain ? nodes_.client().abandon(lease.call, true) : std::nullopt;
   if (is_plain && !votes) return false;
   holders_.at(client).tokens.insert(lease.token);
-  Lease& held = leases_.try_emplace(lease.token, nodes_).first->second;
+  const Ticket ticket{{lease.tokens().begin(), lease.tokens().end()}, lease.fencing};
+  Lease& held = add(request, ticket, votes.value_or(core::LiveVotes{}));
   held.client = client;
-  held.change = extension;
-  held.change.token = lease.token;
   if (votes) {
-    const core::ExtendRequest request{lease.token, extension.ttl, false, lease.fencing,
-                                      nodes_.config().max_ttl};
-    held.renewal = std::make_shared<Renewal>(nodes_, nodes_.config().prefix + extension.name, request, *votes,
-                                             std::bind_front(&Leases::on_renewed, this, lease.token));
-    locks_.adopt(extension.name, lease, extension.value);
+    locks_.adopt(held.change.name, lease, held.change.value, request.holder);
     hold(lease.token, lease.valid_until);
   } else {
     held.call = lease.call;
     held.valid_until = lease.valid_until;
   }
   return true;
+}
+
+Ticket Leases::make_resumable(Token token) {
+  Lease& lease = leases_.at(token);
+  lease.is_resumable = true;
+  lease.extension.clear();
+  lease.end.clear();
+  holders_.at(lease.client).tokens.erase(token);
+  if (const auto call = std::exchange(lease.call, std::nullopt)) nodes_.client().detach(*call);
+  return lease.ticket;
+}
+
+expected<void, std::string> Leases::resume(Request request, const Ticket& ticket) {
+  if (has(ticket.tokens.front())) return unexpected<std::string>("ERR the ticket belongs to another request");
+  return count_names(request).map([&](std::shared_ptr<Token> counted) {
+    Lease& lease = add(request, ticket, {});
+    lease.counted = std::move(counted);
+    lease.ended = std::move(request.ended);
+    lease.is_resumable = true;
+    lease.valid_until = lease.began;
+  });
+}
+
+// What is left of the lease is the time that its holder has for finding another agent, so it is extended
+// early.
+void Leases::keep_alive(Token token, std::function<void()> confirmed) {
+  Lease& lease = leases_.at(token);
+  const Instant now = nodes_.now();
+  lease.confirmed = std::move(confirmed);
+  if (!core::passed(lease.valid_until - Micros{lease.change.ttl} * 9 / 10, now)) return;
+  if (std::exchange(lease.is_extending, true)) return;
+  nodes_.later([this, token] {
+    if (has(token)) extend(token);
+  });
 }
 
 void Leases::count(const LockName& name, const FenceJob::Done& done) {
@@ -155,6 +214,12 @@ void Leases::hold(Token token, Instant valid_until) {
   Lease& lease = leases_.at(token);
   lease.valid_until = valid_until;
   lease.is_renewing = false;
+  if (lease.is_resumable) {
+    lease.is_extending = false;
+    lease.extension.clear();
+    if (lease.confirmed) nodes_.later(std::exchange(lease.confirmed, nullptr));
+    return;
+  }
   lease.extension.set(valid_until - Micros{lease.change.ttl} * 2 / 3, [this, token] { extend(token); });
   lease.end.set(valid_until - core::kSignalMargin, [this, token] {
     const std::string name = leases_.at(token).change.name;
@@ -164,18 +229,21 @@ void Leases::hold(Token token, Instant valid_until) {
 }
 
 void Leases::extend(Token token) {
-  locks_.change_lease(leases_.at(token).change, [this, token](const expected<Outcome, std::string>& outcome) {
-    const auto lease = leases_.find(token);
-    if (lease == leases_.end()) return;
+  const auto extended = [this, token, sent = nodes_.now()](const expected<Outcome, std::string>& outcome) {
+    Lease* const lease = find(token, sent);
+    if (lease == nullptr) return;
     if (outcome && outcome->made) {
-      lease->second.renewal->renew_minority();
+      if (lease->renewal) lease->renewal->renew_minority();
       return hold(token, outcome->valid_until);
     }
     if (outcome) return lose(token, "it was released or revoked by another client");
-    const Micros pause = std::min(Micros{lease->second.change.ttl} / 20, Micros{250'000});
-    lease->second.extension.set(nodes_.now() + pause, [this, token] { extend(token); });
-    lease->second.renewal->begin();
-  });
+    const Micros pause = std::min(Micros{lease->change.ttl} / 20, Micros{250'000});
+    lease->extension.set(nodes_.now() + pause, [this, token] { extend(token); });
+    if (lease->renewal) lease->renewal->begin();
+  };
+  const Lease& lease = leases_.at(token);
+  if (lease.renewal) return locks_.change_lease(lease.change, extended);
+  extend_by_token(nodes_, lease.names, lease.ticket, lease.change.ttl, extended);
 }
 
 void Leases::on_renewed(Token token, Instant valid_until) {
@@ -205,6 +273,7 @@ void Leases::lose(Token token, std::string_view why) {
 }
 
 void Leases::lose_all(std::string_view why) {
+  std::erase_if(leases_, [](const auto& lease) { return lease.second.is_resumable; });
   while (!leases_.empty()) lose(leases_.begin()->first, why);
 }
 
@@ -215,8 +284,13 @@ void Leases::lose_all_of(std::uint64_t client, std::string_view why) {
 }
 
 void Leases::give_back(Token token, const Released& done) {
-  const auto call = leases_.at(token).call;
-  const bool is_renewing = leases_.at(token).is_renewing;
+  const Lease& lease = leases_.at(token);
+  if (!lease.call && !lease.renewal) {
+    release_by_token(nodes_, lease.names, lease.ticket, std::bind_front(report, done));
+    return void(drop(token));
+  }
+  const auto call = lease.call;
+  const bool is_renewing = lease.is_renewing;
   nodes_.later([this, name = drop(token), token, call, is_renewing, done] {
     const auto released = [done](redlock::Released result, const auto&) { report(done, result); };
     if (call) return nodes_.client().release(*call, released);
@@ -243,7 +317,7 @@ void Leases::release(const LockName& name, Token token, Released done) {
   nodes_.later([this, name, token, done = std::move(done)] {
     if (holds(name.str(), token)) {
       const Lease& lease = leases_.at(token);
-      return lease.call || lease.is_renewing ? give_back(token, done) : remove(drop(token), token, done);
+      return !lease.renewal || lease.is_renewing ? give_back(token, done) : remove(drop(token), token, done);
     }
     locks_.look(name.str(), [this, name, token, done](const expected<KeyState, std::string>& state) {
       const auto tell = [this, name, token, done](const expected<bool, std::string>& had) {

@@ -5,6 +5,9 @@
 // (lock/client/calls/admission_guest.cpp).
 //
 // A share of a lock, and a lease of several locks, stay with client::Client, whose watchdog extends them.
+//
+// A *resumable* lease may be extended by several agents, which do not know of each other. So each extends it
+// only on demand, and none removes its keys unless a client says so (rule A7).
 #pragma once
 
 #include <cstddef>
@@ -21,6 +24,7 @@
 
 #include "agent/keeper/locks/locks.h"
 #include "agent/keeper/locks/renewal.h"
+#include "agent/keeper/locks/ticket.h"
 
 namespace redlock::keeper {
 
@@ -42,6 +46,9 @@ class Leases {
     AcquireOptions options{};     // must be valid
     core::Sharing sharing = core::Sharing::exclusive;  // only for one name
     std::function<void()> ended{};                     // called when the lease is lost or released
+    std::string holder{};                              // as in Change
+
+    [[nodiscard]] bool is_plain() const { return names.size() == 1 && sharing == core::Sharing::exclusive; }
   };
 
   // `client` identifies a connection. `done` is not called once the client has gone. Returns the number
@@ -67,17 +74,35 @@ class Leases {
   void lose_all(std::string_view why);
   void lose_all_of(std::uint64_t client, std::string_view why);
 
+  // ---- resumable leases
+  // Makes a lease resumable. Call this before its holder learns the ticket.
+  Ticket make_resumable(Token token);
+  // Continues a lease that any agent has granted. It is not valid until the nodes confirm an extension.
+  expected<void, std::string> resume(Request request, const Ticket& ticket);
+  // Extends the lease if that is due. `confirmed`, which may be empty, is called after the next success.
+  void keep_alive(Token token, std::function<void()> confirmed);
+  // Forgets the lease, and leaves its keys to expire. lose_all() does the same.
+  void abandon(Token token) { leases_.erase(token); }
+
+  [[nodiscard]] bool has(Token token) const { return leases_.contains(token); }
   [[nodiscard]] std::size_t size() const { return leases_.size(); }
 
  private:
   struct Lease {
-    explicit Lease(Nodes& nodes) : extension(nodes), end(nodes) {}
+    explicit Lease(Nodes& nodes) : began(nodes.now()), extension(nodes), end(nodes) {}
+    Instant began;
     std::uint64_t client = 0;
     Change change;                       // the change that extends this lease
     std::optional<client::CallId> call;  // set if client::Client extends it instead
-    std::shared_ptr<Renewal> renewal;    // otherwise
+    std::shared_ptr<Renewal> renewal;    // set for a plain lease; without either, it is extended by token
     bool is_renewing = false;            // its latest extension came from `renewal`
     Instant valid_until;
+    std::vector<LockName> names;
+    Ticket ticket;
+    std::shared_ptr<Token> counted;  // see count_names()
+    bool is_resumable = false;
+    bool is_extending = false;
+    std::function<void()> confirmed;
     std::function<void()> ended;
     Nodes::Alarm extension;
     Nodes::Alarm end;
@@ -87,7 +112,12 @@ class Leases {
     std::set<Token> tokens;
   };
 
-  bool keep(std::uint64_t client, const Change& extension, const client::Granted& lease, bool is_plain);
+  // Counts the request against the limit for as long as the result exists.
+  expected<std::shared_ptr<Token>, std::string> count_names(const Request& request);
+  Lease& add(const Request& request, const Ticket& ticket, const core::LiveVotes& votes);
+  // Returns null unless the lease existed when a request was sent. The clock may have stopped before that.
+  Lease* find(Token token, Instant sent);
+  bool keep(std::uint64_t client, const Request& request, const client::Granted& lease);
   void hold(Token token, Instant valid_until);
   void extend(Token token);
   void on_renewed(Token token, Instant valid_until);

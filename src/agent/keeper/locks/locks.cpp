@@ -71,10 +71,8 @@ void Locks::look(const std::string& name, Looked done) {
 // refused, since its holder would lose the lock.
 bool Locks::adds_long_lock(const Change& change) const {
   if (change.kind == Change::Kind::release || change.ttl <= nodes_.config().max_ttl) return false;
-  if (change.kind == Change::Kind::take) return true;
-  const auto found = locks_.find(change.name);
-  return change.value != change.before && found != locks_.end() && found->second->known &&
-         !found->second->known->value.is_long();
+  return change.kind == Change::Kind::take ||
+         (change.value != change.before && change.ttl_before <= nodes_.config().max_ttl);
 }
 
 void Locks::make(const Change& change, Made done) {
@@ -83,11 +81,10 @@ void Locks::make(const Change& change, Made done) {
     if (change.kind == Change::Kind::release) losses_.before(change);
     return tentative_.make(change, std::move(done));
   }
-  if (context_.stored_long_locks >= kMaxLongLocks && adds_long_lock(change))
-    return nodes_.later([done = std::move(done)] {
-      done(unexpected<std::string>(
-          "ERR the nodes can store at most " + std::to_string(kMaxLongLocks) +
-          " locks that last longer than max_ttl; release some of these locks, or use a shorter TTL"));
+  if (adds_long_lock(change) && !context_.quota.admits(change.name, change.ttl))
+    return nodes_.later([group = core::LongLockQuota::group_of(change.name), done = std::move(done)] {
+      done(unexpected<std::string>("ERR the nodes have no room for more keys like '" + group +
+                                   "*' that last longer than max_ttl; release some, or use a shorter TTL"));
     });
   losses_.before(change);
   const auto sent = losses_.is_wanted() ? std::optional(nodes_.now()) : std::nullopt;
@@ -141,7 +138,8 @@ void Locks::change_counter(const Change& change, Made done) {
   start<CounterJob>(change.name, ttl, true, std::move(done));
 }
 
-void Locks::adopt(const std::string& name, const client::Granted& lease, std::string note) {
+void Locks::adopt(const std::string& name, const client::Granted& lease, std::string note,
+                  std::string holder) {
   Lock& lock = at(name);
   // A running job relies on `known`. The lease's first extension then gets an epoch instead.
   if (lock.is_busy()) return;
@@ -149,7 +147,8 @@ void Locks::adopt(const std::string& name, const client::Granted& lease, std::st
   LastWrite& known = lock.known.emplace(LastWrite{lease.token, kSeen});
   known.value = {.kind = Value::Kind::lease,
                  .since = std::chrono::floor<Millis>(nodes_.wall()),
-                 .text = std::move(note)};
+                 .text = std::move(note),
+                 .holder = std::move(holder)};
   known.key_end = known.valid_until = lease.valid_until;
   known.confirmed = true;
   known.stray = true;  // requests of client::Client that set the key may still be under way

@@ -24,10 +24,6 @@ namespace redlock::keeper {
 
 class Locks final : public Store {
  public:
-  // With about so many long locks on the nodes, further ones are refused. It bounds the time to repair an
-  // empty node.
-  static constexpr std::size_t kMaxLongLocks = 100'000;
-
   explicit Locks(LockContext context);
 
   KeyState known(const std::string& name) override;
@@ -45,8 +41,9 @@ class Locks final : public Store {
   // Marks the name as a counter for at least a day.
   void mark_counter(const std::string& name, Made done);
   // Takes over a lease that client::Client has just granted, so that the agent can extend and release it.
-  // `note` is the text for its holder note.
-  void adopt(const std::string& name, const client::Granted& lease, std::string note);
+  // `note` and `holder` are for its holder note.
+  void adopt(const std::string& name, const client::Granted& lease, std::string note,
+             std::string holder = {});
   // Extends or releases a lease.
   void change_lease(const Change& change, Made done) { add_change(change, true, std::move(done)); }
   // Whether change_lease() would send its write before it returns.

@@ -5,6 +5,9 @@
 // Each reply to a holder says how long it may trust the lock. A request that is not repeated for its TTL
 // ends, and by then all those times have passed. So no lock is kept for nobody, and none is taken from a
 // holder that still trusts it.
+//
+// The holder of a *resumable* request also gets a ticket, with which it may continue at any agent. Silence
+// then proves nothing, so such a lock is left to expire instead of being released (rule A7).
 #pragma once
 
 #include <cstddef>
@@ -13,6 +16,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_set>
@@ -26,14 +30,15 @@ class Requests {
  public:
   static constexpr std::size_t kMaxRequests = 50'000;
 
-  // All but the first two are final.
-  enum class State : std::uint8_t { waiting, held, timeout, lost, cancelled };
+  // `timeout`, `lost` and `cancelled` are final. `resuming`: the nodes have yet to confirm a ticket.
+  enum class State : std::uint8_t { waiting, held, timeout, lost, cancelled, resuming };
   struct Status {
     State state = State::waiting;
     // ---- if it is held
     Token token{};
     core::Fencing fencing = core::kNoFencing;
-    Millis valid_for{0};  // by the client's clock, from when it sent the command
+    Millis valid_for{0};             // by the client's clock, from when it sent the command
+    std::optional<Ticket> ticket{};  // if it is resumable
   };
 
   // Destroy this object before `nodes`.
@@ -41,8 +46,9 @@ class Requests {
 
   // Starts the request unless it is known, and returns its state or the text of an error reply. A request is
   // known by its first name and `id`. `changed` is called when it stops waiting, and when its lock is lost.
+  // With a `ticket`, the request is resumable. The caller makes sure that it is empty or this request's.
   expected<Status, std::string> ask(std::uint64_t client, const std::string& id, Leases::Request request,
-                                    std::function<void()> changed);
+                                    std::function<void()> changed, const std::optional<Ticket>& ticket = {});
   [[nodiscard]] bool knows(const std::string& name, const std::string& id) const {
     return entries_.contains({name, id});
   }
@@ -56,9 +62,11 @@ class Requests {
   using Key = std::pair<std::string, std::string>;  // the name and the id
   struct Entry;
 
-  void start(const Key& key, Leases::Request request, std::function<void()> changed);
+  void start(const Key& key, Leases::Request request, std::function<void()> changed, const Ticket& ticket);
+  Status status_of_holder(Entry& entry, Millis ttl, bool is_resumable);
   void expire_later(const Key& key);
-  void forget(const Key& key, const Leases::Released& done);
+  // Without `done`, no client has asked for that.
+  void forget(const Key& key, const Leases::Released& done = {});
 
   Nodes& nodes_;
   Leases& leases_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "lock/core/messages/holder_note.h"
 #include "lock/core/vote/validity.h"
 #include "storage/core/long_index.h"
 
@@ -76,6 +77,11 @@ Node Round::newest(NodeSet nodes) const {
 std::optional<Value> Round::value_at(Node node) const {
   const auto& record = at(node).found.record;
   return record ? read_body(record->body) : std::nullopt;
+}
+
+std::string Round::holder_at(Node node) const {
+  const auto note = core::read_holder_text(at(node).found.note);
+  return note ? core::holder_identity(note->host, note->program, note->process_id) : "";
 }
 
 std::uint32_t Round::highest_promised_round() const {

@@ -80,6 +80,7 @@ struct Round {
   [[nodiscard]] Node newest(NodeSet nodes) const;
   // The body of the node's record. Only answers to reads and promises have one.
   [[nodiscard]] std::optional<Value> value_at(Node node) const;
+  [[nodiscard]] std::string holder_at(Node node) const;  // for Value::holder
   [[nodiscard]] std::uint32_t highest_promised_round() const;
   // How long the key still lasts on a quorum among these nodes, but at most max_ttl: the guard covers no
   // more.

@@ -93,7 +93,19 @@ bool may_have_caused_leftover(const PendingChange& change, const Value& newest) 
 
 Value newest_promised(const Round& round, const PendingChange& change) {
   REDLOCK_ASSERT(round.is_quorum(round.promised()));
-  return round.value_at(round.newest(round.promised())).value_or(Value{.ids = {change.based_on.value_or(0)}});
+  const auto value_at = [&](Node node) {
+    return round.value_at(node).value_or(Value{.ids = {change.based_on.value_or(0)}});
+  };
+  Value newest = value_at(round.newest(round.promised()));
+  if (newest.kind == Value::Kind::released || change.applies_to(newest)) return newest;
+  // An update that a majority can never have was seen by nobody (V3). It yields to a release that took away
+  // its keys.
+  const NodeSet keyless = round.counted - round.owned_by(round.request.token);
+  const NodeSet missed = (keyless & round.promised()).where([&](Node node) {
+    return change.applies_to(value_at(node)) || change.is_in(value_at(node));
+  });
+  return round.blocks(missed) && !round.blocks(keyless - change.deleted) ? value_at(round.newest(missed))
+                                                                         : newest;
 }
 
 FewKeysVerdict judge_few_keys(const Round& round, const PendingChange& change) {
@@ -105,6 +117,8 @@ FewKeysVerdict judge_few_keys(const Round& round, const PendingChange& change) {
       (change.is_in(newest) || !is_forgotten))
     return FewKeysVerdict::finish_release;
   if (!round.blocks(round.counted - round.owned_by(round.request.token))) return FewKeysVerdict::undecided;
+  const bool is_by_client = is_released && newest.text != kLeftoverMark;
+  if (is_by_client && change.is_in(newest)) return FewKeysVerdict::ended_after;
   if (may_be_cause || is_forgotten || may_have_been_seen(round, change, newest))
     return FewKeysVerdict::ended_unknown;
   return !is_released && may_have_ended_the_lock(round, change) ? FewKeysVerdict::ended_unknown

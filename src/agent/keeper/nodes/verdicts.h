@@ -78,6 +78,7 @@ Value newest_promised(const Round& round, const PendingChange& change);
 enum class FewKeysVerdict : std::uint8_t {
   finish_release,  // our own release has deleted keys
   ended_before,    // the lock has ended without our change
+  ended_after,     // a client has released the lock after our update
   ended_unknown,   // the lock has ended, perhaps by our change or after it
   undecided        // the nodes that have not answered may complete a majority
 };

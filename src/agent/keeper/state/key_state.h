@@ -66,6 +66,9 @@ struct Change {
   // ---- from the backlog
   // The answers of settling nodes count, so `made` proves nothing. An extension only lengthens the keys.
   bool is_tentative = false;
+  // ---- take and extend
+  Millis ttl_before{0};
+  std::string holder{};  // core::holder_identity() of the client; empty: the stored one stays
 
   friend bool operator==(const Change&, const Change&) = default;
 };
@@ -77,6 +80,9 @@ struct Outcome {
   bool is_long = false;      // the lock lasts longer than max_ttl
   bool contested = false;    // of a refused take: a client of the library has the lock or waits for it
   std::uint64_t change = 0;  // of a take: its id, as in KeyState::change
+  // Of a release that seems to concern an outdated lock, but that some node may have executed: the error for
+  // the client.
+  std::string doubt{};
 };
 
 // A state that a lock has had on some node, or in an agent's memory.
@@ -110,10 +116,16 @@ struct Peek {
   Millis unchanged_for{0};            // no client has changed the lock for at least so long
 };
 
+// For errors, which are logged. A very long key probably contains an access token.
+inline std::string quoted_key(const std::string& name) {
+  return "'" +
+         (name.size() <= LockName::kMaxBytes ? printable(name) : printable(name.substr(0, 32)) + "...") + "'";
+}
+
 // The error for a command that needs a counter's value, or would replace it.
 inline std::string counter_error(const std::string& name) {
-  return "ERR '" + printable(name) +
-         "' was used with INCR, which returns fencing tokens and stores no count. For readers or permits, "
+  return "ERR " + quoted_key(name) +
+         " was used with INCR, which returns fencing tokens and stores no count. For readers or permits, "
          "use REDLOCK.ACQUIRE; to use this key as a lock, DEL it first";
 }
 

@@ -41,6 +41,7 @@ struct Value {
   std::uint64_t changes = 0;
   std::vector<std::uint64_t> ids{};
   std::string text{};
+  std::string holder{};  // as in Change. It is stored in the holder note, not in the body
 
   [[nodiscard]] bool is_long() const { return rest != Millis{0}; }
   [[nodiscard]] std::uint64_t id() const { return ids.empty() ? 0 : ids.front(); }

@@ -26,8 +26,8 @@ void Journal::on_lost(const std::string& name, std::string_view why, Clock::time
 
 void Journal::on_release_dropped(const std::string& name, Clock::time_point now) {
   write(dropped, now, [&] {
-    return "could not repeat a failed command on '" + printable(name) +
-           "'. If it was a release and the lock stays held, use 'redlock break'";
+    return "could not repeat a failed command on " + keeper::quoted_key(name) +
+           ". If it was a release and the lock stays held, use 'redlock break'";
   });
 }
 
@@ -40,8 +40,9 @@ void Journal::on_misuse(Misuse misuse, const std::string& command, Clock::time_p
   next_warning_[misuse] = now + kMisusePeriod;
   const char* const problem =
       misuse == Misuse::cache
-          ? " looks like a cache write, but the agent treats every key as a lock, and overwrites a key only "
-            "for the connection that acquired it with NX."
+          ? " looks like a cache write, but the agent treats every key as a lock, and refuses to overwrite "
+            "one "
+            "with a shorter TTL."
           : " looks like a counter or rate limiter, but the agent returns a fencing token, not a count.";
   // Lower levels are shown only with -v.
   log_(LogLevel::error,

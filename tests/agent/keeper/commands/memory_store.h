@@ -61,6 +61,7 @@ class OnMemoryStore : public BareNodes, private Store {
   std::multimap<std::string, std::function<void()>> events;
   std::map<std::string, std::string> errors;
   std::string refused;  // this call is always refused
+  std::string doubt;    // of that refusal
   int runs = 0;
   std::int64_t good_for = 0;  // of the latest reply, in ms; -1: without a deadline
   Operations operations{nodes, *this, false};
@@ -92,7 +93,7 @@ class OnMemoryStore : public BareNodes, private Store {
                                                       : "release ") +
                              change.name;
     call(
-        text, [=, this] { done(text == refused ? Outcome{} : apply(change)); },
+        text, [=, this] { done(text == refused ? Outcome{.doubt = doubt} : apply(change)); },
         [done](const std::string& error) { done(unexpected<std::string>(error)); });
   }
   Outcome apply(const Change& change) {
@@ -105,8 +106,8 @@ class OnMemoryStore : public BareNodes, private Store {
     if (change.kind == Change::Kind::take) hold(change.name);
     KeyState& state = locks.at(change.name);
     state = {state.kind, state.token, change.value, change.ttl, ++ids_};
-    const Outcome made{true,  state.token, host.now() + std::min<Millis>(change.ttl, 30s), change.ttl > 30s,
-                       false, ids_};
+    Outcome made{true,  state.token, host.now() + std::min<Millis>(change.ttl, 30s), change.ttl > 30s,
+                 false, ids_};
     if (change.kind == Change::Kind::release) locks.erase(change.name);
     return made;
   }

@@ -39,11 +39,37 @@ TEST_F(CommandOrder, MemoryIsTrustedOnlyIfAChangeOfThatOneLockChecksIt) {
   EXPECT_EQ(ask("a", "EXISTS a =1; SETNX b me"), "look a, -> 0");
 }
 
-TEST_F(CommandOrder, AProgramRunsAtMost40Times) {
+TEST_F(CommandOrder, ACommandRunsAtMost400TimesAndAScript40Times) {
   hold("a");
   refused = "release a";
   EXPECT_TRUE(ask("a", "DEL a").ends_with("release a, -> ERR"));
+  EXPECT_EQ(std::exchange(runs, 0), 400);
+  Program script = program("a", "DEL a");
+  script.rank = [](auto&&...) { return std::uint64_t{0}; };
+  start(script);
+  EXPECT_TRUE(finish().ends_with("release a, -> ERR"));
   EXPECT_EQ(runs, 40);
+}
+
+TEST_F(CommandOrder, AnOverwriteOutlastsAKeyThatKeepsChangingHands) {
+  refused = "take a";
+  for (const bool is_last : {false, false, true})
+    events.emplace("look a", [=, this] { refused = is_last ? "" : refused; });
+  EXPECT_EQ(ask("a", "GETSET a me"), "take a, look a, take a, look a, take a, look a, take a, -> nil");
+}
+
+TEST_F(CommandOrder, AReleaseInDoubtIsAnErrorEvenIfTheLockIsGone) {  // V4
+  hold("a");
+  refused = "release a";
+  doubt = "ERR unknown";
+  EXPECT_EQ(ask("a", "DEL a"), "look a, release a, -> ERR");
+}
+
+TEST_F(CommandOrder, TheKeysOfAScriptHaveAtMost2MiB) {
+  std::string script = "EXISTS";
+  for (int i = 10; i < 74; ++i) script += ' ' + std::to_string(i) + std::string(32'766, 'k');
+  EXPECT_TRUE(ask("a", script).ends_with("-> 0"));
+  EXPECT_TRUE(ask("a", script + " b") == "-> ERR");
 }
 
 TEST_F(CommandOrder, ALockThatReadsAsFreeButIsRefusedTwiceIsReportedAsHeld) {

@@ -83,9 +83,9 @@ TEST_F(CommandsTogether, AChangeNamesTheStateThatItsClientSaw) {
   states["free"].change = 4;
   Transaction keys = begin();
   for (const Arguments& args : commands_of("GETDEL held; SETNX free a")) keys.execute(args);
-  EXPECT_EQ(keys.changes(),
-            (std::vector<Change>{{Change::Kind::take, "free", "a", kEndless},
-                                 {Change::Kind::release, "held", {}, {}, false, {1, 2}, 4, "me"}}));
+  Change release{Change::Kind::release, "held", {}, {}, false, {1, 2}, 4, "me"};
+  release.ttl_before = Millis{5000};
+  EXPECT_EQ(keys.changes(), (std::vector<Change>{{Change::Kind::take, "free", "a", kEndless}, release}));
 }
 
 TEST_F(CommandsTogether, WatchSeesAValueThatChangesWithoutARecord) {

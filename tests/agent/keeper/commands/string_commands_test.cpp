@@ -37,8 +37,12 @@ TEST_F(CommandOnString, SetRejectsOptionsThatContradictEachOtherOrLackTheirValue
     EXPECT_TRUE(test::mentions(begin().execute({"SET", "free", "a", condition, "b"}).text, {"IFEQ"}));
 }
 
-TEST_F(CommandOnString, SetChangesAHeldLockOnlyForAClientThatKnowsItsValue) {
-  expect({{"SET held a", "refused"},
+TEST_F(CommandOnString, SetShortensAHeldLockOnlyForAClientThatKnowsItsValue) {
+  expect({{"SET held a PX 9", "refused"},
+          {"SET held a", "OK => extend held=a endless"},
+          {"SET hash a", "refused"},
+          {"GET held; SET held a PX 9", "me OK => extend held=a 9"},
+          {"PEXPIRE held 999; SET held a PX 9", "1 OK => extend held=a 9"},
           {"SET held a NX", "nil"},
           {"SETNX held a", "0"},
           {"SET held a NX GET", "me"},
@@ -60,7 +64,8 @@ TEST_F(CommandOnString, SetChangesAHeldLockOnlyForAClientThatKnowsItsValue) {
 
 TEST_F(CommandOnString, ASwapMustNotShortenTheLock) {
   expect({{"SET held a GET PX 5000", "me => extend held=a 5000"},
-          {"SET held a GET PX 4999", "refused"},
+          {"SET held a GET PX 4900", "me => extend held=a 5000"},
+          {"SET held a GET PX 4899", "refused"},
           {"SET known a GET PX 9000", "ERR reads known"},
           {"GETSET known a", "me => extend known=a endless"}});
 }

@@ -215,9 +215,20 @@ TEST_F(AcquireJobTest, ATakeThatAReadHasReportedIsNeverWithdrawnAgain) {
   }
 }
 
+TEST_F(AcquireJobTest, ATakeThatAnotherAgentHasChangedIsGranted) {
+  const auto change = [this] { down(""), store("02", kRivalsWrite, value_on(0), 10s); };
+  split_in_doubt();
+  before(2, change);
+  EXPECT_EQ(acquire(), "take withdraw+tombstone promise promise write: made");
+  split_in_doubt();
+  before(2, [this] { raise_version(); });
+  before(3, change);
+  EXPECT_EQ(acquire(), "take withdraw+tombstone write+keys promise promise write: made");
+}
+
 TEST_F(AcquireJobTest, ARefusedWithdrawalIsAnErrorIfNoReadHasRaisedTheVersionOrItIsTooLate) {
   split_in_doubt();
-  before(2, [this] { down(""), promise("02"); });
+  before(2, [this] { down(""), store("02", next_version(kSeen), value_on(0), 10s); });
   EXPECT_EQ(acquire(), "take withdraw+tombstone: NOQUORUM");
   split_in_doubt();
   before(2, [this] { raise_version(), stall(10'100ms); });

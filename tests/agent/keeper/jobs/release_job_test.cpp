@@ -120,6 +120,29 @@ TEST_F(ReleaseJobTest, OfTwoReleasesOnlyOneIsReportedButAnAuditIsNone) {
   EXPECT_EQ(value_on(1).text, "leftover");
 }
 
+TEST_F(ReleaseJobTest, ItsTombstoneLeavesOutAnUpdateThatNoMajorityCanHave) {  // A2
+  hold();
+  const Value update = changed(value_on(2), Kind::stored, "b");
+  promise("12");
+  before(2, [&] { delete_keys("1"), store("2", kRivalsWrite, update); });
+  make(removal());
+  EXPECT_EQ(result, "made");
+  EXPECT_FALSE(value_on(2).has(update.id()));
+}
+
+TEST_F(ReleaseJobTest, ARefusalBySettlingNodesIsInDoubtWhileAnotherNodeMayDeleteTheKey) {  // V4
+  for (const Cause cause : {Cause::disconnected, Cause::not_connected}) {
+    hold();
+    set_keys("2", kRival);
+    settling = of("2");
+    down("1", cause);
+    wipe("0");
+    make(removal());
+    EXPECT_EQ(result, "refused");
+    EXPECT_EQ(outcome.doubt.starts_with("NOQUORUM"), cause == Cause::disconnected);
+  }
+}
+
 TEST_F(ReleaseJobTest, ItIsRefusedIfSettlingNodesShowThatTheAgentRememberedAnOutdatedLock) {
   const struct {
     Event event;

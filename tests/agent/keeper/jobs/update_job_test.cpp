@@ -131,7 +131,31 @@ TEST_F(UpdateJobTest, OnlyAWrongGuessOfTheEpochIsCorrectedWithoutAPause) {
   hold();
   down("012", Cause::unverified);
   before(2, [this] { down(""), promise("012"); });
-  EXPECT_EQ(make(extension()), "write ... promise ... promise write: made");
+  EXPECT_EQ(make(extension()), "write ... promise promise write: made");
+  hold_elsewhere();
+  promise("012", 1);
+  before(2, [this] { promise("012", 2); });
+  before(3, [this] { promise("012", 9); });
+  before(4, [this] { promise("012", 19); });
+  EXPECT_EQ(make(extension()), "promise ... promise ... promise promise ... promise write: made");
+}
+
+TEST_F(UpdateJobTest, AChangeThatAReleaseHasBuiltOnWasMade) {
+  hold();
+  promise("12");
+  before(2, [this] {
+    Value tombstone = value_on(0);
+    tombstone.kind = Value::Kind::released;
+    store("012", kRivalsWrite, tombstone);
+  });
+  EXPECT_EQ(make(extension(10s, "b")), "write promise: made");
+}
+
+TEST_F(UpdateJobTest, AChangeInDoubtAsksAgainWhileAnotherAgentHasALaterEpoch) {
+  hold();
+  promise("12");
+  before(2, [this] { delete_keys("012"), promise("0", 9); });
+  EXPECT_EQ(make(extension(10s, "b")), "write promise ... promise: refused");
 }
 
 TEST_F(UpdateJobTest, AnInterruptedChangeIsMadeOnce) {
@@ -272,7 +296,7 @@ TEST_F(UpdateJobTest, ALockThatHadEndedRefusesTheChange) {
 TEST_F(UpdateJobTest, AChangeThatMayHaveBeenSeenBeforeTheLockEndedIsInDoubt) {  // A3
   hold();
   promise("12");
-  before(2, [this] { store("012", kRivalsWrite, changed(value_on(0), Kind::released, "")); });
+  before(2, [this] { store("012", kRivalsWrite, value_on(0)), delete_keys("012"); });
   EXPECT_EQ(make(extension()), "write promise: ERR");
 }
 

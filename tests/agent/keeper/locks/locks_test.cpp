@@ -110,14 +110,20 @@ TEST_F(KeeperLocks, AtTheLimitOnlyChangesThatAddALongLockAreRefused) {
   before_reply = [](const auto& sent, auto& reply) {
     if (sent.key != kKey) reply.text.clear();  // no audit corrects the number
   };
-  Locks full({.nodes = first.keeper->nodes, .noted_value = std::identity(), .stored_long_locks = 100'000});
+  core::LongLockQuota quota;
+  quota.sample({.entries = {{.key = "n"}}}, "", 100'000, 1);
+  Locks full({.nodes = first.keeper->nodes, .noted_value = std::identity(), .quota = quota});
+  Millis ttl_before{0};
   Token token;
   const auto change = [&](Change::Kind kind, const std::string& value, Millis ttl) {
     std::string result;
     run(first, [&] {
-      full.make({kind, "n", value, ttl, false, token, {}, "a"}, [&](const auto& got) {
+      Change wanted{kind, "n", value, ttl, false, token, {}, "a"};
+      wanted.ttl_before = ttl_before;
+      full.make(wanted, [&](const auto& got) {
         result = got ? "made" : code(got.error());
         if (got) token = got->token;
+        if (got) ttl_before = ttl;
       });
     });
     return result;
@@ -125,7 +131,7 @@ TEST_F(KeeperLocks, AtTheLimitOnlyChangesThatAddALongLockAreRefused) {
   using enum Change::Kind;
   EXPECT_EQ(change(take, "a", 30'001ms), "ERR");
   EXPECT_EQ(change(take, "a", 30s), "made");
-  EXPECT_EQ(change(extend, "a", 1s), "made");
+  EXPECT_EQ(change(extend, "a", 30s), "made");
   EXPECT_EQ(change(extend, "b", 1h), "ERR");
   EXPECT_EQ(change(extend, "a", 1h), "made");
   EXPECT_EQ(change(extend, "b", 1h), "made");

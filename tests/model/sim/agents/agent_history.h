@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "tests/model/sim/agents/library_history.h"
+#include "tests/model/sim/agents/roaming_client.h"
 #include "tests/model/sim/nodes/ground_truth.h"
 #include "tests/model/sim/world/exemptions.h"
 #include "tests/model/sim/world/world.h"
@@ -26,7 +27,9 @@ struct AgentHistory {
 
   std::vector<Entry> entries;
   LibraryHistory of_libraries;
-  std::set<std::string> overwritten;           // values that a plain SET was sent to replace
+  std::set<std::string> overwritten;         // values whose connection has sent a plain SET
+  std::map<std::string, std::string> taken;  // the value with which each lock was taken last
+  std::vector<RoamingClient::Agent> agents;
   std::map<std::string, core::Micros> deaths;  // by the name of the agent
   Exemptions exemptions;
   std::map<std::string, std::string>

@@ -101,6 +101,8 @@ void AgentWorkload::on_death() {
 void AgentWorkload::start() {
   for (std::size_t who = 0; who < actors_.size(); ++who) think(who);
   if (world_.swarm.libraries) library_.think();
+  history_.agents.push_back({&process_, &library_.requests(), &keeper_.leases, is_released_});
+  if (world_.swarm.resumes) roaming_.think();
   if (world_.swarm.use_of_libraries == Swarm::LibraryUse::crowd) crowd_.start();
 }
 
@@ -162,6 +164,7 @@ void AgentWorkload::act(std::size_t who) {
     const std::string& value = answered.kind == Act::extend ? answered.next : answered.value;
     const bool sets = answered.kind == Act::take || answered.kind == Act::extend;
     if (sets && answered.answer != Told::no) history_.latest[answered.name] = value;
+    if (answered.kind == Act::take && answered.answer == Told::yes) history_.taken[answered.name] = value;
     if (sets && answered.answer == Told::yes) actor = {answered.name, value, actor.calls, actor.ttl};
     const bool gives_up = answered.answer != Told::unknown || world_.swarm.is_durable;
     const bool is_over = answered.kind == Act::release ? gives_up : answered.answer == Told::no;
@@ -178,26 +181,31 @@ void AgentWorkload::send(const verify::Command& command, Millis ttl, Then then) 
   const bool may_watch = command.kind == Act::extend || command.kind == Act::release;
   if (may_watch && dice_.chance(world_.swarm.scripts_per_million))
     return watch(command, ttl, std::move(then));
-  // The agent refuses to overwrite the claims of other connections, which rule A4 would take for a fault.
+  // The agent refuses to shorten the claims of other connections, which rule A4 would take for a fault.
   const bool may_overwrite = command.kind == Act::extend && command.next != command.value &&
                              ttl != kKeepsTtl && !world_.swarm.reuses_values && !world_.swarm.only_a_minority;
-  if (may_overwrite && dice_.coin() && history_.overwritten.insert(command.value).second)
-    return overwrite(command, ttl, std::move(then));
+  if (may_overwrite && dice_.coin()) return overwrite(command, ttl, std::move(then));
   keeper::Program program = program_for(command, ttl, dice_.chance(200000));
   if (command.kind == Act::take) program.client = client_with(command.value);
   run({command}, ttl, std::move(program), false, std::move(then));
 }
 
-// A plain SET, which must succeed only if the lock still has the value that this connection has stored.
-void AgentWorkload::overwrite(const verify::Command& command, Millis ttl, Then then) {
+// A plain SET. It may shorten the lock only if that still has the value with which this connection took it.
+void AgentWorkload::overwrite(verify::Command command, Millis ttl, Then then) {
+  const std::string& taken = history_.taken[command.name];
+  const std::string connection =
+      dice_.coin() && history_.overwritten.insert(taken).second ? taken : "another";
+  command.never_shortens = connection != command.value;
   const auto script = [command, ttl](keeper::Transaction& keys) {
     if (keys.execute({"EXISTS", command.name}) == Reply::integer(0)) return Reply::nil();
+    // The checker must know the old value. Unlike GET, this does not count as a comparison.
+    if (!keys.sees(command.name) || keys.at(command.name).contents.text != command.value) return Reply::nil();
     keeper::Arguments set = set_command(command.name, command.next, "", ttl);
     std::erase(set, "");
     return keys.execute(set);
   };
   run({command}, ttl,
-      {.keys = {command.name}, .database = 0, .run = script, .client = client_with(command.value)}, false,
+      {.keys = {command.name}, .database = 0, .run = script, .client = client_with(connection)}, false,
       [this, then = std::move(then), at = history_.entries.size()](const verify::Command& answered) {
         history_.entries[at].is_deferred = false;  // the claim may be another agent's
         then(answered);

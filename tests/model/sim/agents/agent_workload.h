@@ -67,7 +67,7 @@ class AgentWorkload {
   void run(std::vector<verify::Command> commands, core::Millis ttl, keeper::Program program, bool may_refuse,
            Then then);
   void watch(const verify::Command& command, core::Millis ttl, Then then);
-  void overwrite(const verify::Command& command, core::Millis ttl, Then then);
+  void overwrite(verify::Command command, core::Millis ttl, Then then);
   void use_two(std::size_t who, verify::Command::Kind kind, const std::string& value);
   void acquire(std::size_t who);
   void end_lease(Token token);
@@ -79,11 +79,12 @@ class AgentWorkload {
   GroundTruth& truth_;
   Process& process_;
   Dice dice_;
-  const bool is_released_;  // it acts like an agent without a backlog
+  const bool is_released_;  // it acts like an agent without a backlog or RESUME
   keeper::Keeper keeper_;
   keeper::Operations operations_;
   LibraryWorkload library_;
   AgentCrowd crowd_;
+  RoamingClient roaming_{world_, history_.of_libraries, history_.agents, process_.id()};
   std::vector<Actor> actors_;
   std::set<std::size_t> open_;  // entries of the history
   std::map<Token, Lease> leases_;

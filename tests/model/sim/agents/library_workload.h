@@ -28,6 +28,7 @@ class LibraryWorkload {
                   keeper::Operations& operations);
 
   void think();
+  [[nodiscard]] keeper::Requests& requests() { return requests_; }
   [[nodiscard]] bool idle() const { return !is_busy_; }
 
  private:

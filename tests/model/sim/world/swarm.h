@@ -204,6 +204,8 @@ struct Swarm {
   char value_type = 's';  // a keeper::Contents::Type, for the locks of agent_workload.h
   bool hears_losses = false;
   void use_libraries(std::uint64_t seed);
+  bool resumes = false;  // see roaming_client.h
+  void use_resumes(std::uint64_t seed);
 
   // ---- rate errors of clocks, in parts per million; together they stay within the ttl/100 that the protocol
   // allows

@@ -84,4 +84,13 @@ void Swarm::use_libraries(std::uint64_t seed) {
   actors = 1;
 }
 
+void Swarm::use_resumes(std::uint64_t seed) {
+  use_agents(seed);
+  libraries = resumes = true;
+  use_of_libraries = LibraryUse::tokens;
+  released_agents_per_million = seed % 3 == 0 ? 300000 : 0;
+  reuses_values = false;  // so that there are overwrites
+  actors = 1;
+}
+
 }  // namespace redlock::sim
