@@ -34,6 +34,14 @@ switch (args[1])
         Console.WriteLine(linked.IsCancellationRequested);
         GC.KeepAlive((neighbor, held));
         break;
+    case "rollout":
+        var defaults = ConnectionMultiplexer.Connect(args[0]);
+        var holders = await Task.WhenAll(Enumerable.Range(0, 20).Select(
+            number => AgentLock.AcquireAsync(defaults, $"job{number}", TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(20))));
+        Pause();
+        Console.WriteLine(holders.Count(holder => holder!.Lost.IsCancellationRequested));
+        await Task.WhenAll(holders.Select(holder => holder!.DisposeAsync().AsTask()));
+        break;
     case "released":
         var released = await HoldAsync("job");
         await released.DisposeAsync();

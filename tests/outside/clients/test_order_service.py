@@ -109,8 +109,8 @@ class LockClassTimed(TimedTest, ShopTest):
         source = Path(__file__).with_name("AgentLockScenes.cs").read_text("utf-8")
         cls.scenes = build_with_lock_class(Path(cls.enterClassContext(tempfile.TemporaryDirectory())), source)
 
-    def play(self, scene: str, meanwhile: Callable[[], object] | None = None) -> str:
-        command = [*self.scenes, f"127.0.0.1:{self.port}", scene]
+    def play(self, scene: str, meanwhile: Callable[[], object] | None = None, *more_ports: int) -> str:
+        command = [*self.scenes, ",".join(f"127.0.0.1:{port}" for port in (self.port, *more_ports)), scene]
         program = self.enterContext(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
         self.addCleanup(program.kill)
         if meanwhile:
@@ -123,6 +123,23 @@ class LockClassTimed(TimedTest, ShopTest):
 
     def test_loss_is_signalled_despite_a_starved_pool_and_a_blocking_callback_of_another_lock(self) -> None:
         self.assertEqual(self.play("starved", self.acquire_as_rival), "True")
+
+    def test_rolling_restart_of_the_agents_interrupts_no_holder(self) -> None:
+        other = support.free_port()
+        agents = {self.port: self.agent, other: self.start_agent(other)}
+
+        def restart_each_twice() -> None:
+            for port in [*agents, *agents]:
+                agents[port].terminate()
+                agents[port].wait()
+                time.sleep(1)
+                agents[port] = self.start_agent(port)
+                time.sleep(2)
+            time.sleep(EXPIRY + 1)  # an agent that a holder has left gives up meanwhile
+            self.expect(self.redlock("inspect", "--held", *(f"job{number}" for number in range(20))), 0)
+
+        self.assertEqual(self.play("rollout", restart_each_twice, other), "0")
+        self.expect(self.redlock("run", "--try", "job0", "--", "true"), 0)
 
     def test_release_is_no_loss(self) -> None:
         self.assertEqual(self.play("released"), "False")
@@ -203,13 +220,14 @@ class LockTest(ShopTest):
         self.assertEqual(order.result(), LOCK_LOST)
         self.assertEqual((self.shop.sold(), self.product("stock")), (0, 100))
 
-    def test_restart_of_the_agent_cancels_the_work_and_frees_the_lock(self) -> None:
-        self.open_shop(payment=3 * EXPIRY)
+    def test_holder_keeps_its_lock_over_a_crash_of_its_only_agent(self) -> None:
+        self.open_shop(payment=1.5 * EXPIRY)
         order = self.paying(1)
         self.agent.kill()
         self.agent.wait()
+        time.sleep(1)
         self.start_agent(self.port)
-        self.assertEqual(order.result(EXPIRY), LOCK_LOST)
+        self.assertEqual(order.result(), (200, "1"))
         self.assertEqual(self.redis("EXISTS", LOCK), "0")
 
     def test_customer_who_leaves_stops_waiting(self) -> None:
