@@ -15,6 +15,7 @@ from .nodes.database_node import DatabaseNode
 from .faults.database import DATABASE_SCENARIOS, OF_A_FILE, OF_A_SERVER
 from .names import NAME_SCENARIOS
 from .operations.campaign import CAMPAIGN_SCENARIOS
+from .operations.applications import APPLICATION_SCENARIOS
 from .operations.leases import LEASE_SCENARIOS
 from .operations.replacement import REPLACEMENT_SCENARIOS
 from .operations.restarts import RESTART_SCENARIOS
@@ -33,7 +34,7 @@ from .sites.scenarios import SITE_SCENARIOS
 EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS, **SITE_SCENARIOS,
                   **ROTATION_SCENARIOS, **CAMPAIGN_SCENARIOS,
                   **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS, **REPLACEMENT_SCENARIOS,
-                  **COHORT_SCENARIOS, **LEASE_SCENARIOS, **SETTLING_AGENT_SCENARIOS}
+                  **COHORT_SCENARIOS, **LEASE_SCENARIOS, **SETTLING_AGENT_SCENARIOS, **APPLICATION_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
@@ -159,6 +160,8 @@ ALL = [
            list(SETTLING_AGENT_SCENARIOS), nodes=3, max_ttl_s=12.0, workers=[(1, 100)]),
     Series("election", "three hosts campaign again after each loss, and their commands never overlap", "clean",
            list(CAMPAIGN_SCENARIOS), max_ttl_s=4.0, workers=[(1, 100), (2, 10)]),
+    Series("agent-applications", "duplicate events and resumed requests while agents and nodes restart", "clean",
+           list(APPLICATION_SCENARIOS), nodes=3, max_ttl_s=12.0, workers=[(1, 100)]),
     Series("restarts", "default settings: holders keep their leases while all nodes restart empty, twenty times", "clean",
            ["holders-all-empty"], rounds=5, **DEFAULTS_WITH_WAITERS),
     Series("restarts-database", "holders keep their leases while PostgreSQL crashes and is restored", "clean",
