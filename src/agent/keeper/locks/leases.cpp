@@ -14,6 +14,9 @@ namespace {
 constexpr Millis kCountingTtl{2000};
 constexpr Millis kCountingWait{5000};
 constexpr Millis kAnnouncementInterval{1000};
+// The release of a lease that this agent has granted so recently is not announced, which keeps hot locks
+// cheap.
+constexpr Millis kMinTimeToMove{20};
 
 void report(const Leases::Released& done, redlock::Released result) {
   if (!done) return;
@@ -315,15 +318,19 @@ void Leases::remove(const std::string& name, Token token, const Released& done) 
 
 void Leases::release(const LockName& name, Token token, Released done) {
   nodes_.later([this, name, token, done = std::move(done)] {
+    const Released tell = [this, name, token, done](const expected<bool, std::string>& had) {
+      announce_release(name.str(), token, nodes_.now() + (had ? Millis{0} : nodes_.config().max_ttl));
+      done(had);
+    };
     if (holds(name.str(), token)) {
       const Lease& lease = leases_.at(token);
-      return !lease.renewal || lease.is_renewing ? give_back(token, done) : remove(drop(token), token, done);
+      // Another agent may still know a resumable lease, and would renew it for a delayed repetition.
+      const bool may_have_moved =
+          lease.client == 0 || core::passed(lease.began + kMinTimeToMove, nodes_.now());
+      const Released then = lease.is_resumable && may_have_moved ? tell : done;
+      return !lease.renewal || lease.is_renewing ? give_back(token, then) : remove(drop(token), token, then);
     }
-    locks_.look(name.str(), [this, name, token, done](const expected<KeyState, std::string>& state) {
-      const auto tell = [this, name, token, done](const expected<bool, std::string>& had) {
-        announce_release(name.str(), token, nodes_.now() + (had ? Millis{0} : nodes_.config().max_ttl));
-        done(had);
-      };
+    locks_.look(name.str(), [=, this](const expected<KeyState, std::string>& state) {
       if (!state) return tell(unexpected<std::string>(state.error()));
       if (state->token == token) return remove(name.str(), token, tell);
       if (state->token != core::kOtherOwner) return done(false);
@@ -346,8 +353,9 @@ void Leases::announce_release(const std::string& name, Token token, Instant unti
 
 void Leases::on_released(const std::string& name, Token token) {
   if (!holds(name, token)) return;
+  const bool is_resumable = leases_.at(token).is_resumable;  // then its own holder has probably released it
   give_back(token, {});
-  lost_(name, token, "it was released or revoked by another client");
+  if (!is_resumable) lost_(name, token, "it was released or revoked by another client");
 }
 
 void Leases::end(std::uint64_t client) {

@@ -91,7 +91,7 @@ class Leases {
   struct Lease {
     explicit Lease(Nodes& nodes) : began(nodes.now()), extension(nodes), end(nodes) {}
     Instant began;
-    std::uint64_t client = 0;
+    std::uint64_t client = 0;            // 0 after resume()
     Change change;                       // the change that extends this lease
     std::optional<client::CallId> call;  // set if client::Client extends it instead
     std::shared_ptr<Renewal> renewal;    // set for a plain lease; without either, it is extended by token

@@ -83,6 +83,28 @@ TEST_F(KeeperResume, AnotherAgentContinuesAndTheFormerOneLetsGo) {
   EXPECT_TRUE(first.lost.empty() && second.lost.empty());
 }
 
+TEST_F(KeeperResume, ACancellationReachesTheOtherAgentsThatKnowTheRequest) {
+  int notices = 0;
+  for (Agent* agent : {&first, &second})
+    agent->keeper->leases.released_for_another = [&, peer = agent == &first ? &second : &first](
+                                                     const auto& lock, Token token) {
+      ++notices;
+      peer->keeper->leases.on_released(lock, token);
+    };
+  hold();
+  EXPECT_TRUE(cancel(granting).value());
+  EXPECT_EQ(notices, 0) << "nobody moves so fast";
+  for (const bool moves_back : {false, true})
+    for_each_kind([&] {
+      ask(other);
+      if (moves_back) pass(20ms);
+      EXPECT_TRUE(cancel(moves_back ? granting : other).value());
+      EXPECT_EQ(ask(moves_back ? other : granting).state, Answer::lost);
+      EXPECT_TRUE(is_free());
+    });
+  EXPECT_TRUE(first.lost.empty() && second.lost.empty());
+}
+
 TEST_F(KeeperResume, AFormerAgentThatCannotExtendRemovesNothing) {
   for_each_kind([this] {
     first.unreachable = NodeSet::first(kNodes);
