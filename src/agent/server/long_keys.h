@@ -15,9 +15,11 @@ namespace redlock::agent {
 
 // All agents must agree on this name.
 inline std::string stored_name(const std::string& name) {
-  constexpr std::size_t kKeptBytes = 64;
   if (name.size() <= LockName::kMaxBytes) return name;
-  return name.substr(0, kKeptBytes) + ":sha256:" + digest(name, EVP_sha256());
+  // Clients decode the result of SCAN, so the cut does not split a UTF-8 character.
+  std::size_t kept = 64;
+  while (kept > 61 && (static_cast<unsigned char>(name[kept]) & 0xC0U) == 0x80) --kept;
+  return name.substr(0, kept) + ":sha256:" + digest(name, EVP_sha256());
 }
 
 class LongKeys final : public keeper::Store {

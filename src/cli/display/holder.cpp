@@ -13,7 +13,8 @@ namespace redlock::cli {
 std::string holder_text(const admin::HolderInfo& info) {
   // An agent does not know the process behind a TCP connection.
   const std::string process = info.process_id == 0 ? "" : fmt::format(", pid {}", info.process_id);
-  return fmt::format("{} on {}{}", visible(info.program), visible(info.host), process);
+  return fmt::format("{} on {}{}", info.program.empty() ? "a client" : visible(info.program),
+                     visible(info.host), process);
 }
 
 std::string shown_value(const admin::HolderInfo& info) {

@@ -23,7 +23,8 @@ std::string waiting_text(const HeldLock& lock) {
 
 std::string process_text(const admin::HolderInfo& info) {
   const std::string process = info.process_id == 0 ? "" : fmt::format("[{}]", info.process_id);
-  return fmt::format("{} {}{}", visible(info.host), visible(info.program), process);
+  const std::string program = visible(info.program) + process;
+  return visible(info.host) + (program.empty() ? "" : " " + program);
 }
 
 std::string note_text(const HeldLock& lock) {
@@ -53,7 +54,9 @@ Cell holder_cell(const HeldLock& lock) {
   if (!lock.state.empty()) return {std::string(lock.state), paint};
   std::string text =
       lock.holder ? process_text(*lock.holder) : fmt::format("token {}", visible(lock.token.substr(0, 8)));
-  if (lock.holders.empty()) return {text, paint};
+  // Of an agent's TCP client, the name tells more than a part of the address.
+  const bool is_remote = lock.holder && lock.holder->process_id == 0;
+  if (lock.holders.empty()) return {text, paint, is_remote ? visible(lock.holder->program) : ""};
   const std::string count = holders_text(lock.holders);
   return {count + ": " + text, paint, count};
 }

@@ -42,6 +42,14 @@ class LongKeys(AgentTest):
             self.assertEqual(client.ask("DEL", name), 1)
             self.assertEqual(client.ask("EXISTS", key), 0)
 
+    def test_a_stored_name_keeps_its_database_and_whole_characters(self) -> None:
+        client = self.connect(self.agent()[1])
+        self.assertEqual(client.ask("SELECT", "1"), "OK")
+        key = "a" + "\U0001f512" * 8191 + "end"
+        self.assertEqual(take(client, key), "OK")
+        digest = hashlib.sha256(f"db1:{key}".encode()).hexdigest()
+        self.assertEqual(client.ask("DEL", f"{key[:15]}:sha256:{digest}"), 1)
+
     def test_errors_name_the_limit_and_omit_the_key(self) -> None:
         first, second = self.two_agents()
         self.assertEqual(take(first, "k" * 32768), "OK")

@@ -1,5 +1,6 @@
 #include "agent/keeper/commands/limits.h"
 
+#include "agent/keeper/commands/lock_place.h"
 #include "agent/keeper/state/drift.h"
 #include "agent/keeper/state/value.h"
 #include "lock/core/api/lock_request.h"
@@ -25,7 +26,7 @@ std::optional<std::string> refusal_of(const client::ClientConfig& config, const 
   if (name.empty()) return error_text(LockName::make(name).error());
   if (config.prefix.empty() && name.starts_with(core::kOwnKeys))
     return "ERR a lock name cannot start with " + std::string(core::kOwnKeys) + " when the prefix is empty";
-  return refusal_of_size(name);
+  return refusal_of_size(LockPlace::of(name).key);
 }
 
 std::optional<std::string> refusal_of(const client::ClientConfig& config, const std::vector<Change>& changes,

@@ -49,7 +49,7 @@ Peer Peer::of(uv_stream_t* connection, const std::string& machine) {
 std::string Peer::identity(const std::string& name) const {
   constexpr std::size_t kMaxNameBytes = 100;  // each lock stores it
   const std::string& known = name.empty() ? program : name;
-  return core::holder_identity(host, known.empty() ? "client" : known.substr(0, kMaxNameBytes), process_id);
+  return core::holder_identity(host, known.substr(0, kMaxNameBytes), process_id);
 }
 
 }  // namespace redlock::agent
