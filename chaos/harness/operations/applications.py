@@ -4,7 +4,7 @@ and the holders of resumable requests move to whichever agent answers."""
 import asyncio
 from collections import Counter
 from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import AsyncExitStack, asynccontextmanager, closing
+from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, closing
 from itertools import count
 from typing import Any
 
@@ -24,8 +24,8 @@ TTL_MS = 10_000
 class Pool:
     """Sends each command over the connection that has been idle for longest, and returns errors as values."""
 
-    def __init__(self, agents: list[Agent]) -> None:
-        self._idle = [Redis("127.0.0.1", agent.port) for agent in agents * HANDLERS * DELIVERIES]
+    def __init__(self, agents: list[Agent], size: int = HANDLERS * DELIVERIES) -> None:
+        self._idle = [Redis("127.0.0.1", agent.port) for agent in agents * size]
 
     async def send(self, *command: object) -> Any:
         connection = self._idle.pop(0)
@@ -98,9 +98,11 @@ async def duplicate_events(c: Any) -> None:
             handlers = Handlers(c, pool)
             await during_restarts(c, agents, HANDLERS, handlers.run)
             await asyncio.sleep(1.1 * TTL_MS / 1000)  # only markers can reject the last delivery
-            for event in handlers.processed:
-                await handlers.deliver(event)
-                await pool.send("DEL", event)
+            events = list(handlers.processed)
+            for first in range(0, len(events), HANDLERS * DELIVERIES):
+                some = events[first:][: HANDLERS * DELIVERIES]
+                await asyncio.gather(*map(handlers.deliver, some))
+                await asyncio.gather(*(pool.send("DEL", event) for event in some))
     for event, times in handlers.processed.items():
         if not 1 <= times <= 1 + handlers.failed_markers[event]:
             c.problem(f"{event} was processed {times} times, after {handlers.failed_markers[event]} failed markers")
@@ -109,14 +111,14 @@ async def duplicate_events(c: Any) -> None:
 
 
 async def hold(c: Any, agents: list[Agent], rival: Pool, number: int, restarts: Any) -> None:
-    name, ticket, until_us, agent = f"resumed-{number}", "", 0, agents[0]
+    name, ticket, until_us = f"resumed-{number}", "", 0
     kind = (["FENCE"], ["PERMITS", "1"], ["FENCE", "AND", f"{name}-too"])[number % 3]
-    with closing(Claims(c, 1.02 * TTL_MS / 1000)) as claims:
-        claim = None
+    with closing(Claims(c, 1.02 * TTL_MS / 1000)) as claims, ExitStack() as stack:
+        connections = [stack.enter_context(closing(Pool([agent], 1))) for agent in agents]
+        claim, own = None, connections[0]
         while not restarts.done():
             sent_us = c.now_us()
-            with closing(Pool([agent])) as own:
-                reply = await own.send("REDLOCK.REQUEST", name, name, TTL_MS, "WAIT", TTL_MS, *kind, "RESUME", ticket)
+            reply = await own.send("REDLOCK.REQUEST", name, name, TTL_MS, "WAIT", TTL_MS, *kind, "RESUME", ticket)
             state = "down" if isinstance(reply, ConnectionError) else reply[0] if isinstance(reply, list) else reply
             if ticket and (state not in ("held", "resuming", "down") or c.now_us() > until_us):
                 c.problem(f"the holder of {name} was interrupted: {state}")
@@ -129,7 +131,7 @@ async def hold(c: Any, agents: list[Agent], rival: Pool, number: int, restarts: 
                 if reply[4] != ticket or await rival.send("SET", name, "rival", "NX", "PX", 100) == "OK":
                     c.problem(f"{name} has another holder")
             if state == "down" or (state == "held" and c.random.random() < 0.05):
-                agent = c.random.choice(agents)
+                own = c.random.choice(connections)
             await asyncio.sleep(0.5 if state == "held" else 0.1)
     if not ticket:
         c.problem(f"{name} was never granted")
