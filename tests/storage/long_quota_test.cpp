@@ -37,6 +37,12 @@ TEST(LongLockQuota, GroupsNamesByDatabaseAndFirstWord) {
                                                       {"abcdefghijklmnopqrstu", ""},
                                                       {"::", ""},
                                                       {"db", "db"},
+                                                      {"ab1:x", "ab1"},
+                                                      {"db:x", "db"},
+                                                      {"db123:x", ""},
+                                                      {"db1-x", "db1"},
+                                                      {"1:x", "1"},
+                                                      {"abcdefghijklmnopqrst", "abcdefghijklmnopqrst"},
                                                       {"", ""}};
   for (const auto& [name, group] : rows) EXPECT_EQ(LongLockQuota::group_of(name), group) << name;
 }
@@ -71,6 +77,20 @@ TEST(LongLockQuota, UsageFollowsTheSamplesOfItsPrefix) {
   quota.sample({.entries = {{.key = "other:done:1"}}}, "lock:", 1000, 2);
   EXPECT_DOUBLE_EQ(quota.usage(), 0.3);
   EXPECT_DOUBLE_EQ(quota_with({{std::string(1000, ' '), 30}}).usage(), 0.6);
+}
+
+TEST(LongLockQuota, AKeyCountsTwiceAbove1200Bytes) {
+  EXPECT_DOUBLE_EQ(quota_with({{std::string(1195, 'k'), 30}}).usage(), 0.3);
+  EXPECT_DOUBLE_EQ(quota_with({{std::string(1196, 'k'), 30}}).usage(), 0.6);
+}
+
+TEST(LongLockQuota, AGroupOfLessThanOneLockIsForgotten) {
+  LongLockQuota quota;
+  quota.sample({.entries = {{.key = "done:1"}}}, "", 2, 1);
+  for (const char* largest : {"done", ""}) {
+    quota.sample({}, "", 2, 2);
+    EXPECT_EQ(quota.largest_group(), largest);
+  }
 }
 
 }  // namespace

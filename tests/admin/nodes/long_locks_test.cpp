@@ -125,5 +125,25 @@ TEST_F(NodesLongLocks, ScansTakeAQuarterOfTheTimeAndIgnoreNewLocks) {
   EXPECT_EQ(state_at(400ms), "over");
 }
 
+TEST_F(NodesLongLocks, FarBelowTheLimitOneBucketOfEachVoterIsSampled) {
+  const auto sample = [&] { return sample_long_locks(shot, probe_nodes(shot, options), "lock:"); };
+  long_lock("kk-", 1h, 0);
+  nodes[0].state.reading.master = false;
+  nodes[1].on_probe = [](NodeProbe& probe) { probe.unguarded = true; };
+  EXPECT_EQ(sample().value().ratio, 0);
+  EXPECT_EQ(nodes[2].index_reads, 1);
+  nodes[2].index_error = Cause::loading;
+  EXPECT_FALSE(sample());
+}
+
+TEST_F(NodesLongLocks, NearTheLimitSixteenBucketsOfTheFullestNodeAreSampled) {
+  for (std::uint64_t i = 0; i < 800; ++i) long_lock("-k-", 1h, i / 16 * core::IndexRange::kBuckets + i % 16);
+  const LongLockUsage usage = sample_long_locks(shot, probe_nodes(shot, options), "lock:").value();
+  EXPECT_NEAR(usage.ratio, 0.512, 1e-6);
+  EXPECT_EQ(usage.largest_group, "job");
+  EXPECT_EQ(nodes[0].index_reads, 1);
+  EXPECT_EQ(nodes[1].index_reads, 16);
+}
+
 }  // namespace
 }  // namespace redlock::admin

@@ -257,5 +257,15 @@ TEST(Verdicts, OnlyALongLockTakesItsEndFromItsRecord) {
   EXPECT_TRUE(round.cut_short(round.counted, {}).empty());
 }
 
+TEST(Verdicts, OnlyAConflictingUpdateThatAMajorityHasMissedYieldsToARelease) {
+  PendingChange release{.based_on = kBase, .releases = true, .id = kOurChange, .deleted = NodeSet::first(2)};
+  const auto changes = [&](const char* nodes) { return newest_promised(round_of(nodes), release).changes; };
+  EXPECT_EQ(changes("-p3 -p3 kp4x"), 1U);
+  EXPECT_EQ(changes("-p3 -p3 -p4xt"), 2U);
+  EXPECT_EQ(changes("-p3 -p4x kp5cx"), 3U);
+  release.based_on.reset();
+  EXPECT_EQ(changes("-p3 -p3 kp4x"), 2U);
+}
+
 }  // namespace
 }  // namespace redlock::keeper

@@ -74,6 +74,15 @@ TEST_F(SessionOwn, AGrantThatStackExchangeRedisMayDropIsReleased) {
   EXPECT_FALSE(is_locked("b"));
 }
 
+TEST_F(SessionOwn, ALongerClientTimeoutHasTheSameMargins) {
+  own.client_timeout = 20s;
+  take(second, "theirs", 25s);
+  ask(me, "CLIENT SETINFO lib-name SE.Redis");
+  ask(me, "REDLOCK.ACQUIRE n 9000 WAIT 20000; REDLOCK.ACQUIRE free 9000");
+  EXPECT_EQ(after(19499ms, me), "? ?");
+  EXPECT_EQ(after(2ms, me), "nil token");
+}
+
 TEST_F(SessionOwn, ARequestReportsEachStateAndNotifiesItsChannel) {
   ask(rival, "PSUBSCRIBE *");
   const std::string request = "REDLOCK.REQUEST n mine 3000 FENCE NOTIFY news";
@@ -127,6 +136,7 @@ TEST_F(SessionOwn, WrongCallsAreRefusedWithTheirReason) {
                                            {"ACQUIRE n 30001", "max_ttl"},
                                            {"REQUEST n id 30001", "max_ttl"},
                                            {"REQUEST n id 9000 NOTIFY", "channel"},
+                                           {"REQUEST n id 9000 RESUME", "syntax"},
                                            {"REQUEST n id 9000 X y", "syntax"},
                                            {"ACQUIRE n 9000 SHARED AND m", "one"},
                                            {"ACQUIRE n 9000 SHARED PERMITS 2", "one"},
@@ -137,8 +147,8 @@ TEST_F(SessionOwn, WrongCallsAreRefusedWithTheirReason) {
                                            {"INSPECT " + too_long, "70000"},
                                            {"REQUEST n x" + longest + " 9000", "257"},
                                            {"REQUEST n id 9000 NOTIFY x" + longest, "257"}};
-  for (const std::string option :
-       {"PERMITS", "PERMITS x", "AND", "WAIT", "WAIT -1", "WAIT 1000000000001", "NOTE", "NOTIFY c", "X 1"})
+  for (const std::string option : {"PERMITS", "PERMITS x", "AND", "WAIT", "WAIT -1", "WAIT 1000000000001",
+                                   "NOTE", "NOTIFY c", "RESUME t", "X 1"})
     facts["ACQUIRE n 9000 " + option] = "name ttl";
   for (const auto& [command, fact] : facts) {
     EXPECT_EQ(ask(me, "REDLOCK." + command), "ERR") << command;

@@ -104,5 +104,9 @@ TEST_F(SessionState, TheBacklogCountsTheArgumentsOfEachCommandButAScriptOnce) {
   EXPECT_EQ(dropped, 1);
 }
 
+TEST_F(SessionState, AWrongNumberOfArgumentsAbortsATransaction) {
+  EXPECT_EQ(ask(me, "MULTI; SET n v NX PX 9000; GET; EXEC"), "OK QUEUED ERR EXECABORT");
+}
+
 }  // namespace
 }  // namespace redlock::agent

@@ -112,5 +112,10 @@ TEST_F(AgentConnection, AShutdownFreesNoKindOfLease) {
   EXPECT_EQ(node.command({"EXISTS", "lock:a", "lock:b", "lock:c", "lock:d"}), "4");
 }
 
+TEST_F(AgentConnection, ALockNamesTheAddressOfItsClient) {
+  ask("SET n v NX PX 20000");
+  EXPECT_THAT(ask("REDLOCK.INSPECT n"), HasSubstr("/127.0.0.1:"));
+}
+
 }  // namespace
 }  // namespace redlock::agent

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/keeper/commands/command_table.h"
 #include "lock/core/guard/guard_facts.h"
 #include "tests/support/mentions.h"
 
@@ -37,6 +38,24 @@ TEST(CommandLimits, StrictTtlRefusesOnlyANewTtlThatMakesALockLong) {
   EXPECT_TRUE(test::mentions(refusal({.name = "n", .ttl = kEndless}).value(), {"PX"}));
   EXPECT_FALSE(refusal({.name = "n", .ttl = 1h, .keeps_ttl = true}));
   EXPECT_FALSE(refusal({.name = "n", .ttl = 1h, .is_counter = true}));
+}
+
+TEST(CommandLimits, AKeyHasOneTo32768Bytes) {
+  EXPECT_TRUE(refusal_of({}, ""));
+  EXPECT_FALSE(refusal_of({}, std::string(32768, 'k')));
+  EXPECT_TRUE(refusal_of({}, std::string(32769, 'k')));
+}
+
+TEST(CommandLimits, ErrorsShowOnlyTheStartOfAVeryLongKey) {
+  const std::string longest(LockName::kMaxBytes, 'k');
+  EXPECT_EQ(quoted_key(longest), "'" + printable(longest) + "'");
+  EXPECT_EQ(quoted_key(longest + 'k'), "'" + std::string(32, 'k') + "...'");
+}
+
+TEST(CommandLimits, OnlyAKnownCommandHasAWrongNumberOfArguments) {
+  EXPECT_TRUE(has_wrong_number({"get"}));
+  EXPECT_FALSE(has_wrong_number({"get", "n"}));
+  EXPECT_FALSE(has_wrong_number({"other"}));
 }
 
 }  // namespace

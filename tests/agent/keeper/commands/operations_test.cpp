@@ -68,7 +68,8 @@ TEST_F(CommandOrder, AReleaseInDoubtIsAnErrorEvenIfTheLockIsGone) {  // V4
 TEST_F(CommandOrder, TheKeysOfAScriptHaveAtMost2MiB) {
   std::string script = "EXISTS";
   for (int i = 10; i < 74; ++i) script += ' ' + std::to_string(i) + std::string(32'766, 'k');
-  EXPECT_TRUE(ask("a", script).ends_with("-> 0"));
+  hold(words_of(script).back());
+  EXPECT_TRUE(ask("a", script).ends_with("-> 1"));
   EXPECT_TRUE(ask("a", script + " b") == "-> ERR");
 }
 
@@ -233,6 +234,24 @@ TEST_F(CommandOrder, MessagesAndSignalsFollowASuccessfulReleaseAndPrecedeTheRepl
   hold("a");
   errors["release a"] = "ERR";
   EXPECT_EQ(ask("a", script), "look a, release a, -> ERR");
+}
+
+TEST_F(CommandOrder, ATakeNamesTheHolderOfItsProgramAndAReleaseNobody) {
+  const Claims claims{};
+  hold("held");
+  for (const std::string command : {"SETNX free me", "DEL held"}) {
+    Program one = program("", command);
+    one.holder = "shop";
+    Transaction keys = one.begin(locks, {}, claims);
+    one.run(keys);
+    EXPECT_EQ(keys.changes().at(0).holder, command == "DEL held" ? "" : "shop");
+  }
+}
+
+TEST_F(CommandOrder, ARefusedOverwriteIsNotRepeated) {
+  hold("a");
+  EXPECT_EQ(ask("a", "EXISTS a =1; SET a you PX 1000"), "look a, -> ERR");
+  EXPECT_EQ(runs, 2);
 }
 
 }  // namespace

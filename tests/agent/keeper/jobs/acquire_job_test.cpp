@@ -296,5 +296,11 @@ TEST_F(AcquireJobTest, ALongLockThatIsFreeAfterItsLeaseIsReportedAsLost) {
   }
 }
 
+TEST_F(AcquireJobTest, ALongTakeWithALaterVersionIsReclaimedEvenWithoutAPromise) {
+  split_in_doubt();
+  before(2, [this] { down(""), store("02", next_version(kSeen), value_on(0), 30s); });
+  EXPECT_EQ(acquire(1h), "take withdraw+tombstone promise write: made");
+}
+
 }  // namespace
 }  // namespace redlock::keeper

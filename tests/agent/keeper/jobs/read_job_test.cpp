@@ -204,5 +204,17 @@ TEST_F(ReadJobTest, ALongLockThatIsGoneAfterItsLeaseIsLost) {
   EXPECT_EQ(lost, 1);
 }
 
+TEST_F(ReadJobTest, SpreadingARecordKeepsTheNameOfItsHolder) {
+  hold();
+  store("0", kRivalsWrite, changed(value_on(0)));
+  down("2");
+  const std::string holder = core::holder_identity("web", "shop", 7);
+  on_reply = [&](int /*node*/, record::ValueResult& reply) {
+    if (reply.reply.kind == core::ReplyKind::held) reply.text += core::holder_text(holder, 1s, "");
+  };
+  read();
+  EXPECT_NE(asked.at(1).texts.note.find(holder), std::string::npos);
+}
+
 }  // namespace
 }  // namespace redlock::keeper

@@ -131,7 +131,8 @@ TEST_F(UpdateJobTest, OnlyAWrongGuessOfTheEpochIsCorrectedWithoutAPause) {
   hold();
   down("012", Cause::unverified);
   before(2, [this] { down(""), promise("012"); });
-  EXPECT_EQ(make(extension()), "write ... promise promise write: made");
+  before(3, [this] { promise("012", 9); });
+  EXPECT_EQ(make(extension()), "write ... promise promise ... promise write: made");
   hold_elsewhere();
   promise("012", 1);
   before(2, [this] { promise("012", 2); });
@@ -329,6 +330,20 @@ TEST_F(UpdateJobTest, AChangeOfWhichAnyCopyShortenedTheLockMayHaveMadeItALeftove
     make(extension(ttl));
     EXPECT_EQ(result, ttl == 5s ? "ERR" : "refused");
   }
+}
+
+TEST_F(UpdateJobTest, AChangeInDoubtAsksAgainAtMostEightTimes) {
+  hold();
+  first.host.jitter = 0;
+  promise("12");
+  std::uint32_t round = 100;
+  before(2, [&] {
+    delete_keys("012");
+    each_round = [&] { promise("0", round += 10); };
+  });
+  make(extension(10s, "b"));
+  EXPECT_EQ(result, "ERR");
+  EXPECT_EQ(asked.size(), 10U);
 }
 
 }  // namespace

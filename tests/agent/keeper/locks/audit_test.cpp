@@ -161,5 +161,10 @@ TEST_F(KeeperAudit, NoPageIsReadWhileRepairsRun) {
   EXPECT_EQ(running.size(), 1U);
 }
 
+TEST_F(KeeperAudit, TheQuotaFollowsTheFullestPage) {
+  show({"?", "", "a"});
+  EXPECT_EQ(context.quota.largest_group(), "a");
+}
+
 }  // namespace
 }  // namespace redlock::keeper

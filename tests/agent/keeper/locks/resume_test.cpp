@@ -229,5 +229,88 @@ TEST_F(KeeperResume, ResumedLocksCountAgainstTheLimit) {
   EXPECT_TRUE(leases.resume(request, {{Token{1, 3}}}));
 }
 
+TEST_F(KeeperResume, ALossOfOneLockOutweighsAnErrorForAnother) {
+  request.names = {*LockName::make("m"), name, *LockName::make("o")};
+  hold();
+  on_all_nodes(core::RemoveRequest{ticket.tokens.at(1)});
+  before_request = [this](const auto& sent) {
+    second.unreachable = NodeSet::first(sent.key == kKey ? 0 : kNodes);
+  };
+  ask(other);
+  pass(2s);
+  EXPECT_EQ(ask(other).state, Answer::lost);
+}
+
+TEST_F(KeeperResume, ACancellationReportsOnceThatOneOfItsLocksWasGone) {
+  request.names = {*LockName::make("m"), name, *LockName::make("o")};
+  hold();
+  on_all_nodes(core::RemoveRequest{ticket.tokens.at(1)});
+  std::string answers;
+  granting.cancel(request.names.front(), id, [&](const auto& had) { answers += had.value() ? '1' : '0'; });
+  pass(1ms);
+  EXPECT_EQ(answers, "0");
+}
+
+TEST_F(KeeperResume, ALeaseThatWasNeverRepeatedIsNeitherExtendedNorRemoved) {
+  for_each_kind([this] {
+    requests_of(first);
+    pass(4s);
+    EXPECT_EQ(requests_of(first), 0);
+  });
+}
+
+TEST_F(KeeperResume, ALeaseNoLongerEndsWithItsConnectionButStillCounts) {
+  Leases leases(second.keeper->nodes, second.locks(), {}, 2);
+  Token token;
+  run(second, [&] {
+    leases.acquire(1, {{name, *LockName::make("m")}, {.ttl = 3s}},
+                   [&](const auto& got) { token = got.value().value().token; });
+  });
+  leases.make_resumable(token);
+  run(second, [&] { leases.end(1); });
+  EXPECT_EQ(keys_of(token), 3);
+  EXPECT_FALSE(leases.resume(request, {{Token{1, 3}}}));
+}
+
+TEST_F(KeeperResume, ALeaseThatIsAbandonedBeforeItsExtensionAsksNoNode) {
+  hold();
+  EXPECT_TRUE(other.ask(1, id, request, {}, ticket));
+  second.keeper->leases.abandon(ticket.tokens.front());
+  pass(1ms);
+  EXPECT_EQ(requests_of(second), 0);
+}
+
+TEST_F(KeeperResume, AGrantThatHasExpiredGetsNoTicket) {
+  ask(granting);
+  first.host.stop(3s, 3s);
+  EXPECT_EQ(ask(granting).state, Answer::lost);
+}
+
+TEST_F(KeeperResume, SeveralLocksAreConfirmedOnlyTogether) {
+  request.names = {*LockName::make("m"), name};
+  hold();
+  before_request = [this](const auto& sent) {
+    second.unreachable = NodeSet::first(sent.key == kKey ? kNodes : 0);
+  };
+  ask(other);
+  EXPECT_EQ(ask(other).state, Answer::resuming);
+}
+
+TEST_F(KeeperResume, ALostRequestWithoutATicketIsReleasedWhenItExpires) {
+  ask(granting);
+  pass(2s);
+  run(first, [this] { first.keeper->leases.lose_all(""); });
+  EXPECT_FALSE(is_free());
+  pass(1100ms);
+  EXPECT_TRUE(is_free());
+}
+
+TEST_F(KeeperResume, ACancellationWithoutATicketIsNotAnnounced) {
+  first.keeper->leases.released_for_another = [](const auto&...) { ADD_FAILURE(); };
+  ask(granting);
+  pass(1s);
+  EXPECT_TRUE(cancel(granting).value());
+}
+
 }  // namespace
 }  // namespace redlock::keeper

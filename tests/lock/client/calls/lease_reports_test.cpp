@@ -136,5 +136,25 @@ TEST_F(LeaseReports, OnlyAnExecutedRemovalIsConfirmed) {
   EXPECT_EQ(nodes->client->confirmed_removals(), 1U);
 }
 
+TEST_F(LeaseReports, AnotherHolderIsNamedOnlyWhileItsLeaseLasts) {
+  for (const std::string names : {"a", "bc"}) {
+    Caller& holder = get(names, {.value = "v"});
+    const CallId lease = holder.lease.value().call;
+    notes();
+    nodes->client->name_holder(lease, "");
+    EXPECT_EQ(notes(), "");
+    nodes->client->name_holder(lease, "guest");
+    EXPECT_TRUE(nodes->notes.at(0).text.find("guest") != std::string::npos);
+    EXPECT_EQ(notes(), std::string(names.size(), '+'));
+    holder.release();
+    serve();
+    notes();
+    nodes->client->name_holder(lease, "guest");
+    EXPECT_EQ(notes(), "");
+    get(names, {.value = "v"});
+    EXPECT_TRUE(nodes->notes.at(0).text.find("guest") == std::string::npos);
+  }
+}
+
 }  // namespace
 }  // namespace redlock::client::test
