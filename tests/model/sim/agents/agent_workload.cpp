@@ -236,9 +236,11 @@ void AgentWorkload::run(std::vector<verify::Command> commands, Millis ttl, keepe
       close_entry(at);
     }
     const verify::Command answered = history_.entries[first].command;
-    // What a settling node shows to a transaction is confirmed only by EXEC.
-    const bool is_unproven =
-        watches && answered.answer == Told::yes && history_.entries[first].met.met_settling;
+    // What a settling node shows to a transaction is confirmed only by EXEC. To an agent whose clock has just
+    // stood still, a node's clock seems to have jumped, so that node settles for it alone.
+    const bool met_settling =
+        history_.entries[first].met.met_settling || process_.was_frozen(answered.sent - world_.swarm.max_ttl);
+    const bool is_unproven = watches && answered.answer == Told::yes && met_settling;
     if (is_unproven) history_.entries[first].command.answer = Told::unknown;
     history_.exemptions.count(Exemption::refused_script, may_refuse && answered.answer == Told::no ? 1 : 0);
     world_.trace(process_.truth(), process_.name(), "ANSWER", first, static_cast<int>(answered.answer),

@@ -87,6 +87,7 @@ void Process::freeze(Micros how_long) {
   pause(how_long);
   world_.trace(now, name_, "and its clocks stop");
   clocks_.stand_still(now, how_long);
+  frozen_until_ = now + how_long;
   const auto later = [&](Micros& at) {
     if (at > now && at < Micros::max()) at += how_long;
   };

@@ -82,6 +82,8 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   [[nodiscard]] const ClockPair& clocks() const { return clocks_; }
   // The simulation's own time at the current call of the client.
   [[nodiscard]] core::Micros truth() const { return world_.queue.now() + lag_; }
+  // Whether its clocks stood still at any time after `since`.
+  [[nodiscard]] bool was_frozen(core::Micros since) const { return frozen_until_ > since; }
   // The time for which the process has run: `truth()` less all its pauses.
   [[nodiscard]] core::Micros own_time() const { return truth() - stolen_; }
 
@@ -273,6 +275,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   std::vector<std::function<void()>> work_;
   bool iteration_end_wanted_ = false;
   bool running_ = false;
+  core::Micros frozen_until_ = core::Micros::min();
   core::Micros stopped_until_{0};  // until when the process is paused, or busy with the last loop iteration
   core::Micros lag_{0};            // how long the current loop iteration has run
   core::Micros stolen_{0};         // for how long the process has not run, in total
