@@ -91,7 +91,7 @@ class Supported(ServiceTest):
         self.node.command("provider-config", "SET", "maxmemory-policy", "noeviction")
         self.assert_works()
 
-    def test_elasticache_warns_until_its_replicas_are_provably_safe(self) -> None:
+    def test_elasticache_warns_of_unsafe_replicas_and_only_doctor_of_unknown_ones(self) -> None:
         skip_without(Feature.VOLATILE_LRU)
         self.use(services.ELASTICACHE)
         self.node.command("provider-config", "SET", "repl-diskless-sync-delay", 0)
@@ -107,7 +107,8 @@ class Supported(ServiceTest):
         self.assert_mentions(warnings_with(2), "min-replicas-to-write 1")
         self.node.command("provider-config", "SET", "min-replicas-to-write", 1)
         self.assertEqual(warnings_with(2), "")
-        self.assert_mentions(warnings_with(3), "min-replicas-to-write 2")
+        self.assertEqual(warnings_with(3), "")
+        self.assert_mentions(self.redlock("--json", "doctor").stdout, "min-replicas-to-write 2")
 
     def test_memorydb(self) -> None:
         self.use_cluster("noeviction")
