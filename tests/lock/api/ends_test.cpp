@@ -282,6 +282,7 @@ TEST_F(EndsTest, AnAsyncLeaseReleasedOrDetachedIsNotReportedLostAfterwards) {
   const std::stop_callback on_two(two->lost(), count);
   const std::stop_callback on_three(three->lost(), count);
   while (three->valid_for() > 0ms) std::this_thread::sleep_for(1ms);
+  std::this_thread::sleep_for(1ms);  // valid_for() rounds down
   std::optional<Released> result;
   ASSERT_TRUE(one->release([&](Released what) { result = what; }));
   two->detach();
