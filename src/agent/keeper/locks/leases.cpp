@@ -139,7 +139,7 @@ bool Leases::keep(std::uint64_t client, const Request& request, const client::Gr
   Lease& held = add(request, ticket, votes.value_or(core::LiveVotes{}));
   held.client = client;
   if (votes) {
-    locks_.adopt(held.change.name, lease, held.change.value, request.holder);
+    locks_.adopt(held.change.name, lease, held.change.ttl, held.change.value, request.holder);
     hold(lease.token, lease.valid_until);
   } else {
     held.call = lease.call;

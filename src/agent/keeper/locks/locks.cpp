@@ -138,7 +138,7 @@ void Locks::change_counter(const Change& change, Made done) {
   start<CounterJob>(change.name, ttl, true, std::move(done));
 }
 
-void Locks::adopt(const std::string& name, const client::Granted& lease, std::string note,
+void Locks::adopt(const std::string& name, const client::Granted& lease, Millis ttl, std::string note,
                   std::string holder) {
   Lock& lock = at(name);
   // A running job relies on `known`. The lease's first extension then gets an epoch instead.
@@ -150,6 +150,7 @@ void Locks::adopt(const std::string& name, const client::Granted& lease, std::st
                  .text = std::move(note),
                  .holder = std::move(holder)};
   known.key_end = known.valid_until = lease.valid_until;
+  known.affirmed = lease.valid_until - ttl;  // no later than T0 of the grant
   known.confirmed = true;
   known.stray = true;  // requests of client::Client that set the key may still be under way
   known.touched = nodes_.all();

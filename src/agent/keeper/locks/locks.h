@@ -42,7 +42,7 @@ class Locks final : public Store {
   void mark_counter(const std::string& name, Made done);
   // Takes over a lease that client::Client has just granted, so that the agent can extend and release it.
   // `note` and `holder` are for its holder note.
-  void adopt(const std::string& name, const client::Granted& lease, std::string note,
+  void adopt(const std::string& name, const client::Granted& lease, Millis ttl, std::string note,
              std::string holder = {});
   // Extends or releases a lease.
   void change_lease(const Change& change, Made done) { add_change(change, true, std::move(done)); }

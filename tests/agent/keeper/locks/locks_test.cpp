@@ -42,7 +42,7 @@ class KeeperLocks : public KeeperDriver {
     client::Granted lease;
     lease.token = kOfLibrary;
     lease.valid_until = first.host.now() + 9s;
-    run(first, [&] { first.locks().adopt("n", lease, "note"); });
+    run(first, [&] { first.locks().adopt("n", lease, 10s, "note"); });
   }
   bool is_remembered() { return first.locks().known("n").remembered; }
   bool writes_at_once(Token token) { return first.locks().writes_at_once("n", token); }
@@ -83,6 +83,21 @@ TEST_F(KeeperLocks, AnAdoptedLeaseIsWrittenAtOnceAndItsReleaseLeavesATombstone) 
   first.unreachable = {};
   pass(10ms);
   EXPECT_EQ(keys_of(kOfLibrary), 0);
+}
+
+TEST_F(KeeperLocks, TheReleaseOfAnAdoptedLeaseSucceedsIfItDeletesOnlyAMinorityOfKeys) {
+  pass(1min);
+  nodes[1].execute(now(), core::AcquireRequest{Token{7, 7}, 10s}, kKey);
+  adopt();
+  first.unreachable = NodeSet::first(1);
+  std::string result = "pending";
+  run(first, [&] {
+    first.locks().change_lease({.kind = Change::Kind::release, .name = "n", .token = kOfLibrary},
+                               [&](const auto& got) {
+                                 result = !got ? got.error() : got->made ? "made" : "gone";
+                               });
+  });
+  EXPECT_EQ(result, "made");
 }
 
 TEST_F(KeeperLocks, ALeaseIsNotAdoptedDuringAJobAndIsForgottenAtItsEnd) {
