@@ -122,7 +122,7 @@ void Connection::execute(Arguments args) {
 void Connection::refuse(std::string error) {
   journal_.on_turned_away(error, Journal::Clock::now());
   over_ = true;
-  parser_ = {};
+  (void)std::exchange(parser_, {});  // an assignment would keep the buffer
   answers_.push_back({.is_quiet = true});
   answer(first_ + answers_.size() - 1, Reply::error(std::move(error)), {});
   session_->turn_away();
@@ -227,7 +227,7 @@ void Connection::close() {
   uv_close(reinterpret_cast<uv_handle_t*>(stream()), [](uv_handle_t* handle) {
     auto& connection = *static_cast<Connection*>(handle->data);
     connection.session_.reset();
-    connection.parser_ = {};
+    (void)std::exchange(connection.parser_, {});
     connection.count();
     connection.server_.forget(connection);
   });
