@@ -10,7 +10,7 @@
 namespace redlock {
 
 // A std::chrono::milliseconds that remembers whether it was set, so that an explicit 10 s differs from the
-// default. Where a template needs the exact type, as fmt does, pass `+ttl`.
+// default. Where a template needs the exact type, pass `+ttl`.
 class TtlOption : public std::chrono::milliseconds {
  public:
   static constexpr std::chrono::milliseconds kUnsetValue{10000};
@@ -29,6 +29,9 @@ class TtlOption : public std::chrono::milliseconds {
   }
   // A write through a reference to the base class shows only in the value.
   [[nodiscard]] constexpr bool is_set() const { return assigned_ || count() != kUnsetValue.count(); }
+
+  // For fmt 10 and later.
+  friend constexpr std::chrono::milliseconds format_as(const TtlOption& ttl) { return +ttl; }
 
  private:
   bool assigned_ = true;
@@ -68,6 +71,14 @@ constexpr const chrono::milliseconds& clamp(const Value& value, const Low& low, 
   return (std::min)((std::max)(value, low), high);
 }
 
+template <class A, class B>
+requires redlock::detail::MixesTtlOption<A, B>
+constexpr void swap(A& a, B& b) noexcept {
+  const auto first = +a;
+  a = +b;
+  b = first;
+}
+
 #ifdef __cpp_lib_format
 template <class Char>
 struct formatter<redlock::TtlOption, Char> : formatter<chrono::milliseconds, Char> {};
@@ -75,3 +86,9 @@ struct formatter<redlock::TtlOption, Char> : formatter<chrono::milliseconds, Cha
 
 }  // namespace std
 // NOLINTEND(cert-dcl58-cpp)
+
+// Older versions of fmt have only this customization point, which needs their header to be included first.
+#if defined(FMT_VERSION) && FMT_VERSION < 100000
+template <class Char>
+struct fmt::formatter<redlock::TtlOption, Char> : fmt::formatter<std::chrono::milliseconds, Char> {};
+#endif

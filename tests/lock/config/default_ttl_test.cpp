@@ -64,7 +64,10 @@ TEST(DefaultTtl, TheFieldWorksAsMilliseconds) {
   EXPECT_EQ(std::clamp(call.ttl, 5ms, 7ms), 7ms);
   EXPECT_EQ(std::clamp(1ms, 5ms, call.ttl), 5ms);
   std::chrono::milliseconds& reference = call.ttl;
-  reference = 4s;
+  reference = 3s;
+  auto other = 4000ms;
+  std::swap(call.ttl, other);
+  EXPECT_EQ(other, 3s);
   call.ttl += 1s;
   EXPECT_EQ(ttl_of({.nodes = {kSentinel}}, call), 5s);
 }
