@@ -184,7 +184,7 @@ TEST_F(MovingStore, DatabaseZeroStandsForThatOfTheUrl) {
 
 TEST_F(MovingStore, AFailureOfTheOldServerIsNeverASuccessOrAFreeLock) {
   take();
-  on_old("CONFIG SET min-replicas-to-write 1");
+  on_old("ACL SETUSER default -@write");
   EXPECT_EQ(extend(20s), "NOQUORUM, a 10300, b");
   EXPECT_EQ(release(), "NOQUORUM, a 10300, -");
   EXPECT_EQ(take(), "NOQUORUM, a 10300, -");

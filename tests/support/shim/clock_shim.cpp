@@ -3,6 +3,7 @@
 // the wall clock, as if an administrator had set it. The second, if the file has one, is for CLOCK_BOOTTIME,
 // as if the machine had been suspended. A third, unless it is 0, is the time at which the wall clock stands
 // still. Other clocks stay unchanged.
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
@@ -13,7 +14,9 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <cstdio>
 #include <cstdlib>
+#include <cstring>
 
 namespace {
 
@@ -46,6 +49,16 @@ std::int64_t wall_micros() {
 }  // namespace
 
 extern "C" {
+
+// Valkey 9.1 interpolates the wall clock with the processor's counter, if /proc/cpuinfo lists a suitable one.
+FILE* fopen64(const char* path, const char* mode) {
+  const auto real = reinterpret_cast<FILE* (*)(const char*, const char*)>(dlsym(RTLD_NEXT, "fopen64"));
+  return real(std::strcmp(path, "/proc/cpuinfo") == 0 ? "/dev/null" : path, mode);
+}
+
+FILE* fopen(const char* path, const char* mode) {
+  return fopen64(path, mode);
+}
 
 int gettimeofday(timeval* now, void*) noexcept {
   const std::int64_t micros = wall_micros();

@@ -125,13 +125,15 @@ std::string value_text(const std::string& value, const std::string& before) {
 class ServerTranscripts : public testing::TestWithParam<Transcript> {
  protected:
   static void SetUpTestSuite() {
+    const Texts settings = test::server_is_before(7, 0) ? Texts{} : Texts{"enable-debug-command local"};
     server_ = new test::RedisServer(
-        {.durable = false, .password = {}, .settings = {}, .clock_shim = REDLOCK_CLOCK_SHIM});
+        {.durable = false, .password = {}, .settings = settings, .clock_shim = REDLOCK_CLOCK_SHIM});
   }
   static void TearDownTestSuite() { delete std::exchange(server_, nullptr); }
 
   ServerTranscripts() {
     server_->stop_clock(now_);
+    play("DEBUG SET-ACTIVE-EXPIRE 0");  // in Redis 8, it may delete a key during its last millisecond
     for (const char* line : {"CONFIG SET maxmemory 0", "CONFIG SET maxmemory-policy noeviction",
                              "CONFIG RESETSTAT", "FLUSHALL", "ACL SETUSER script reset on nopass ~* +@all"})
       play(line);
