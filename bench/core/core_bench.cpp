@@ -4,6 +4,7 @@
 #include "counting.h"
 #include "lock/core/acquire/attempt.h"
 #include "lock/core/session.h"
+#include "lock/core/vote/judge.h"
 #include "lock/core/vote/votes.h"
 
 namespace redlock::bench {
@@ -17,7 +18,7 @@ using core::Millis;
 using core::Session;
 
 constexpr core::Instant kStart{Micros{18'000'000'000}, Micros{3'600'000'000}};
-constexpr core::Reply kGranted{core::ReplyKind::granted, Cause::none, core::kNoTimeLeft};
+const core::Reply kGranted = core::judge_vote({core::ReplyKind::granted}, core::Unguarded{});
 constexpr Millis kTtl{10'000};
 
 Event reply(core::Round round, int node) {
