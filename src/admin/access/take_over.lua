@@ -45,7 +45,12 @@ if left > tonumber(ttl) and not of_agent then ttl = string.format('%.0f', left) 
 local refusal = redis.pcall('SET', LOCK_KEY, TOKEN, 'PX', ttl).err
 if refusal then
   -- Breaking abandoned locks is how to free a full node. After one write command, a script may exceed maxmemory.
-  if string.find(refusal, 'OOM command not allowed') then redis.call('PEXPIRE', LOCK_KEY, ttl) end
+  -- That command keeps the TTL, since SET may still fail: Valkey 9 checks permissions only after memory.
+  if left > 0 then
+    redis.call('PEXPIRE', LOCK_KEY, string.format('%.0f', left))
+  elseif string.find(refusal, 'OOM command not allowed') then
+    redis.call('PEXPIRE', LOCK_KEY, ttl)
+  end
   redis.call('SET', LOCK_KEY, TOKEN, 'PX', ttl)
 end
 return {of_agent and DONE_FOR_AGENT or DONE, kind, owner, left}
