@@ -41,15 +41,16 @@ Seen seen_in(const Round& round) {
   const auto value = round.value_at(source);
   // A lock that an agent only keeps for the next try of a polling client (polling.h) is reported as free.
   if (!value && core::is_for_poller(state.token)) return no_holder(round);
-  state.left =
-      value ? value->left(seen.key_ttl) : std::max(without_drift(seen.key_ttl) - kOldMargin, Millis{1});
-  state.change = value ? value->id() : 0;
-  if (value && value->is_long()) {
+  state.left = std::max(without_drift(seen.key_ttl) - kOldMargin, Millis{1});
+  if (value) {
     const auto ttls = round.key_ttls(holders & round.with(round.version_at(source)), *value);
     const Millis max_ttl = round.request.max_ttl;
-    state.left = value->left(ttls.back());
-    seen.is_long = true;
-    seen.is_due = ttls.front() <= max_ttl - core::refresh_due(max_ttl);
+    state.change = value->id();
+    seen.is_long = value->is_long();
+    // A node that has missed an extension must not lower the TTL, since an overwrite keeps only that much
+    // (A1).
+    state.left = value->left(seen.is_long ? ttls.back() : std::max(ttls.back(), seen.key_ttl));
+    seen.is_due = seen.is_long && ttls.front() <= max_ttl - core::refresh_due(max_ttl);
   }
   if (value && value->kind == Value::Kind::stored) state.value = value->text;
   if (!value || value->kind == Value::Kind::noted) {

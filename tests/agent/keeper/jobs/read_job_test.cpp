@@ -143,6 +143,14 @@ TEST_F(ReadJobTest, TheNewestRecordIsReportedOnlyOnceAMajorityHasItForGood) {  /
   EXPECT_EQ(ttl_on(2), 20'001);
 }
 
+TEST_F(ReadJobTest, ANodeThatHasMissedAnExtensionDoesNotLowerTheTtl) {  // A1
+  store("012", kSeen, short_lock, 1s);
+  store("12", kRivalsWrite, changed(short_lock), 20s);
+  down("2");
+  EXPECT_EQ(read(), "read write: held");
+  EXPECT_EQ(seen.state.left, short_lock.left(20s));
+}
+
 TEST_F(ReadJobTest, ItInterruptsAnotherEpochOnlyAfterTwoRetries) {
   store("012", kTaken, short_lock);
   promise("012");
