@@ -122,8 +122,8 @@ void ReleaseJob::release(LastWrite ended) {
   // write of ours may still be under way, or if an agent with an earlier epoch may still believe that the
   // lock is held. For a long lock, it also tells an audit why keys are missing.
   release->request.tombstone = ended.stray || ended.version.epoch != core::Epoch{} || ended.listed;
-  // The successor's attempt follows only the first try.
-  if (change_.has_successor && releases_.empty()) release->request.hand_over = core::HandOver::nobody;
+  // The successor's attempt follows only a release that has needed no promise.
+  if (change_.has_successor && ended.version.write != 0) release->request.hand_over = core::HandOver::nobody;
   releases_.push_back(std::make_shared<Removal>(nodes_, *release, ended.touched)->send(nodes_.all()));
   await(releases_.back(), [this](const Round& round, bool last) { return on_release(round, last); });
 }

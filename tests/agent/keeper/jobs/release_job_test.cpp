@@ -67,6 +67,14 @@ TEST_F(ReleaseJobTest, OnlyTheFirstTryKeepsTheLockForASuccessor) {
   }
 }
 
+TEST_F(ReleaseJobTest, AReleaseThatNeedsAPromiseKeepsTheLockForNobody) {  // L8
+  store("012", kSeen, short_lock);
+  Change change = removal();
+  change.has_successor = true;
+  EXPECT_EQ(make(change), "promise release+tombstone: made");
+  EXPECT_EQ(asked[1].request.hand_over, core::HandOver::ours);
+}
+
 TEST_F(ReleaseJobTest, AMajorityWithoutAllKeysCountsOnlyWhileItWouldRememberAnotherRelease) {
   for (const auto& [delay, expected] :
        {std::pair{29'699ms, "release+tombstone: made"}, {29'700ms, "release+tombstone: NOQUORUM"}}) {
