@@ -149,10 +149,11 @@ void Process::on_check(int node, const Outstanding& o, const Answer& found) {
       return reading.master && knows_list &&
              observer_.may_renew(voter, vote.token, vote.tag, vote.reply.share, reading.received);
     };
-    if (!is_agent_ && vote.reply.kind == ReplyKind::granted)
-      observer_.voted(link.voter, vote.token, vote.tag, vote.reply.share, vote.kept,
-                      reading.failed == Cause::none &&
-                          (found.may_vote || renews(link.voter) || (is_successor && renews(node))));
+    if (!is_agent_ && vote.reply.kind == ReplyKind::granted) {
+      const int voter = !found.may_vote && is_successor && renews(node) ? node : link.voter;
+      observer_.voted(voter, vote.token, vote.tag, vote.reply.share, vote.kept,
+                      reading.failed == Cause::none && (found.may_vote || renews(voter)));
+    }
     // The only slot may renew a vote without a key, but not beyond the settling that lost keys cause (C8).
     const bool is_redirected = vote.reply.cause == Cause::no_owner || reading.failed == Cause::no_owner;
     const bool must_settle =
