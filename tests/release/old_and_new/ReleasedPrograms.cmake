@@ -13,8 +13,9 @@ find_package(OpenSSL REQUIRED)
 find_package(Threads REQUIRED)
 find_package(GTest REQUIRED)
 pkg_check_modules(hiredis REQUIRED IMPORTED_TARGET hiredis)
+pkg_check_modules(sqlite3 REQUIRED IMPORTED_TARGET sqlite3)
 set(redlock_drivers postgresql mariadb sqlite)
-find_package(redlock ${RELEASED} CONFIG REQUIRED COMPONENTS async testing prometheus ${redlock_drivers})
+find_package(redlock ${RELEASED} CONFIG REQUIRED COMPONENTS async lock testing prometheus ${redlock_drivers})
 
 # The released CMake files expect these variables and targets.
 set(REDLOCK_BUILD_EXAMPLES ON)
