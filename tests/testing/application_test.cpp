@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
-#include <latch>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -21,6 +20,7 @@
 #include "redlock/semaphore.h"
 #include "redlock/shared_mutex.h"
 #include "redlock/testing.h"
+#include "tests/support/latch.h"
 
 namespace redlock::test {
 namespace {
@@ -217,7 +217,7 @@ TEST_F(Application, CallbacksRunOnTheManagersThreadAndCannotBlock) {
 
 TEST_F(Application, ACallbackMayNeedWhatItsCallerHasLocked) {
   std::mutex state;
-  std::latch called(1);
+  test::Latch called(1);
   {
     const std::lock_guard outer(state);
     ASSERT_TRUE(locks_.acquire_async("a", {}, [&](auto) {

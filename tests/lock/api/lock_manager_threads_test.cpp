@@ -5,7 +5,6 @@
 #include <atomic>
 #include <filesystem>
 #include <fstream>
-#include <latch>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -17,6 +16,7 @@
 #include "redlock/mutex.h"
 #include "redlock/observer.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/latch.h"
 #include "tests/support/timed.h"
 
 namespace redlock::test {
@@ -84,7 +84,7 @@ TEST_F(LockManagerThreadsTimed, TheEndReleasesThousandsOfLocks) {
 TEST_F(LockManagerThreadsTest, LocksOfDifferentNamesDoNotBlockEachOther) {
   auto locks = manager();
   constexpr int kThreads = 16;
-  std::latch all_hold(kThreads);
+  Latch all_hold(kThreads);
   std::vector<std::jthread> threads;
   for (int t = 0; t < kThreads; ++t)
     threads.emplace_back([&, t] {
@@ -215,8 +215,8 @@ TEST_F(LockManagerThreadsTest, EveryLeaseIsLostWhenTheManagerHasEnded) {
   std::atomic<int> not_lost{0};
   for (int round = 0; round < 40; ++round) {
     std::optional<LockManager> locks(manager());
-    std::latch begun(kThreads + 1);
-    std::latch ended(1);
+    Latch begun(kThreads + 1);
+    Latch ended(1);
     std::vector<std::jthread> threads;
     for (int t = 0; t < kThreads; ++t)
       threads.emplace_back([&, t] {

@@ -129,8 +129,12 @@ TEST(GuessedServer, IsNamedIfItCannotBeReached) {
   };
   EXPECT_TRUE(mentions(detail("server=" + address + ";db=3"), {"Redis", "mysql://"}));
   EXPECT_EQ(detail("redis://" + address), "");
-  EXPECT_TRUE(
-      mentions(validate({.nodes = {"server=h;db=3;expire=5"}}).value().detail, {"MySQL", "redis://"}));
+  const std::string refusal = validate({.nodes = {"server=h;db=3;expire=5"}}).value().detail;
+#ifdef _WIN32  // which has no drivers
+  EXPECT_TRUE(mentions(refusal, {"database", "redis://"}));
+#else
+  EXPECT_TRUE(mentions(refusal, {"MySQL", "redis://"}));
+#endif
 }
 
 TEST(ListInNodes, IsCheckedLikeSeparateEntries) {
