@@ -68,7 +68,7 @@ TEST_F(ReleaseJobTest, OnlyTheFirstTryKeepsTheLockForASuccessor) {
 }
 
 TEST_F(ReleaseJobTest, AReleaseThatNeedsAPromiseKeepsTheLockForNobody) {  // L8
-  store("012", kSeen, short_lock);
+  store("012", kSeen, Value{.text = "a"});
   Change change = removal();
   change.has_successor = true;
   EXPECT_EQ(make(change), "promise release+tombstone: made");
