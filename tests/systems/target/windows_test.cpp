@@ -5,7 +5,10 @@
 // After windows.h, which uv.h includes.
 #include <wincrypt.h>
 
+#include <atomic>
 #include <fstream>
+#include <stop_token>
+#include <thread>
 
 #include "lock/net/loop/wake_timer.h"
 #include "lock/os/clocks.h"
@@ -15,6 +18,28 @@
 
 namespace redlock::test {
 namespace {
+
+// Each cancellation does this. It can hang without the definition in cmake/cross/windows.cmake.
+TEST(Windows, ARunningStopCallbackCanBeDestroyed) {
+  std::atomic<std::stop_source*> next = nullptr;
+  const std::jthread canceller([&](const std::stop_token& over) {
+    for (; !over.stop_requested(); std::this_thread::yield())
+      if (const auto* source = next.exchange(nullptr)) std::stop_source(*source).request_stop();
+  });
+  for (int round = 0; round < 30'000; ++round) {
+    const int steps = 1 + round * 37 % 5000;
+    std::atomic<int> done = 0;
+    std::stop_source source;
+    {
+      const std::stop_callback work(source.get_token(), [&] {
+        while (done < steps) ++done;
+      });
+      next = &source;
+      while (done == 0) std::this_thread::yield();
+    }
+    ASSERT_EQ(done, steps);
+  }
+}
 
 // Wine's timers have no tick. So the test stops libuv's, which stands for one that is late.
 TEST(Windows, TheClientIsWokenAlthoughLibuvsTimerIsLate) {  // L4
