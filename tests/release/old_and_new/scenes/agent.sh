@@ -29,6 +29,7 @@ ask GET a
 ask PTTL a
 ask DEL a
 ask SET b mine NX EX 20
+ask SET b shorter PX 1000
 ask SET b other PX 20000
 ask DEL b
 ask SET c endless NX
