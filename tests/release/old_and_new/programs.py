@@ -93,6 +93,8 @@ def make_tree(released: Path, tree: Path, version: str = "") -> tuple[int, int]:
         if name.parts[1] in INNER:
             if name.name == "CMakeLists.txt":
                 files[name] = b""
+            elif name.name.endswith("_test.cpp"):  # a program of another directory may have it
+                files[name] = EMPTIED.encode()
         elif name.suffix == ".h":
             files[name] = ROUNDS.sub(r"\g<1>1", files[name].decode()).encode()
         elif name.suffix == ".cpp":
