@@ -14,10 +14,6 @@ class Latch {
     const std::lock_guard lock(mutex_);
     if (--count_ == 0) opened_.notify_all();
   }
-  [[nodiscard]] bool try_wait() {
-    const std::lock_guard lock(mutex_);
-    return count_ == 0;
-  }
   void wait() {
     std::unique_lock lock(mutex_);
     opened_.wait(lock, [this] { return count_ == 0; });

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <future>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -20,7 +21,6 @@
 #include "redlock/semaphore.h"
 #include "redlock/shared_mutex.h"
 #include "redlock/testing.h"
-#include "tests/support/latch.h"
 
 namespace redlock::test {
 namespace {
@@ -217,14 +217,15 @@ TEST_F(Application, CallbacksRunOnTheManagersThreadAndCannotBlock) {
 
 TEST_F(Application, ACallbackMayNeedWhatItsCallerHasLocked) {
   std::mutex state;
-  test::Latch called(1);
+  std::promise<void> callback;
+  const auto called = callback.get_future();
   {
     const std::lock_guard outer(state);
     ASSERT_TRUE(locks_.acquire_async("a", {}, [&](auto) {
       const std::lock_guard inner(state);
-      called.count_down();
+      callback.set_value();
     }));
-    EXPECT_FALSE(called.try_wait());
+    EXPECT_EQ(called.wait_for(0s), std::future_status::timeout);
   }
   called.wait();
   locks_ = world_.manager();  // joins the thread, which may still use `state`
