@@ -86,8 +86,10 @@ redlock_command_test(search_agents_quick GROUP main LABELS computes NEEDS search
 redlock_command_test(search_agents_deep GROUP search LABELS computes SECONDS 200 NEEDS search_agents COMMAND $<TARGET_FILE:search_agents> 3)
 
 # The independent specification.
-redlock_python_test(spin_small GROUP main LABELS computes SECONDS 20 FILE spin/test_spin.py ARGUMENTS Small)
-redlock_python_test(spin_large GROUP search LABELS computes SECONDS 80 FILE spin/test_spin.py ARGUMENTS Large)
+if(NOT REDLOCK_SANITIZE)
+  redlock_python_test(spin_small GROUP main LABELS computes SECONDS 20 FILE spin/test_spin.py ARGUMENTS Small)
+  redlock_python_test(spin_large GROUP search LABELS computes SECONDS 80 FILE spin/test_spin.py ARGUMENTS Large)
+endif()
 
 # The core, the client, the records of locks and the agent's decisions must use no clock, socket, thread or randomness. The last test shows that
 # the check can fail.

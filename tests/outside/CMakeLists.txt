@@ -39,9 +39,11 @@ set(program "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
 
 if(REDLOCK_BUILD_EXAMPLES)
   # A small sale with the balancer, faults, and missing safeguards; and the page in a browser.
-  set(sale GROUP outside SECONDS 60 LABELS redis NEEDS redlock_program order_service ENVIRONMENT "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")
+  set(sale GROUP outside SECONDS 60 NEEDS redlock_program order_service ENVIRONMENT "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")
   redlock_python_test(order_service_run FILE order_service/test_run.py ${sale})
-  redlock_python_test(order_service_page FILE order_service/test_page.py DEBIAN ${sale})
+  if(NOT REDLOCK_SANITIZE)
+    redlock_python_test(order_service_page FILE order_service/test_page.py DEBIAN ${sale})
+  endif()
 endif()
 
 # The rest is the same for each build, or has nothing for a sanitizer to check.
