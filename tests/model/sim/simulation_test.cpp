@@ -121,6 +121,12 @@ TEST(Simulation, DetachedLeasesStayValidIfClocksStop) {  // S1
   }
 }
 
+// In these seeds, a process stalls just before it detaches a lease.
+TEST(Simulation, NoLeaseIsDeliveredBeforeItWasDetached) {
+  for (const std::uint64_t seed : {200941513200967U, 200941513204554U})
+    EXPECT_TRUE(run(seed, Swarm::draw(seed), false).violations.empty()) << replay(seed);
+}
+
 TEST(Simulation, ASeedAlwaysGivesTheSameHistory) {
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     const auto once = run(seed, Swarm::draw(seed), false);

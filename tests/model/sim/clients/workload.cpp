@@ -97,7 +97,8 @@ void Workload::acquire(std::size_t who) {
   const bool is_limited = !world_.swarm.only_tries(process_.id());
   if (winding_down_ || (is_limited && ++actors_[who].calls > world_.swarm.calls_per_actor)) return;
   // The oldest version knows neither adoption locks nor shares.
-  if (World::Job& job = world_.job; is_limited && !process_.is_old() && job.deliveries > 0 && dice_.coin()) {
+  if (World::Job& job = world_.job; is_limited && !process_.is_old() && job.deliveries > 0 && dice_.coin() &&
+                                    job.sent <= process_.truth()) {
     --job.deliveries;
     actors_[who].name = job.name;
     actors_[who].token = job.token;
@@ -213,7 +214,7 @@ void Workload::plan_hold(std::size_t who) {
     process_.client().detach(actor.call);
     in_call_ = false;
     actor.holds = false;
-    world_.job = {actor.name, actor.token, actor.fencing, 3};
+    world_.job = {actor.name, actor.token, actor.fencing, 3, process_.truth()};
     if (dice_.coin()) return later(dice_.skewed(Micros{actor.ttl}), who, &Workload::adopt);
     return think(who);
   }

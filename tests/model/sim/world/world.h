@@ -56,6 +56,7 @@ struct World {
     Token token;
     std::int64_t fencing = 0;
     int deliveries = 0;
+    core::Micros sent{0};  // lies ahead of the event queue if the sender has stalled within a call
   };
   Job job{};
   std::optional<core::Micros> dropped_keys_at{};  // when a server last migrated or evicted keys
