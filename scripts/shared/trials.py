@@ -77,8 +77,9 @@ def passes(tests: list[Test], variables: dict[str, str], seconds: float) -> bool
         command += ["--gtest_fail_fast", FILTER + ":".join(test.case for test in tests)]
     environment = {**os.environ, **first.environment, **variables}
     quiet = subprocess.DEVNULL
+    # Not a new session: with Linux's autogroups, that would escape the caller's low priority.
     with subprocess.Popen(
-        command, cwd=first.directory, env=environment, stdin=quiet, stdout=quiet, stderr=quiet, start_new_session=True
+        command, cwd=first.directory, env=environment, stdin=quiet, stdout=quiet, stderr=quiet, process_group=0
     ) as process:
         try:
             return process.wait(seconds + 60) == 0
