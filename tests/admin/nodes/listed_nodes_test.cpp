@@ -60,6 +60,8 @@ TEST(NodesAddress, ANodeIsAddedOnce) {
   EXPECT_EQ(add_node(urls, "redis://one:6379"), 1U);
   EXPECT_EQ(add_node(urls, "redis://one:6380"), 2U);
   EXPECT_EQ(urls.size(), 3U);
+  EXPECT_EQ(add_node(urls, "nonsense://"), 0U);
+  EXPECT_EQ(add_node(urls, "nonsense://two"), 3U);
 }
 
 }  // namespace

@@ -104,7 +104,7 @@ TEST_F(CommandsTogether, AWatchedKeyIsAPremiseAndCountsAsCompared) {
   Transaction keys = begin();
   keys.watch("free");
   keys.watch("held");
-  EXPECT_EQ(keys.execute({"SET", "held", "a"}), Reply::ok());
+  EXPECT_EQ(keys.execute({"SET", "held", "a", "PX", "10"}), Reply::ok());  // only a holder may shorten it
   EXPECT_EQ(keys.premises(), Arguments{"free"});
   EXPECT_FALSE(keys.error());
   keys.watch("counter");
