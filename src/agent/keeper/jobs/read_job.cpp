@@ -49,7 +49,7 @@ Seen seen_in(const Round& round) {
     seen.is_long = value->is_long();
     // A node that has missed an extension must not lower the TTL, since an overwrite keeps only that much
     // (A1).
-    state.left = value->left(seen.is_long ? ttls.back() : std::max(ttls.back(), seen.key_ttl));
+    state.left = value->left(ttls.back());
     seen.is_due = seen.is_long && ttls.front() <= max_ttl - core::refresh_due(max_ttl);
   }
   if (value && value->kind == Value::Kind::stored) state.value = value->text;

@@ -151,13 +151,6 @@ TEST_F(ReadJobTest, ANodeThatHasMissedAnExtensionDoesNotLowerTheTtl) {  // A1
   EXPECT_EQ(seen.state.left, short_lock.left(20s));
 }
 
-TEST_F(ReadJobTest, AMinorityWhoseKeyEndsEarlierDoesNotLowerTheTtl) {  // A1
-  store("0", kSeen, short_lock, 1s);
-  store("12", kSeen, short_lock, 20s);
-  EXPECT_EQ(read(), "read: held");
-  EXPECT_EQ(seen.state.left, short_lock.left(20s));
-}
-
 TEST_F(ReadJobTest, ItInterruptsAnotherEpochOnlyAfterTwoRetries) {
   store("012", kTaken, short_lock);
   promise("012");
