@@ -105,7 +105,7 @@ TEST(SessionSlow, ATryWhoseKeysMayHaveMisledAnotherLooksTwiceAtAHolder) {  // L1
   call.wake_at(6ms);
   call.attempt();
   const std::vector<Reply> replies(2, test::queued(4s, 5));
-  EXPECT_EQ(call.answer(replies), Lines{});
+  ASSERT_EQ(call.answer(replies), Lines{});
   call.wake_at(call.deadline());
   EXPECT_EQ(call.answer(replies).back(), "failed contended");
 }
