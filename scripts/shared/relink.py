@@ -84,5 +84,7 @@ def patched_program(root: Path, build: Path, target: str, suite: str, texts: dic
 
     before, name, libraries = re.split(r" -o (\S+) ", re.sub(r" -Wl,--dependency-file=\S+", "", link), maxsplit=1)
     copy = work / Path(name).name
-    output(f"{before} {' '.join(objects)} -o {copy} {libraries}", build)
+    # The linker keeps the first copy of an inline function, so the changed units must precede all other objects.
+    linker, *unchanged = re.split(r" (?=\S+\.o\b)", before, maxsplit=1)
+    output(f"{linker} {' '.join(objects + unchanged)} -o {copy} {libraries}", build)
     return build / name, copy
