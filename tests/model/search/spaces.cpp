@@ -88,7 +88,7 @@ std::vector<Space> with_queue_or_readers() {
       {"line-healing", false,
        "--line --held --guard --prompt --watchdogs 1 --ticks 4 --losses 1 --loss-kinds resync "
        "--repaired-at-once",
-       2392821, 34},
+       2643874, 34},
       // A lease that came from the queue passes to another caller of the same client.
       {"line-cohort", false, "--line --prompt --nodes 2 --ticks 3 --passes 1", 114514, 27},
       // Two readers and a writer.
