@@ -82,8 +82,8 @@ extern const Command kAcquireCommand{
     .description =
         "Acquires the lock, prints its token and exits. The lock expires after --ttl unless you extend or "
         "release it. To hold a lock for as long as a script runs, start the script with this instead:"
-        "\n\n  [ \"${REDLOCK_NAME-}\" = deploy ] ||"
-        "\n    exec redlock run deploy -- \"$(realpath \"$0\")\" \"$@\"",
+        "\n\n  [ \"${1-}\" = --locked ] && shift ||"
+        "\n    exec redlock run deploy -- \"$(realpath \"$0\")\" --locked \"$@\"",
     .footer =
         "  token=$(redlock acquire --ttl 30s deploy) || exit"
         "\n  ./deploy"

@@ -111,6 +111,21 @@ class Using(ProgramTest):
             self.assertEqual(done.stderr, "", "cron would send mail")
         self.assertEqual([line for line in output.splitlines() if line in self.COMMANDS], self.COMMANDS)
 
+    def test_a_script_that_restarts_itself_takes_no_inherited_lock_for_its_own(self) -> None:
+        (block,) = (block for block in manual.RUN.blocks() if '"$0"' in block.code)
+        manual.stand_in(Path(self.directory), "script", block.code.replace("./migrate.sh", 'echo "body:$#:$*"'))
+
+        def shell(line: str) -> str:
+            command, env = ["sh", "-c", line], self.env(PATH=PATH)
+            return subprocess.run(command, cwd=self.directory, env=env, capture_output=True, text=True, timeout=LIMIT).stdout
+
+        self.assertEqual(shell("./script 'a b' c"), "body:2:a b c\n")
+        self.assertEqual(shell("redlock run --shared deploy -- ./script; echo $?"), "64\n")
+        # A daemon keeps the variables of the run that started it.
+        inherited = shell("redlock run deploy -- env | grep -E '^REDLOCK_(NAME|TOKEN)='").split()
+        self.assertEqual(len(inherited), 2)
+        self.assertEqual(shell(f"redlock run deploy -- env {' '.join(inherited)} timeout 1 ./script; echo $?"), "124\n")
+
 
 class Quotes(unittest.TestCase):
     def test_the_readme_installs_as_the_tutorial_does(self) -> None:
