@@ -144,7 +144,7 @@ struct AcquireOptions {
   // How long the lock stays on the nodes if its holder dies. While the holder runs, the watchdog extends the
   // lock. From 5 ms to ClientOptions::max_ttl. Unless you set it, it reads as 10 s, and a lease with the
   // watchdog gets ClientOptions::default_ttl.
-  TtlOption ttl = TtlOption::unset();
+  mutable TtlOption ttl = TtlOption::unset();  // if it were const, `c ? options.ttl : 5ms` would not compile
 
   // How long to wait if another client holds the lock, or if too few nodes vote. Without a value (the
   // default), or with milliseconds::max(), the call waits until it is cancelled. With 0 it does not wait for

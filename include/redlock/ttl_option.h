@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <concepts>
+#include <initializer_list>
 #include <type_traits>
 #include <version>
 
@@ -47,7 +48,7 @@ concept MixesTtlOption = (std::derived_from<Types, std::chrono::milliseconds> &&
 
 // Programs call std::min(options.ttl, limit), which deduces a single type from both arguments. The standard
 // has no customization point for that, so these overloads are the only way to keep such programs compiling.
-// They match no call that is valid without TtlOption. The parentheses defeat the macros of <windows.h>.
+// They change no call that is valid without TtlOption. The parentheses defeat the macros of <windows.h>.
 // NOLINTBEGIN(cert-dcl58-cpp)
 namespace std {
 
@@ -65,6 +66,14 @@ constexpr const chrono::milliseconds&(max)(const A& a, const B& b) {
   return a;
 }
 
+constexpr chrono::milliseconds(min)(initializer_list<redlock::TtlOption> values) {
+  return +*std::min_element(values.begin(), values.end());
+}
+
+constexpr chrono::milliseconds(max)(initializer_list<redlock::TtlOption> values) {
+  return +*std::max_element(values.begin(), values.end());
+}
+
 template <class Value, class Low, class High>
 requires redlock::detail::MixesTtlOption<Value, Low, High>
 constexpr const chrono::milliseconds& clamp(const Value& value, const Low& low, const High& high) {
@@ -78,6 +87,13 @@ constexpr void swap(A& a, B& b) noexcept {
   a = +b;
   b = first;
 }
+
+namespace chrono {
+template <same_as<redlock::TtlOption> To, class Rep, class Period>
+constexpr milliseconds duration_cast(const duration<Rep, Period>& value) {
+  return chrono::duration_cast<milliseconds>(value);
+}
+}  // namespace chrono
 
 #ifdef __cpp_lib_format
 template <class Char>

@@ -72,5 +72,14 @@ TEST(DefaultTtl, TheFieldWorksAsMilliseconds) {
   EXPECT_EQ(ttl_of({.nodes = {kSentinel}}, call), 5s);
 }
 
+TEST(DefaultTtl, TheFieldMixesWithMillisecondsWhereTypesMustMatch) {
+  const AcquireOptions call{.ttl = 4s};
+  EXPECT_EQ(call.watchdog ? call.ttl : 5ms, 4s);
+  EXPECT_EQ(std::min({call.ttl, 5ms, 7ms}), 5ms);
+  EXPECT_EQ(std::max({5ms, call.ttl, 7ms}), 4s);
+  EXPECT_EQ(std::chrono::duration_cast<decltype(call.ttl)>(2500us), 2ms);
+  static_assert(std::is_same_v<decltype(std::min({1s, 2s})), std::chrono::seconds>);
+}
+
 }  // namespace
 }  // namespace redlock::options
