@@ -105,6 +105,16 @@ TEST_F(FailedCommand, AShorterTtlStartsAfterTheSettling) {
   EXPECT_EQ(ask(second, {"TTL", "n"}), Reply::integer(5));
 }
 
+TEST_F(FailedCommand, ANewScoreIsStoredAlthoughAnotherAgentWroteTheLastOne) {
+  ASSERT_EQ(ask(first, {"ZADD", "n", "1", "me"}), Reply::integer(1));
+  ASSERT_EQ(ask(second, {"ZADD", "n", "2", "me"}), Reply::integer(0));
+  settling = kAll;
+  expect_no_quorum(first, Arguments{"ZADD", "n", "3", "me"});
+  settling = {};
+  pass(1s);
+  EXPECT_EQ(ask(second, {"ZSCORE", "n", "me"}).text, "3");
+}
+
 TEST_F(FailedCommand, AResultReplacesItsClaimAfterTheSettling) {
   ASSERT_EQ(ask(first, {"SET", "n", "working", "NX", "EX", "2"}), Reply::ok());
   settling = kAll;

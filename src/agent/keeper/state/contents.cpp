@@ -44,6 +44,10 @@ std::string stored_text(const Contents& contents) {
   return stored;
 }
 
+bool is_sorted_set(std::string_view stored) {
+  return stored.starts_with(stored_text({Contents::Type::sorted_set}));
+}
+
 Contents read_contents(std::string_view stored) {
   using Type = Contents::Type;
   const auto as_string = [stored] { return Contents{Type::string, std::string(stored)}; };

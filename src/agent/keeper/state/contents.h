@@ -31,5 +31,7 @@ struct Contents {
 std::string stored_text(const Contents& contents);
 // Any text that stored_text() cannot have returned is a string.
 Contents read_contents(std::string_view stored);
+// Looks only at the mark, without copying the text.
+bool is_sorted_set(std::string_view stored);
 
 }  // namespace redlock::keeper
