@@ -25,13 +25,16 @@ class TryLimit {
   void on_split_votes(const Votes& votes, Instant now) {
     t0_ = votes.t0();
     awaited_ = votes.tally().pending();
+    unanswered_ = awaited_ | votes.with(Cause::timed_out);
     until_ = sooner(now + kMinUndecided, vote_end(t0_, ttl_), now);
     allow_round_trips(now);
   }
-  // A node that is slower than the majority may be needed, so its round trips count, too.
+  // A node that is slower than the majority may be needed, so its round trips count, too. If it has
+  // only just slowed down, it times out before it answers.
   void on_reply(Node node, const Reply& reply, Instant now) {
-    if (!awaited_.has(node)) return;
     awaited_.remove(node);
+    if (!unanswered_.has(node) || !reply.final()) return;
+    unanswered_.remove(node);
     if (reply.kind != ReplyKind::unknown) allow_round_trips(now);
   }
 
@@ -46,7 +49,8 @@ class TryLimit {
     v(*latest_);
     v(until_);
     v(awaited_);
-    if (!awaited_.empty()) v(t0_);
+    v(unanswered_);
+    if (!unanswered_.empty()) v(t0_);
   }
   friend bool operator==(const TryLimit&, const TryLimit&) = default;
 
@@ -63,8 +67,9 @@ class TryLimit {
   Millis ttl_{0};
   std::optional<Instant> latest_;
   Instant until_;
-  Instant t0_;       // of the attempt
-  NodeSet awaited_;  // the nodes that have neither answered it nor timed out
+  Instant t0_;          // of the attempt
+  NodeSet unanswered_;  // the nodes that may still answer it
+  NodeSet awaited_;     // those of them that have not timed out
 };
 
 }  // namespace redlock::core

@@ -95,6 +95,28 @@ TEST(SessionSlow, ATryDoesNotWaitForANodeThatHasTimedOut) {
   EXPECT_EQ(test::text_of(call.last.back()), "failed contended");
 }
 
+TEST(SessionSlow, ATryWaitsForEightRoundTripsOfANodeThatAnswersAfterItsTimeout) {  // L13
+  for (const bool times_out_first : {true, false}) {
+    SplitCall call(CallMode::try_lock);
+    if (times_out_first) call.reply(2, test::timed_out());
+    call.wake_at(6ms);
+    call.attempt();
+    if (!times_out_first) call.reply_of(Round{1}, 2, test::timed_out());
+    call.now = 700ms;
+    call.reply_of(Round{1}, 2, granted());
+    EXPECT_EQ(call.time_of_failure(), 700ms + 8 * 700ms);
+  }
+}
+
+TEST(SessionSlow, ABrokenConnectionIsNoRoundTrip) {
+  SplitCall call(CallMode::try_lock);
+  call.wake_at(6ms);
+  call.attempt();
+  call.now = 700ms;
+  call.reply_of(Round{1}, 2, test::disconnected());
+  EXPECT_EQ(call.time_of_failure(), 1006ms);
+}
+
 TEST(SessionSlow, ATryEndsAfterThreeTtlsOrHalfAMinute) {
   EXPECT_EQ(SplitCall(CallMode::try_lock, 1ms, 2s).time_of_failure(), 6s);
   EXPECT_EQ(SplitCall(CallMode::try_lock, 1ms, 20s).time_of_failure(), 30s);
