@@ -24,6 +24,8 @@ class SilentNodes {
     overdue_.set(node, !reply.final());
     if (reply.final()) on_heard(node);
   }
+  // on_reply() does not read the clock for a prompt reply. A session has read it anyway.
+  void on_answer(core::Node node, core::Instant now) { heard_at(node) = now; }
   void on_node_up(core::Node node) {
     connected_.add(node);
     on_heard(node);
@@ -81,7 +83,7 @@ class SilentNodes {
   }
 
   const Scheduler& scheduler_;
-  // When each node last replied. It is not updated while all nodes are prompt.
+  // When each node last replied. While all nodes are prompt, only answers to sessions count.
   core::PerNode<std::optional<core::Instant>> heard_at_{};
   core::NodeSet connected_;
   core::NodeSet overdue_;  // a request has timed out, and no reply has come since

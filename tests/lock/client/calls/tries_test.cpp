@@ -60,6 +60,18 @@ TEST_F(Tries, SilentNodesRefuseOnlyNewTries) {
   EXPECT_EQ(start("y", {.try_timeout = 1s}).answers, 0);
 }
 
+TEST_F(Tries, SilenceCountsFromTheLastAnswer) {
+  start("y");
+  start("x");
+  nodes->advance(600ms);
+  for (int i = 0; i < 3; ++i) nodes->answer(core::node_at(i), {core::ReplyKind::granted});
+  hang();
+  nodes->advance(500ms);
+  EXPECT_EQ(try_for(1s).answers, 0);
+  nodes->advance(500ms);
+  EXPECT_EQ(error_of(try_for(1s)), ErrorCode::too_slow);
+}
+
 TEST_F(Tries, AHolderInThisProcessIsTheCauseEvenIfTheNodesAreSilent) {
   get("x");
   start("y");
