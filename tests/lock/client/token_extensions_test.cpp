@@ -1,6 +1,7 @@
 // When a client that knows only a lock's token restores the keys that nodes have lost.
 #include <gtest/gtest.h>
 
+#include <utility>
 #include <vector>
 
 #include "tests/lock/client/guarded_client.h"
@@ -13,8 +14,11 @@ class TokenExtension : public ClientGuardTest {
   static constexpr Token kToken{7, 7};
   static constexpr core::Reply kNoKey{core::ReplyKind::missing, Cause::missing};
 
-  void extend() {
-    host.client->extend_by_token(*LockName::make("x"), kToken, 10s, nullptr);
+  static TokenExtendCallback ignore() {
+    return [](const auto&...) {};
+  }
+  void extend(TokenExtendCallback done = ignore()) {
+    host.client->extend_by_token(*LockName::make("x"), kToken, 10s, std::move(done));
     host.finish_iteration();
   }
   void adopt() {
@@ -97,6 +101,15 @@ TEST_F(TokenExtension, NothingIsRestoredAfterARelease) {  // L3
   EXPECT_TRUE(restoring().empty());
 }
 
+TEST_F(TokenExtension, ADetachedLeaseIsRestoredOnlyOnANodeThatDoesNotVote) {  // L3
+  for (const bool settles : {false, true}) {
+    extend(nullptr);
+    confirm();
+    answer(2, kNoKey, settles ? settling(2) : reading(2));
+    EXPECT_EQ(restoring().size(), settles ? 1U : 0U);
+  }
+}
+
 TEST_F(TokenExtension, TheKeysOfAnAdoptedLeaseAreLeftToItsHolder) {  // L3
   extend();
   confirm();
@@ -130,7 +143,7 @@ TEST_F(TokenExtension, TheReleaseOfAnotherTokenStopsNoRestoration) {
 
 TEST_F(TokenExtension, AKeyIsRestoredOnlyOnce) {
   FakeHost five(5);
-  five.client->extend_by_token(*LockName::make("x"), kToken, 10s, nullptr);
+  five.client->extend_by_token(*LockName::make("x"), kToken, 10s, ignore());
   five.finish_iteration();
   for (int i = 0; i < 5; ++i) five.answer(core::node_at(i), i == 0 ? kNoKey : kGranted);
   EXPECT_EQ(five.sent.size(), 6U);

@@ -10,6 +10,7 @@ void TokenExtensions::start(const std::string& key, Token token, core::Millis tt
   Slot& slot = entry.value;
   slot.key = key;
   slot.token = token;
+  slot.is_detached = !done;
   slot.done = std::move(done);
   slot.unanswered = slot.restorable = core::NodeSet::first(context_.nodes);
   slot.extend = core::Extend(context_.nodes, token, ttl, std::nullopt, core::Round{1}, scheduler_.now(),
@@ -36,6 +37,8 @@ void TokenExtensions::on_reply(core::Node node, RequestTag tag, const core::Repl
   if (entry == nullptr) return;
   note(entry->value.messages, node, text);
   entry->value.unanswered.remove(node);
+  // A voting node without the key may have seen the release by the next holder (L3).
+  if (entry->value.is_detached && reply.cause == Cause::missing) entry->value.restorable.remove(node);
   entry->value.extend.on_reply(node, tag.round, reply, scheduler_.now());
   advance(*entry);
 }

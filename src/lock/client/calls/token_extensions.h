@@ -39,6 +39,7 @@ class TokenExtensions {
     core::Extend extend;
     core::NodeSet unanswered;
     core::NodeSet restorable;  // the nodes whose key may still be restored
+    bool is_detached = false;
     TokenExtendCallback done;
     Messages messages;
   };
