@@ -268,6 +268,8 @@ void Backlog::defer(const Entry& entry, const Change& change, const FailedProgra
     deferred->may_shorten =
         shown.left - 2 * nodes_.margin() >
         change.ttl - std::chrono::floor<Millis>(core::elapsed(entry.received, nodes_.now()));
+  // The peek may show this very change, although only a minority has it.
+  if (was_sent && change.ttl_before - 2 * nodes_.margin() > change.ttl) deferred->may_shorten = true;
   if (earlier != nullptr && (earlier->may_shorten || earlier->change.ttl - 2 * nodes_.margin() > change.ttl))
     deferred->may_shorten = true;
   deferred->messages = effects.messages;

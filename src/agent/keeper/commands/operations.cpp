@@ -36,12 +36,6 @@ KeyState placeholder() {
   return {.kind = Kind::held, .left = Millis{1}};
 }
 
-// Each extension of a sorted set changes its scores. If another agent made the last one, a change of the
-// remembered value would not fit the lock, and the backlog could not apply it after an error (rule A6).
-bool may_replace_a_read(const KeyState& known) {
-  return known.remembered && !is_sorted_set(*known.value);
-}
-
 bool takes(const Change& change) {
   return change.kind == Change::Kind::take;
 }
@@ -143,8 +137,9 @@ void Operations::advance(const Shared& one) {
   States states = one->states;
   // Use the remembered state only on the first run, and only for a program with one lock. With several locks,
   // some could already be changed when the nodes show that the remembered state of another is out of date.
+  // Each extension changes a sorted set, and the backlog cannot apply a change of an outdated value (A6).
   if (std::exchange(one->trusts_memory, false) && one->names.size() == 1)
-    if (KeyState known = store_.known(*one->names.begin()); may_replace_a_read(known))
+    if (KeyState known = store_.known(*one->names.begin()); known.remembered && !is_sorted_set(*known.value))
       states.emplace(*one->names.begin(), std::move(known));
   Transaction transaction = one->program.begin(states, one->now = nodes_.wall(), claims_);
   one->reply = one->program.run(transaction);

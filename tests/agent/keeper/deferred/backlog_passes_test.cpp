@@ -273,6 +273,16 @@ TEST_F(BacklogPasses, ALockIsShortenedOnlyIfTheCommandWouldHaveDoneSo) {
   EXPECT_EQ(next_pass(voting("me", 25s)), "write 10000 v1; ");
 }
 
+TEST_F(BacklogPasses, AShorterTtlIsRepeatedIfOnlyAMinorityHasStoredIt) {
+  for (const Millis before : {10'100ms, 10'101ms}) {
+    FailedProgram program = sent(Change::Kind::extend, "me", "me");
+    program.sent.changes.front().ttl_before = before;
+    shown = in_doubt("me", 10s, 2);
+    add(program);
+    EXPECT_EQ(next_pass(voting("me", 25s)), before > 10'100ms ? "write 10000 v1; " : "");
+  }
+}
+
 TEST_F(BacklogPasses, MemoryIsCountedUntilAProgramAndItsChangeHaveEnded) {
   FailedProgram large = failed(script({{"DEL", "n"}}));
   large.program.script = {&large, 1000};
