@@ -324,6 +324,7 @@ std::optional<NodeVerdict> Guard::disqualify(Node node, const Reading& reading, 
 NodeVerdict Guard::judge(Node node, const Reading& reading, Instant now) const {
   if (const auto verdict = disqualify(node, reading, now)) return *verdict;
   const NodeState& state = at(node);
+  if (!state.up) return {Cause::unverified, kNoTimeLeft};  // a hand-over comes on another connection
   if (!reading.settling && is_marked_ahead(reading, state.server)) return {Cause::unverified, kNoTimeLeft};
   const bool as_marked = reading.mark_state == MarkState::present && reading.mark.server == state.server &&
                          reading.mark.history == reading.history && reading.mark.lost == reading.lost;

@@ -29,6 +29,11 @@ TEST_F(GuardAlias, AnAliasThatLeavesHasGivenNoVotes) {
   EXPECT_EQ(check(0), kCounts);
 }
 
+TEST_F(GuardAlias, ADisconnectedNodeIsUnverifiedAndNotTakenForAnotherServer) {  // L10
+  guard.disconnected(kA, now);
+  EXPECT_EQ(check(0), kUnverified);
+}
+
 TEST_F(GuardAlias, OnlyTheFirstAddressGetsOrders) {
   add_alias();
   nodes[0].mark_state = nodes[1].mark_state = MarkState::missing;
