@@ -264,8 +264,7 @@ using core::ActionKind;
 
 void Sessions::step(Entry& entry, const core::Event& event) {
   const core::Instant now = scheduler_.now();
-  if (event.kind == EventKind::reply && event.reply.kind != core::ReplyKind::unknown)
-    context_.silent.on_answer(event.node, now);
+  if (event.reply.kind != core::ReplyKind::unknown) context_.silent.on_answer(event.node, now);
   actions_.clear();
   entry.value.session.step(event, now, actions_);
   run(entry, now);
