@@ -63,12 +63,17 @@ std::vector<const LivenessChecker::Call*> LivenessChecker::rivals_of(const Call&
 
 // Follows the tries that were told of a holder, to the calls whose keys they may have met.
 LivenessChecker::Rivalry LivenessChecker::rivalry_of(const Call& call) const {
+  // Split votes take up to eight round trips, but no try waits longer than this.
+  constexpr Micros kLongestTry = 30s;
+  const auto ran_out_of_time = [&](const Call& one) {
+    return 8 * world_.swarm.lag_max > kLongestTry && one.ended - one.began >= kLongestTry;
+  };
   std::vector<const Call*> refused{&call};
   Rivalry found = Rivalry::all_refused;
   for (std::size_t i = 0; i < refused.size(); ++i)
     for (const Call* rival : rivals_of(*refused[i])) {
       if (rival->granted) return Rivalry::won;
-      if (rival->options.wait != 0ms || rival->error != ErrorCode::contended) {
+      if (rival->options.wait != 0ms || rival->error != ErrorCode::contended || ran_out_of_time(*rival)) {
         found = Rivalry::abandoned;
       } else if (std::ranges::count(refused, rival) == 0) {
         refused.push_back(rival);
