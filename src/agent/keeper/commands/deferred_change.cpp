@@ -8,6 +8,17 @@
 #include "agent/keeper/state/drift.h"
 
 namespace redlock::keeper {
+namespace {
+
+// The scores of a sorted set are its expiry, which each extension raises.
+bool keeps_value(const Change& change) {
+  if (!is_sorted_set(change.before)) return change.value == change.before;
+  return std::ranges::equal(
+      read_contents(change.before).members, read_contents(change.value).members,
+      [](const auto& before, const auto& after) { return before.first == after.first; });
+}
+
+}  // namespace
 
 Millis DeferredChange::left(Instant at) const {
   if (change.ttl == kEndless) return kEndless;
@@ -23,9 +34,10 @@ KeyState DeferredChange::applied_to(KeyState state, Instant at) const {
 
 void DeferredChange::advance(Nodes& nodes, Store& store, const Peek& peek, const Done& done) {
   if (peek.state.token != change.token) return done(peek.is_decided ? Result::closed : Result::open);
-  if (clock_stops == nodes.clock_stops() && peek.state.value == change.before &&
-      peek.unchanged_for > core::elapsed(received, nodes.now()))
-    bases.insert(peek.state.change);
+  if (clock_stops == nodes.clock_stops() && peek.state.value == change.before) {
+    if (peek.unchanged_for > core::elapsed(received, nodes.now())) bases.insert(peek.state.change);
+    if (peek.unchanged_for == Millis{0} && peek.is_likely && !peek.votes) predates_restart = true;
+  }
   if (change.kind == Change::Kind::release) return release(nodes, store, peek, done);
   if (peek.votes && peek.is_decided && !concerns(change.token, peek.state.change))
     return done(Result::closed);
@@ -79,7 +91,9 @@ void DeferredChange::record(Nodes& nodes, Store& store, const Peek& peek, const 
   }
   // An extension that cannot succeed would retry for a second, and later ones would wait behind it.
   if (!peek.is_on_voters) return done(Result::open);
-  if (!bases.contains(peek.state.change)) return done(Result::closed);
+  const bool only_lengthens = lengthens && keeps_value(change);
+  if (!bases.contains(peek.state.change) && !(only_lengthens && predates_restart))
+    return done(Result::closed);
   store.make(update, [done](const expected<Outcome, std::string>& outcome) {
     // The peek may have shown a write that only a minority has. The next one shows what has replaced it.
     const bool is_over = outcome ? outcome->made : code_of(outcome.error()) != WireError::no_quorum;

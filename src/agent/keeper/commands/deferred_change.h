@@ -38,7 +38,7 @@ struct DeferredChange : std::enable_shared_from_this<DeferredChange> {
   const Change change;
   const Instant received;  // the TTL counts from here
   // The values of KeyState::change to which it applies. All existed before the client got its error, so the
-  // change never affects a lock that was acquired or extended afterwards. With none, keys are only
+  // change never affects a lock that was acquired or extended afterwards. With none, the lock is only
   // lengthened.
   std::set<std::uint64_t> bases{};
   // Set if a long lock's age may add to `bases`: Nodes::clock_stops() at the time of the command.
@@ -49,6 +49,9 @@ struct DeferredChange : std::enable_shared_from_this<DeferredChange> {
   bool has_latch = false;
   // If false and the lock lasts longer, the cause is a later extension through another agent.
   bool may_shorten = true;
+  // A short lock has no timestamp, but the nodes had this one before they restarted. It is older than the
+  // command, unless the agent lost them before they went down. That suffices only for a longer TTL.
+  bool predates_restart = false;
   std::vector<Message> messages{};
 
  private:

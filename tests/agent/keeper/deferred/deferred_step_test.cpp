@@ -6,6 +6,7 @@
 #include <string>
 
 #include "agent/keeper/commands/deferred_change.h"
+#include "agent/keeper/state/contents.h"
 #include "tests/agent/keeper/deferred/scripted_store.h"
 #include "tests/agent/keeper/keeper_driver.h"
 
@@ -17,9 +18,9 @@ class DeferredStep : public KeeperDriver {
  protected:
   void defer(Change::Kind kind, Millis ttl, Millis left, const std::string& value, bool keeps_ttl = false) {
     pending = std::make_shared<DeferredChange>(
-        Change{kind, "n", value, ttl, keeps_ttl, ScriptedStore::kToken, 1, "me"}, first.host.now());
+        Change{kind, "n", value, ttl, keeps_ttl, ScriptedStore::kToken, 1, before}, first.host.now());
     pending->bases = {1};
-    peek = ScriptedStore::held("me", left);
+    peek = ScriptedStore::held(before, left);
   }
   void defer_release(Millis left = 2s) { defer(Change::Kind::release, 0s, left, ""); }
   void defer_extension(Millis ttl, Millis left, const std::string& value = "me") {
@@ -41,6 +42,7 @@ class DeferredStep : public KeeperDriver {
     return steps;
   }
 
+  std::string before = "me";
   ScriptedStore store{first.keeper->nodes};
   std::shared_ptr<DeferredChange> pending;
   Peek peek;
@@ -135,6 +137,61 @@ TEST_F(DeferredStep, ALongTtlIsWrittenOnAVersionFromBeforeTheCommand) {
   EXPECT_EQ(step(), "write endless v2; open");
   store.outcome = unexpected<std::string>("ERR x");
   EXPECT_EQ(step(), "write endless v2; closed");
+}
+
+// The agent has seen no version before its error, and first sees the lock while the nodes settle.
+class DeferredAfterRestart : public DeferredStep {
+ protected:
+  void defer_unseen(Millis ttl, const std::string& value = "me") {
+    defer_extension(ttl, 30s, value);
+    pending->bases.clear();
+    pending->clock_stops = 0;
+    first.host.advance(1s);
+    peek.votes = peek.is_on_voters = false;
+    peek.is_likely = true;
+  }
+  std::string step_once_settled(std::uint64_t version = 1) {
+    EXPECT_EQ(step(), "open");
+    peek = ScriptedStore::held(before, 30s, version);
+    return step();
+  }
+};
+
+TEST_F(DeferredAfterRestart, AShortLockGetsALongTtl) {
+  defer_unseen(kEndless);
+  EXPECT_EQ(step_once_settled(), "write endless v1; closed");
+}
+
+TEST_F(DeferredAfterRestart, ItGetsNeitherAShorterTtlNorANewValue) {
+  defer_unseen(10s);
+  EXPECT_EQ(step_once_settled(), "closed");
+  defer_unseen(kEndless, "new");
+  EXPECT_EQ(step_once_settled(), "closed");
+}
+
+TEST_F(DeferredAfterRestart, ASortedSetGetsNewScoresButNoNewMembers) {
+  const auto set_of = [](const std::string& member, const std::string& score) {
+    return stored_text({Contents::Type::sorted_set, "", {{member, score}}});
+  };
+  before = set_of("me", "1");
+  defer_unseen(kEndless, set_of("me", "2"));
+  EXPECT_EQ(step_once_settled(), "write endless v1; closed");
+  defer_unseen(kEndless, set_of("you", "2"));
+  EXPECT_EQ(step_once_settled(), "closed");
+}
+
+TEST_F(DeferredAfterRestart, ALockThatMayBeNewerKeepsItsTtl) {
+  defer_unseen(kEndless);
+  EXPECT_EQ(step_once_settled(2), "closed");
+  defer_unseen(kEndless);
+  peek.unchanged_for = 500ms;
+  EXPECT_EQ(step_once_settled(), "closed");
+  defer_unseen(kEndless);
+  peek.votes = true;
+  EXPECT_EQ(step_once_settled(), "closed");
+  defer_unseen(kEndless);
+  peek.is_likely = false;
+  EXPECT_EQ(step_once_settled(), "closed");
 }
 
 TEST_F(DeferredStep, ALongTtlThatAVotingMajorityHasIsNotWrittenAgain) {
