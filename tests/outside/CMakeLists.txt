@@ -59,7 +59,8 @@ if(TARGET redlock_shared)
   redlock_python_test(c_examples GROUP main FILE examples/test_c.py NEEDS redlock_program redlock_shared
     ENVIRONMENT "${program}" "REDLOCK_LIBRARIES=$<TARGET_FILE_DIR:redlock_shared>")
 endif()
-redlock_python_test(garnet GROUP outside FILE clients/test_garnet.py NEEDS redlock_program
+# `redlock release` waits one second, and a new Garnet takes about fifty times longer than usual for its first hand-over.
+redlock_python_test(garnet.Timed GROUP outside FILE clients/test_garnet.py NEEDS redlock_program
   ENVIRONMENT "${program}" "REDLOCK_CLIENTS_DIR=${CMAKE_CURRENT_BINARY_DIR}/packages")
 if(redlock_with_agent)
   redlock_python_test(agent_clients GROUP outside SECONDS 300 FILE clients/test_clients.py NEEDS redlock_program
