@@ -114,6 +114,12 @@ TEST(KeeperContents, EachTypeHasItsStoredForm) {
   }
 }
 
+TEST(KeeperContents, AStringThatLooksLikeASortedSetIsNotOne) {
+  const std::string sorted_set = stored_text({Contents::Type::sorted_set, "", {{"me", "1"}}});
+  EXPECT_TRUE(is_sorted_set(sorted_set));
+  EXPECT_FALSE(is_sorted_set(stored_text({Contents::Type::string, sorted_set})));
+}
+
 TEST(KeeperContents, MalformedTextIsAString) {
   for (const char* rest :
        {"", "h", "x1:a1:1", "h1:a", "h1:a0", "h1:a2:1", "h1:a1:1x", "z-1:a1:1", "h18446744073709551615:a"}) {
