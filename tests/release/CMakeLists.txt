@@ -13,6 +13,7 @@ endif()
 redlock_python_test(steps GROUP quick FILE test_steps.py)
 redlock_python_test(manual_claims GROUP quick FILE test_claims.py)
 redlock_python_test(install_arguments GROUP quick FILE test_install.py)
+redlock_python_test(setup GROUP main FILE test_setup.py)
 redlock_python_test(release_refusals GROUP quick FILE test_refusals.py)
 
 if(TARGET redlock_program)
