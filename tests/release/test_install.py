@@ -40,6 +40,23 @@ class Arguments(unittest.TestCase):
             with self.subTest(given):
                 self.assertIn(f"-DCMAKE_INSTALL_PREFIX={self.home / below_home}\n", self.install(f"--prefix={given}").stderr)
 
+    def test_an_old_toolchain_is_one_line_before_any_package(self) -> None:
+        manual.stand_in(self.home / "bin", "dpkg-query", "echo asked for packages >&2; exit 1")
+        manual.stand_in(self.home / "bin", "apt-get", "exit 1")
+        manual.stand_in(self.home / "bin", "sudo", "exit 1")
+        self.env["CXX"] = "compiler"
+        for cmake, macros, facts in (
+            ("3.22.1", "__clang_major__ 11", ["3.22.1", "g++ 11", "3.25", "g++ 12"]),
+            ("3.9.0", "14 4", ["3.9.0", "3.25"]),
+            ("4.0.0", "13 4", ["clang 13", "clang 14"]),
+        ):
+            with self.subTest(cmake=cmake):
+                manual.stand_in(self.home / "bin", "cmake", f"echo cmake version {cmake}")
+                manual.stand_in(self.home / "bin", "compiler", f"echo {macros}")
+                done = self.install("--prefix=~")
+                self.assertEqual((done.returncode, len(done.stderr.splitlines())), (1, 1), done.stderr)
+                self.assertEqual([fact for fact in facts if fact not in done.stderr], [])
+
 
 if __name__ == "__main__":
     unittest.main()
