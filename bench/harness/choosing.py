@@ -6,6 +6,7 @@ import re
 from typing import Any
 
 from shared.databases import MariaDB, PostgreSQL, SQLite
+from shared.processes import Failed
 
 from . import etcd
 from .clients import Peer, Several, by_turns, ready, settle, summary
@@ -135,7 +136,13 @@ def markdown(rows):
 
 def choosing(run):
     rows, versions = redis_and_etcd(run)
-    for kind in (PostgreSQL, MariaDB, SQLite):
+    kinds = [PostgreSQL, MariaDB, SQLite]
+    try:
+        MariaDB.find_program()
+    except Failed as missing:
+        run.say(f"without MariaDB: {missing}")
+        kinds.remove(MariaDB)
+    for kind in kinds:
         more, version = database(run, kind)
         rows += more
         versions.append(version)

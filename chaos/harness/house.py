@@ -15,6 +15,9 @@ from .child import Failed, output
 from .watcher import start_of
 
 CLONE_NEWNET = 0x40000000
+# dockerd would otherwise read the machine's daemon.json, and use its containerd and plugins.
+HIDE_INSTALLED_DOCKER = ('for path in /etc/docker /run/containerd /run/docker; do '
+                         'mkdir -p $path && mount -t tmpfs none $path || exit; done; ')
 
 
 class House:
@@ -22,6 +25,7 @@ class House:
         self._place = place
         self.socket = place / "docker.sock"
         self.host = f"unix://{self.socket}"
+        self.env = {"DOCKER_HOST": self.host, "DOCKER_CONTEXT": ""}  # a context may name another engine
         self.group = f"redlock-chaos-{os.getpid()}"
         self.pid = None
 
@@ -40,9 +44,11 @@ class House:
         raise Failed(f"dockerd did not start: {' '.join(said)}; --processes does without containers")
 
     async def _start(self, driver, watcher, stays):
-        script = ('mount -t proc proc /proc && ip link set lo up && exec dockerd --host "$1" --data-root "$2/docker" '
+        # With the cgroup driver systemd, the containers would become units of the machine.
+        script = (HIDE_INSTALLED_DOCKER +
+                  'mount -t proc proc /proc && ip link set lo up && exec dockerd --host "$1" --data-root "$2/docker" '
                   '--exec-root "$2/exec" --pidfile "$2/dockerd.pid" --storage-driver "$3" --cgroup-parent "/$4" '
-                  '--iptables=false --ip6tables=false --ip-masq=false --bridge=none')
+                  '--iptables=false --ip6tables=false --ip-masq=false --bridge=none --exec-opt native.cgroupdriver=cgroupfs')
         argv = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "sh", "-c", script, "house",
                 self.host, str(self._place), driver, self.group]
         with open(self._place / "dockerd.log", "wb") as log:
@@ -57,7 +63,7 @@ class House:
             if process.poll() is not None:
                 return False
             try:
-                await output(["docker", "version"], env={"DOCKER_HOST": self.host})
+                await output(["docker", "version"], env=self.env)
                 return True
             except Failed:
                 await asyncio.sleep(0.1)

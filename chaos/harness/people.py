@@ -10,7 +10,6 @@ from .child import Broken, Failed, output, until_told
 from .nodes.containers import Containers
 from .watcher import act_on, start_of
 
-PROJECT = "redlock-chaos"
 NET = "10.78.0"  # the subnet alongside that of chaos/run, so that both can run at once
 
 
@@ -42,7 +41,7 @@ async def bring_up(root):
     notes = Notes(directory / "orders.json")
     notes.tell(remove=str(directory))
     try:
-        deployment = Containers(directory, None, NET, PROJECT)
+        deployment = Containers(directory, None, NET)
         await deployment.open(notes, stays=True)
         names = [f"{kind}-{i}" for kind in ("node", "replica") for i in range(1, 6)]
         servers = [deployment.server(name) for name in names]

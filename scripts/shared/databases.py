@@ -2,6 +2,7 @@
 
 import contextlib
 import getpass
+import shutil
 import signal
 import sqlite3
 from pathlib import Path
@@ -12,6 +13,7 @@ from .processes import Failed, Process, need, output, unprivileged
 USER = "shop"
 PASSWORD = "only-for-this-run"
 LOGIN = f"{USER}:{PASSWORD}"
+INSTALL_MARIADB = "install it, unless it conflicts with MySQL: apt-get install --no-remove"
 
 
 class DatabaseServer(Process):
@@ -94,7 +96,11 @@ class MariaDB(DatabaseServer):
 
     @classmethod
     def find_program(cls) -> str:
-        return need(cls.program, "install it: apt-get install mariadb-server-core", "/usr/sbin")
+        return need(cls.program, f"{INSTALL_MARIADB} mariadb-server-core", "/usr/sbin")
+
+    @staticmethod
+    def find_client() -> str:
+        return shutil.which("mariadb") or shutil.which("mysql") or need("mariadb", f"{INSTALL_MARIADB} mariadb-client-core")
 
     def _settings(self) -> list[str]:
         # A starting server would delete the temporary tables of others from a common tmpdir.
@@ -111,14 +117,15 @@ class MariaDB(DatabaseServer):
 
     def install_line(self) -> list[object]:
         base, accounts = self.programs.parent, ["--auth-root-authentication-method=normal", "--skip-test-db"]
-        return [base / "bin/mariadb-install-db", *self._settings(), f"--basedir={base}", *accounts]
+        # Without --rpm, it changes the owner of the installed server's auth_pam_tool_dir, which breaks PAM authentication.
+        return [base / "bin/mariadb-install-db", *self._settings(), f"--basedir={base}", "--rpm", *accounts]
 
     def server_line(self) -> list[object]:
         address = ["--bind-address=127.0.0.1", f"--port={self.port}", "--socket=../socket", "--skip-name-resolve"]
         return [self.programs / self.program, *self._settings(), *address, f"--server-id={self.port}"]
 
     def client_line(self, sql: str, in_database: bool = True) -> list[object]:
-        client = need("mariadb", "install it: apt-get install mariadb-client-core")
+        client = self.find_client()
         return [client, "--no-defaults", *self._root_address(), "--user=root", "-BNe", sql, *["shop"] * in_database]
 
 
@@ -127,7 +134,11 @@ class MySQL(MariaDB):
     program = "mysqld"
 
     def _root_address(self) -> list[str]:
-        return [f"--socket={self.directory}/socket"]  # root cannot log in over TCP
+        # root cannot log in over TCP. Without --host, the client would prefer MYSQL_HOST to the socket.
+        return ["--host=localhost", "--protocol=socket", f"--socket={self.directory}/socket"]
+
+    def _settings(self) -> list[str]:
+        return [*super()._settings(), "--loose-mysqlx=0"]  # the X Plugin would use an installed server's port and socket
 
     def install_line(self) -> list[object]:
         return [self.programs / self.program, *self._settings(), "--initialize-insecure"]

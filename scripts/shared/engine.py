@@ -37,11 +37,13 @@ def own_engine() -> Iterator[House]:
     house = House(place)
     before = dict(os.environ)
     try:
+        for name in before:  # they may name the caller's engine, Compose project or builder
+            if name.startswith(("DOCKER_", "COMPOSE_", "BUILDX_")) and name != "DOCKER_CONFIG":
+                del os.environ[name]
         try:
             asyncio.run(house.open(watcher))
         except Failed as failed:
             raise NoEngine(str(failed).partition("; --processes")[0]) from None
-        os.environ.pop("DOCKER_CONTEXT", None)
         os.environ["DOCKER_HOST"] = house.host
         yield house
     finally:

@@ -5,6 +5,7 @@ import itertools
 import os
 import shutil
 import subprocess
+import sys
 import tempfile
 import unittest
 from pathlib import Path
@@ -251,4 +252,6 @@ if __name__ == "__main__":
         skip("mounting volumes takes root")
     if subprocess.run([ROOT / "scripts/servers", REDIS, "--", "true"], check=False).returncode == 77:
         skip("it needs micromamba to fetch Redis 7.4")
+    if "REDLOCK_TEST_IN_OWN_MOUNTS" not in os.environ:  # so that a killed test leaves no volume mounted
+        os.execvp("unshare", ["unshare", "--mount", "env", "REDLOCK_TEST_IN_OWN_MOUNTS=1", *sys.orig_argv])
     unittest.main(verbosity=2)

@@ -1,6 +1,8 @@
 """Runs the nodes of a chaos run in containers, which chaos/compose.yaml describes. It uses the Docker engine of this
 machine, or else starts one (house.py)."""
 import os
+import re
+from ipaddress import ip_network
 from pathlib import Path
 
 from shared.processes import need
@@ -12,6 +14,18 @@ from .server import Server
 
 COMPOSE_FILE = Path(__file__).resolve().parents[2] / "compose.yaml"
 REDIS_PORT = 6379
+
+
+async def free_subnet(first: str) -> str:
+    """Returns the first three numbers of a /24 that hides none of the machine's routes. Routes wider than /8 are the
+    default routes of VPNs."""
+    listed = re.findall(r"(?m)^\d[\d./]+", await output(["ip", "-4", "route", "show", "table", "all"]))
+    routes = [route for route in map(ip_network, listed) if route.prefixlen >= 8]
+    base, _, start = first.rpartition(".")
+    for net in (f"{base}.{number}" for number in range(int(start), 256)):
+        if not any(route.overlaps(ip_network(f"{net}.0/24")) for route in routes):
+            return net
+    raise Failed(f"this machine's routes leave no free subnet in {base}.0.0/16; chaos/run --processes needs none")
 
 
 class Container(Server):
@@ -62,9 +76,9 @@ class Containers:
     mode = "containers"
     numbers = {"node": 10, "replica": 20, "sentinel": 30}
 
-    def __init__(self, place, shim, net="10.77.0", project=None):
+    def __init__(self, place, shim, net="10.77.0"):
         self._place, self._shim, self.net = place, shim, net
-        self.project = project or f"redlock-chaos-{os.getpid()}"
+        self.project = f"redlock-chaos-{os.getpid()}"
         self.servers = {}
         self.house = None
         self._env = {}
@@ -81,13 +95,17 @@ class Containers:
         except Failed:
             self.house = House(self._place)
             await self.house.open(watcher, stays)
-            self._env["DOCKER_HOST"] = self.house.host
+            self._env.update(self.house.env)
             self.house.join()
+        else:
+            self.net = await free_subnet(self.net)
+            if watcher:
+                watcher.tell(run=["docker", "image", "rm", self.project])
         data = self._place / "nodes"
         data.mkdir()
         data.chmod(0o755)
         self._env.update({
-            "REDLOCK_CHAOS_IMAGE": await image.provide(self.docker, self._place, ask_registry=self.house is None),
+            "REDLOCK_CHAOS_IMAGE": await image.provide(self.docker, self._place, self.project, ask_registry=self.house is None),
             "REDLOCK_CHAOS_USER": f"{os.getuid()}:{os.getgid()}", "REDLOCK_CHAOS_DATA": str(data),
             "REDLOCK_CHAOS_PROJECT": self.project, "REDLOCK_CHAOS_NET": self.net,
             "REDLOCK_CHAOS_PRELOAD": image.preload(data, self._shim) if self._shim else ""})

@@ -11,7 +11,7 @@ from typing import Any
 from shared import databases
 from shared.polling import poll_async
 from shared.ports import free_port
-from shared.processes import need, unprivileged
+from shared.processes import unprivileged
 
 from ..child import Broken, Failed, end, output, spawn, wait_state
 
@@ -170,8 +170,8 @@ async def find_database(kind: str, directory: Path, root: Path) -> Database:
         server = databases.PostgreSQL(directory, "--wal_writer_delay=10s", "--dynamic_shared_memory_type=mmap")
         server.authentication = "trust"  # clients reconnect all the time
         return PostgreSQL(server)
-    need("mariadb", "'scripts/setup test' installs it")
+    databases.MariaDB.find_client()
     if kind == "mysql":
         programs = Path((await output([root / "scripts/servers", "--path", "mysql-8.4"], timeout=900)).strip())
-        return MariaDB(databases.MySQL(directory, "--innodb-redo-log-capacity=8M", "--loose-mysqlx=0", programs=programs))
+        return MariaDB(databases.MySQL(directory, "--innodb-redo-log-capacity=8M", programs=programs))
     return MariaDB(databases.MariaDB(directory, "--innodb-log-file-size=8M"))

@@ -10,7 +10,6 @@ from pathlib import Path
 from ..child import Failed, output
 
 REGISTRY_IMAGE = "redis:7-bookworm"  # must be the Debian version for which the clock shim is built
-OWN_IMAGE = "redlock-chaos-redis"
 
 
 def libraries(program):
@@ -18,8 +17,8 @@ def libraries(program):
     return sorted(set(re.findall(r"(/\S+) \(0x", text)))
 
 
-async def provide(docker, place: Path, ask_registry):
-    """Finds or builds the image and returns its name. `docker(*arguments)` runs the Docker client."""
+async def provide(docker, place: Path, name: str, ask_registry):
+    """Finds the image, or builds it as `name`. Returns its name. `docker(*arguments)` runs the Docker client."""
     if ask_registry:
         try:
             await docker("image", "inspect", REGISTRY_IMAGE)
@@ -31,10 +30,10 @@ async def provide(docker, place: Path, ask_registry):
             return REGISTRY_IMAGE
         except Failed:
             pass
-    return await build(docker, place)
+    return await build(docker, place, name)
 
 
-async def build(docker, place):
+async def build(docker, place, name: str):
     found = shutil.which("redis-server")
     if not found:
         raise Failed("redis-server is missing, and no registry has an image; 'scripts/setup run' installs it")
@@ -50,10 +49,10 @@ async def build(docker, place):
     (root / "tmp").mkdir(mode=0o777)
     archive = place / "image.tar"
     await output(["tar", "-C", root, "-cf", archive, "."])
-    await docker("import", "--change", 'ENV PATH=/usr/bin', archive, OWN_IMAGE)
+    await docker("import", "--change", 'ENV PATH=/usr/bin', archive, name)
     await asyncio.to_thread(shutil.rmtree, root)
     archive.unlink()
-    return OWN_IMAGE
+    return name
 
 
 def preload(place: Path, shim):

@@ -97,6 +97,9 @@ def arguments() -> argparse.Namespace:
     given = parser.parse_args()
     for part in set(given.parts) - {"chart", *ON_A_CLUSTER}:
         parser.error(f"unknown part '{part}'")
+    for logs in (given.logs / part for part in given.parts if part in ON_A_CLUSTER):
+        if logs.exists() and not (logs / "events").is_dir():
+            parser.error(f"{logs} was not created by this test, which would replace it; choose another directory with --logs")
     for program in (given.program, given.judge):
         if given.parts != ["chart"] and not program.is_file():
             parser.error(f"{program} is missing; 'scripts/test deploy' builds it")

@@ -19,6 +19,7 @@ from agents import agents_continue_each_other, agents_share_records, long_locks_
 from clients import Broken, Client, require, wait_until
 from crowd import DURING_OUTAGE, Crowd
 from differences import Difference, report
+from shared.databases import MariaDB
 from shared.processes import Failed
 from shared.stores import STORES, Store
 from versions import FORMAT_3, existing, intended_list, is_at_least, parser_for
@@ -182,6 +183,12 @@ def main() -> int:
 
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that servers end and directories are deleted
     names = [name for name in options.store or known if not (options.short and STORES[name].has_server)]
+    if "mariadb" in names and not options.store:
+        try:
+            MariaDB.find_program()
+        except Failed as missing:
+            print(f"SKIPPED: MariaDB, since {missing}")
+            names.remove("mariadb")
     found: list[Difference] = []
     for name in names:
         try:

@@ -170,6 +170,8 @@ def main() -> int:
 
     listed = intended_list(options.version)
     tree, build = options.work.resolve() / "source", options.work.resolve() / "build"
+    if tree.exists() and not tree.is_relative_to((Path(__file__).resolve().parents[3] / "build").resolve()):
+        parser.error(f"--work: {tree} exists and would be replaced; choose a new directory, or one in build/")
     kept, emptied = make_tree(options.released, tree, options.version)
     print(f"{kept} files of tests use public headers only, {emptied} others are left out", flush=True)
     header = (options.released / "include/redlock/version.h").read_text(encoding="utf-8")
