@@ -1,13 +1,11 @@
 # shellcheck shell=bash
-# Schedules the steps of scripts/test, each with a log of its own, and summarizes them. To be sourced after common.sh.
+# Runs the steps of scripts/test, each with a log of its own, and summarizes them. To be sourced after common.sh.
 #
-# Each step belongs to a queue. A queue runs one step at a time, and different queues run in parallel. Three are special:
+# CTest schedules them. Each step belongs to a queue, which runs one step at a time. These queues are special:
 #   cpu     runs at the lowest priority, so that it does not delay the steps that mostly wait
-#   quiet   runs only alongside `cpu`, for servers that miss their timeouts under load
+#   quiet   runs only alongside `cpu`, for many tests at once and for servers that miss their timeouts under load
 #   alone   runs only while no other step does, for tests with real deadlines
 # Of the other queues, only one per processor runs at a time, but at least two. More would only make tests miss their timeouts.
-# That limit is halved while `cpu` has a backlog, since its steps use any idle time. One more step may start whenever
-# the running ones have left most of the CPU time unused for a while.
 #
 # Lines of a log that begin with one of these words are shown, whatever the step's result:
 #   REPEATED:     a test missed a deadline while the machine stalled, and ran again
@@ -17,10 +15,8 @@
 
 logs=build/logs
 steps=()
-load_interval=20 # seconds
-low_load=45      # percent of all processors, without low-priority work
-load_is_low=
-declare -A queue_of=() prerequisite_of=() command_of=() state_of=() pid_of=() start_of=()
+progress_interval=30 # seconds between the progress lines of a log
+declare -A queue_of=() prerequisite_of=() command_of=() state_of=() start_of=()
 
 # Adds a step, unless one of that name exists. It runs only if the step NEEDED has passed.
 step() { # [--after NEEDED] QUEUE NAME COMMAND...
@@ -70,33 +66,6 @@ resume_steps() {
   for name in "${steps[@]}"; do [[ ${state_of[$name]} != ok ]] || report_step "$name" '(recorded)'; done
 }
 
-# Prints the machine's CPU time at normal priority, and its total time.
-cpu_ticks() { awk '{ busy = $2 + $4 + $7 + $8 + $9; printf "%.0f %.0f\n", busy, busy + $3 + $5 + $6; exit }' /proc/stat; }
-
-begin_load_interval() {
-  read -r busy_ticks total_ticks <<<"$(cpu_ticks)"
-  load_is_low='' load_interval_end=$((SECONDS + load_interval))
-}
-
-measure_load() {
-  local busy=$busy_ticks total=$total_ticks
-  begin_load_interval
-  ((100 * (busy_ticks - busy) >= low_load * (total_ticks - total))) || load_is_low=yes
-}
-
-start_step() { # NAME
-  [[ ${queue_of[$1]} == cpu ]] || begin_load_interval
-  rm -f "$records/$1"
-  set -m # a process group of its own, in which SIGINT is not ignored
-  (
-    set +e
-    [[ ${queue_of[$1]} != cpu ]] || renice -n 19 -p "$BASHPID" >/dev/null
-    eval "${command_of[$1]}"
-  ) </dev/null >"$logs/$1.log" 2>&1 &
-  set +m
-  pid_of[$1]=$! start_of[$1]=$SECONDS state_of[$1]=running
-}
-
 # True if a step failed only because a registry did not answer.
 only_registry_failed() { # LOG STATUS
   local silent tests
@@ -105,96 +74,108 @@ only_registry_failed() { # LOG STATUS
   (($2 == 69 || (tests > 0 && tests <= silent)))
 }
 
-finish_step() { # NAME
-  local log=$logs/$1.log status=0 result=ok
-  wait "${pid_of[$1]}" || status=$?
-  unset "pid_of[$1]"
+# Runs a step and records its result. CTest calls this, in a shell of its own.
+run_step() { # NAME
+  local log=$logs/$1.log record=$records/$1.running status=0 result=ok
+  exec </dev/null >"$log" 2>&1
+  : >"$record"
+  (
+    [[ ${queue_of[$1]} != cpu ]] || renice -n 19 -p "$BASHPID" >/dev/null
+    eval "${command_of[$1]}"
+  ) || status=$?
   if ((status != 0)); then
     result=FAILED
     ! only_registry_failed "$log" "$status" || result=not-run
   fi
-  state_of[$1]=$result
-  { say "$result $((SECONDS - start_of[$1]))" && grep -aE '^(REPEATED|SKIPPED|NO REGISTRY|COUNTS): ' "$log"; } >"$records/$1" || true
+  { say "$result $SECONDS" && grep -aE '^(REPEATED|SKIPPED|NO REGISTRY|COUNTS): ' "$log"; } >"$record"
   # A failed build or check has no test cases, but the summary must not say "0 failed".
-  [[ $result != FAILED ]] || grep -qE '^COUNTS: [0-9]+ [1-9]' "$records/$1" || say 'COUNTS: 0 1 0' >>"$records/$1"
+  [[ $result != FAILED ]] || grep -qE '^COUNTS: [0-9]+ [1-9]' "$record" || say 'COUNTS: 0 1 0' >>"$record"
   # The step may have seen an edit, so a later run must not rely on it.
-  [[ $result != ok || $records == */"$(source_id)" ]] || say EDITED >>"$records/$1"
-  report_step "$1"
-  [[ $result != FAILED ]] || { say "    the end of $log:" && tail -n 30 "$log" | sed 's/^/    /'; }
+  [[ $result != ok || $records == */"$(source_id)" ]] || say EDITED >>"$record"
+  mv "$record" "$records/$1"
+  return "$status"
 }
 
-is_ready() { [[ ${state_of[$1]} == pending && (-z ${prerequisite_of[$1]} || ${state_of[${prerequisite_of[$1]}]} == ok) ]]; }
+# Describes the pending steps as tests. CTest starts those that others need first, and then those with the highest cost.
+write_plan() { # DIRECTORY
+  local name properties cost=${#steps[@]} slots=$(($(cores) < 2 ? 2 : $(cores)))
+  # The steps get this shell's functions, and the variables that are not Bash's own or exported.
+  # shellcheck disable=SC2016,SC2046
+  { declare -p $(compgen -v | grep '^[a-z]') && declare -f && say 'set -uo pipefail; run_step "$1"'; } >"$1/step.sh"
+  printf '{"version": {"major": 1, "minor": 0}, "local": [{"waiting": [{"id": "0", "slots": %d}]}]}' "$slots" >"$1/slots.json"
+  for name in $(steps_in_state pending); do
+    case ${queue_of[$name]} in
+      alone) properties='RUN_SERIAL TRUE' ;;
+      cpu) properties="COST $((cost--))" ;;
+      quiet) properties="COST $((cost--)) RESOURCE_GROUPS waiting:$slots" ;;
+      *) properties="COST $((cost--)) RESOURCE_GROUPS waiting:1" ;;
+    esac
+    say "add_test($name [[$BASH]] [[$1/step.sh]] $name)"
+    say "set_tests_properties($name PROPERTIES $properties RESOURCE_LOCK ${queue_of[$name]} WORKING_DIRECTORY [[$PWD]]"
+    say "  FIXTURES_SETUP $name FIXTURES_REQUIRED [[${prerequisite_of[$name]}]])"
+  done >"$1/CTestTestfile.cmake"
+}
 
-cpu_has_backlog() {
-  local name
+report_finished_steps() {
+  local name result
   for name in "${steps[@]}"; do
-    if [[ ${queue_of[$name]} == cpu ]] && is_ready "$name"; then return 0; fi
-  done
-  return 1
-}
-
-has_room() { # QUEUE
-  local name running=0 limit
-  [[ $1 != cpu ]] || return 0
-  limit=$(($(cores) < 2 ? 2 : $(cores)))
-  for name in "${!pid_of[@]}"; do
-    [[ ${queue_of[$name]} != cpu ]] || continue
-    [[ ${queue_of[$name]} != quiet && $1 != quiet ]] || return 1
-    ((++running))
-  done
-  ! cpu_has_backlog || limit=$((limit / 2))
-  ((running < limit)) || [[ -n $load_is_low ]]
-}
-
-start_ready_steps() {
-  local name busy=' '
-  for name in "${!pid_of[@]}"; do busy+="${queue_of[$name]} "; done
-  [[ $busy != *' alone '* ]] || return 0
-  for name in "${steps[@]}"; do
-    if is_ready "$name" && [[ "$busy alone " != *" ${queue_of[$name]} "* ]] && has_room "${queue_of[$name]}"; then
-      start_step "$name"
-      busy+="${queue_of[$name]} "
-    fi
-  done
-  for name in "${steps[@]}"; do
-    if ((${#pid_of[@]} == 0)) && is_ready "$name"; then start_step "$name"; fi
+    [[ ${state_of[$name]} == pending ]] || continue
+    [[ ! -e $records/$name.running ]] || : "${start_of[$name]:=$SECONDS}"
+    [[ -e $records/$name ]] || continue
+    read -r result _ <"$records/$name"
+    state_of[$name]=$result
+    unset "start_of[$name]"
+    report_step "$name"
+    [[ $result != FAILED ]] || { say "    the end of $logs/$name.log:" && tail -n 30 "$logs/$name.log" | sed 's/^/    /'; }
   done
 }
 
-show_running_steps() {
-  local name line=running:
-  for name in "${!pid_of[@]}"; do line+=" $name ($((SECONDS - start_of[$name])) s)"; done
-  printf '\r%.79s\e[K' "$line"
+# Names the running steps, each with the last count that Ninja or CTest has logged.
+show_progress() {
+  local name count line=running:
+  for name in "${!start_of[@]}"; do
+    count=$(tail -n 200 "$logs/$name.log" | sed -nE 's,^[[ ]*([0-9]+/[0-9]+)[] ].*, \1,p' | tail -n 1)
+    line+=" $name$count ($((SECONDS - start_of[$name])) s)"
+  done
+  if [[ -t 1 ]]; then printf '\r%.79s\e[K' "$line"; else say "$line"; fi
 }
 
 # shellcheck disable=SC2317  # called by a trap
 stop_steps() { # SIGNAL EXIT_CODE
-  local pid
   trap '' INT TERM HUP
-  for pid in "${pid_of[@]}"; do kill -s "$1" -- "-$pid" 2>/dev/null || true; done
-  for pid in "${pid_of[@]}"; do wait_for 30 eval "! kill -0 -- -$pid 2>/dev/null" || kill -s KILL -- "-$pid"; done
+  kill -s "$1" -- "-$scheduler" 2>/dev/null || true
+  wait_for 30 eval "! kill -0 -- -$scheduler 2>/dev/null" || kill -s KILL -- "-$scheduler"
   say ''
   exit "$2"
 }
 
 # Runs all steps, and records their results in build/results.
 run_steps() { # [--resume]
-  local name
+  local name next_progress=$((SECONDS + 2))
   records=build/results/$(source_id)
   mkdir -p "$logs" "$records"
   [[ ${1:-} != --resume ]] || resume_steps
+  for name in $(steps_in_state pending); do rm -f "$records/$name"{,.running}; done
+  plan=$(mktemp -d "$PWD/build/results/plan-XXXXXX")
+  trap 'rm -rf "$plan"' EXIT
+  write_plan "$plan"
+
+  set -m # a process group of its own, in which SIGINT is not ignored
+  ctest --test-dir "$plan" --resource-spec-file "$plan/slots.json" -j "${#steps[@]}" </dev/null &>"$logs/schedule.log" &
+  scheduler=$!
+  set +m
   trap 'stop_steps INT 130' INT
   trap 'stop_steps TERM 143' TERM HUP
-  begin_load_interval
-  start_ready_steps
-  while ((${#pid_of[@]} > 0)); do
-    [[ ! -t 1 ]] || show_running_steps
-    sleep 0.25
-    ((SECONDS < load_interval_end)) || { measure_load && start_ready_steps; }
-    for name in "${!pid_of[@]}"; do
-      kill -0 "${pid_of[$name]}" 2>/dev/null || { finish_step "$name" && start_ready_steps; }
-    done
+  while kill -0 "$scheduler" 2>/dev/null; do
+    sleep 0.5
+    report_finished_steps
+    if [[ -t 1 ]] || ((SECONDS >= next_progress)); then
+      show_progress
+      next_progress=$((SECONDS + progress_interval))
+    fi
   done
+  report_finished_steps
+  [[ ! -t 1 ]] || printf '\r\e[K'
 }
 
 steps_in_state() { # STATE
@@ -219,10 +200,11 @@ end_steps() {
   say "$SECONDS s in total"
   [[ -z $failed ]] || say "failed: ${failed% }"
   [[ -z $unanswered ]] || say "not run, because a registry did not answer: ${unanswered% }"
-  [[ -z $blocked ]] || say "not run, because they need one of those: ${blocked% }"
+  [[ -z $blocked ]] || say "not run, for the reasons in $logs/schedule.log: ${blocked% }"
   for name in "${steps[@]}"; do [[ ${state_of[$name]} == pending ]] || cat "$records/$name"; done |
     awk '$1 == "COUNTS:" { p += $2; f += $3; s += $4 } END { if (p + f + s) print p " passed, " f " failed, " s " skipped" }'
   [[ -z $failed ]] || exit 1
   [[ -z $unanswered ]] || exit 69
+  [[ -z $blocked ]] || exit 1
   exit 0
 }

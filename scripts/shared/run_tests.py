@@ -2,8 +2,7 @@
 
 usage: run_tests.py BUILD NAME [CTEST_OPTION...]
 
-It prints the lines that scripts/lib/steps.sh shows and counts. BUILD/ctest/NAME has ctest's own files, so that several
-steps can run in one build at the same time.
+It prints the lines that scripts/lib/steps.sh shows and counts. BUILD/ctest/NAME.xml has the output of each entry.
 """
 
 import re
@@ -64,13 +63,11 @@ def summarize(report: Path) -> None:
 
 
 def main(build: str, name: str, *options: str) -> int:
-    view = Path(build, "ctest", name)
-    view.mkdir(parents=True, exist_ok=True)
-    (view / "CTestTestfile.cmake").write_text(f"subdirs([[{Path(build).resolve()}]])\n", encoding="utf-8")
-    report = view / "results.xml"
+    report = Path(build, "ctest", f"{name}.xml")
+    report.parent.mkdir(exist_ok=True)
     report.unlink(missing_ok=True)
     limits = [word for result in ("passed", "failed") for word in (f"--test-output-size-{result}", str(MAX_OUTPUT_BYTES))]
-    command = ["ctest", "--test-dir", str(view), "--output-on-failure", "--no-tests=error", *limits]
+    command = ["ctest", "--test-dir", build, "--output-on-failure", "--no-tests=error", *limits]
     status = subprocess.run([*command, "--output-junit", str(report.resolve()), *options], check=False).returncode
     if report.exists():
         summarize(report)

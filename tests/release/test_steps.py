@@ -18,6 +18,7 @@ FAILED = "2/3 Test #2: two ....***Failed    0.01 sec"
 SILENT = "NO REGISTRY: npm: ETIMEDOUT"
 PREAMBLE = f"""set -euo pipefail; source {SCRIPTS}/lib/common.sh; source {SCRIPTS}/lib/steps.sh
 fake() {{ printf '%s\\n' "${{@:2}}"; return "$1"; }}
+progress_interval=1
 note() {{ echo "$1" >>build/ran; }}
 """
 
@@ -80,6 +81,19 @@ class Results(InAClone):
         self.assertEqual(code, 0, said)
         self.assertIn("REPEATED: one", said)
 
+    def test_a_log_shows_how_far_a_step_is(self) -> None:
+        with self.start("slow() { echo '[7/90] Building'; wait_for 30 test -e build/seen; }; step cpu build slow") as script:
+            assert script.stdout
+            line = script.stdout.readline()
+            while line and "build 7/90" not in line:
+                line = script.stdout.readline()
+            (self.clone / "build/seen").touch()
+            script.communicate()
+        self.assertEqual(script.returncode, 0)
+
+    def test_a_step_without_a_result_fails_the_run(self) -> None:
+        self.assertEqual(self.finish("crash() { kill -KILL $$; }; step a one crash; step a two true")[0], 1)
+
 
 class Schedule(InAClone):
     def test_different_queues_run_together(self) -> None:
@@ -91,22 +105,6 @@ class Schedule(InAClone):
 for queue in a b c; do step $queue $queue slow; done"""
         self.assertEqual(self.finish(steps)[0], 0)
         self.assertEqual(self.ran()[:3], ["+", "+", "-"])
-
-    def test_a_backlog_of_computing_steps_leaves_room_for_fewer_waiting_steps(self) -> None:
-        steps = """cores() { echo 2; }; slow() { note +; sleep 0.5; note -; touch "build/$1"; }
-step cpu first wait_for 30 test -e build/a -a -e build/b; step cpu second true
-for queue in a b; do step $queue $queue slow $queue; done"""
-        self.assertEqual(self.finish(steps)[0], 0)
-        self.assertEqual(self.ran(), ["+", "-", "+", "-"])
-
-    def test_another_waiting_step_starts_only_while_the_load_is_low(self) -> None:
-        steps = """cores() { echo 2; }; load_interval=1; percent=$1; seconds=$2
-cpu_ticks() { echo $((SECONDS * percent)) $((SECONDS * 100)); }
-slow() { wait_for "$seconds" test -e build/ran; note slow; }
-step a a slow; step b b slow; step c c note third"""
-        for percent, seconds, first in (("10", "30", "third"), ("90", "3", "slow")):
-            self.assertEqual(self.finish(steps, percent, seconds)[0], 0)
-            self.assertEqual(self.ran()[0], first)
 
     def test_a_quiet_step_runs_only_alongside_computing_steps(self) -> None:
         steps = """slow() { note +; sleep 0.5; note -; touch "build/$1"; }
