@@ -4,6 +4,19 @@
 # A suite or class whose name ends in Timed depends on a real deadline. It gets the label `timed`, and runs alone.
 include_guard(GLOBAL)
 
+# Without `ctest -C`, this takes the first configuration, as `cmake --build` does.
+function(redlock_include_configuration stem configurations)
+  list(GET configurations 0 chosen)
+  if(CTEST_CONFIGURATION_TYPE)
+    set(chosen "${CTEST_CONFIGURATION_TYPE}")
+  endif()
+  string(TOLOWER "${chosen}" suffix)
+  if(NOT EXISTS "${stem}.${suffix}.cmake")
+    message(FATAL_ERROR "this build has no configuration ${chosen}, only ${configurations}")
+  endif()
+  include("${stem}.${suffix}.cmake")
+endfunction()
+
 function(redlock_entry name)
   add_test("${name}" ${ARGN})
   set(alone FALSE)

@@ -9,15 +9,33 @@
 #                         `computes`: it keeps a core busy and has no deadline, so it runs at a low priority
 #   ENVIRONMENT x=y...
 #   SECONDS n             about how long it takes, if that is long: such tests start first and get a longer timeout
+#
+# Without REDLOCK_ALL_TESTS, only the groups `quick` and `basic` are built and registered. Their tests may need nothing but
+# the product's packages, GoogleTest and Python, and must pass without root.
 find_package(GTest REQUIRED)
-find_package(Python3 3.11 COMPONENTS Interpreter REQUIRED)
 # Debian's packages for Python, such as Selenium, are for Debian's own Python, which may not be the first one in PATH.
 find_program(REDLOCK_DEBIAN_PYTHON python3 HINTS /usr/bin)
 mark_as_advanced(REDLOCK_DEBIAN_PYTHON)
 
-foreach(group quick main search mutants seeds fuzz outside tools packages soak files deploy windows managers dotnet redis postgresql mariadb threads computes)
+foreach(group quick basic main search mutants seeds fuzz outside tools packages soak files deploy windows managers dotnet redis postgresql mariadb threads computes)
   add_custom_target(tests_${group})
 endforeach()
+
+set(redlock_only_if_tested "")
+if(NOT REDLOCK_ALL_TESTS)
+  set(redlock_only_if_tested EXCLUDE_FROM_ALL)
+  add_custom_target(redlock_default_tests ALL)
+  add_dependencies(redlock_default_tests tests_quick tests_basic)
+endif()
+
+set(redlock_tests_have_servers ON)
+if(REDLOCK_BUILD_TESTS STREQUAL "AUTO" AND NOT REDLOCK_ALL_TESTS)
+  find_program(redlock_redis_server redis-server NO_CACHE)
+  if(NOT redlock_redis_server)
+    message(STATUS "redlock: redis-server is not installed, so the tests with real nodes are left out")
+    set(redlock_tests_have_servers OFF)
+  endif()
+endif()
 
 # Parsing these headers takes longer than compiling a small test. An empty program owns the precompiled header. Its users
 # need the same flags, and those that link hiredis get this macro from there.
@@ -41,20 +59,35 @@ macro(_redlock_parse_test flags single several)
 endmacro()
 
 # Lets ctest call `function` of RedlockEntries.cmake. So the entries follow from the tests as they are when ctest runs.
-macro(_redlock_entries function)
+# It reads the variables of _redlock_parse_test().
+function(_redlock_entries function)
+  if(NOT REDLOCK_ALL_TESTS AND NOT ARG_GROUP MATCHES "^(quick|basic)$")
+    return()
+  elseif(NOT redlock_tests_have_servers AND ARG_LABELS MATCHES "basic|redis")
+    return()
+  endif()
   foreach(label IN LISTS ARG_LABELS)
     foreach(needed IN LISTS ARG_NEEDS)
       add_dependencies(tests_${label} ${needed})
     endforeach()
   endforeach()
-  set(entries "${CMAKE_CURRENT_BINARY_DIR}/${name}.entries.cmake")
+
+  set(stem "${CMAKE_CURRENT_BINARY_DIR}/${name}.entries")
+  set(preamble "include([[${PROJECT_SOURCE_DIR}/cmake/RedlockEntries.cmake]])")
+  set(entries "${stem}.cmake")
+  get_property(is_multi_config GLOBAL PROPERTY GENERATOR_IS_MULTI_CONFIG)
+  if(is_multi_config) # each configuration has its own programs
+    file(GENERATE OUTPUT "${entries}" CONTENT "${preamble}
+redlock_include_configuration([[${stem}]] [[${CMAKE_CONFIGURATION_TYPES}]])\n")
+    set(entries "${stem}.$<LOWER_CASE:$<CONFIG>>.cmake")
+  endif()
   string(JOIN "]] [[" arguments ${ARGN})
-  file(GENERATE OUTPUT "${entries}" CONTENT "include([[${PROJECT_SOURCE_DIR}/cmake/RedlockEntries.cmake]])
+  file(GENERATE OUTPUT "${entries}" CONTENT "${preamble}
 set(labels [[${ARG_LABELS}]])\nset(environment [[${ARG_ENVIRONMENT}]])\nset(seconds ${ARG_SECONDS})
 set(excluded [[${redlock_excluded_tests}]])
 ${function}(${name} [[${arguments}]])\n")
-  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${entries}")
-endmacro()
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${stem}.cmake")
+endfunction()
 
 # redlock_command_test(name COMMAND word...) adds a test that passes if the command exits with 0.
 function(redlock_command_test name)
@@ -108,7 +141,8 @@ function(redlock_test name)
   target_link_libraries(${name} PRIVATE ${ARG_LINK} GTest::gmock GTest::gtest_main redlock_flags)
   target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}")
   if(ARG_OPTIMISED)
-    target_compile_options(${name} PRIVATE $<IF:$<BOOL:${MSVC}>,/O1,-O1>)
+    # MSVC refuses to optimize alongside the run-time checks of its Debug configuration.
+    target_compile_options(${name} PRIVATE $<IF:$<BOOL:${MSVC}>,$<$<NOT:$<CONFIG:Debug>>:/O1>,-O1>)
   else()
     target_compile_options(${name} PRIVATE ${redlock_test_flags})
     target_precompile_headers(${name} REUSE_FROM redlock_precompiled)

@@ -16,7 +16,9 @@ redlock_test(testing_test GROUP quick LABELS threads FOLDERS testing LINK redloc
 
 # These test several products together.
 add_subdirectory(model)
-add_subdirectory(outside)
-add_subdirectory(release)
-add_subdirectory(deploy)
-add_subdirectory(systems)
+if(REDLOCK_ALL_TESTS)
+  add_subdirectory(outside)
+  add_subdirectory(release)
+  add_subdirectory(deploy)
+  add_subdirectory(systems)
+endif()

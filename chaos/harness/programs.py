@@ -1,4 +1,5 @@
 """Finds the programs that a chaos run needs, in the directory of one build."""
+import os
 from pathlib import Path
 
 from .child import Failed
@@ -13,6 +14,11 @@ PLACES = {"redlock": "src/cli/redlock", "chaos_proxy": "chaos/chaos_proxy", "cha
 
 def target(name: str) -> str:
     return "redlock_program" if name == "redlock" else name
+
+
+def of_configuration(program: Path) -> Path:
+    """A build with several configurations has a directory for each. $CHAOS_CONFIG selects one."""
+    return program if program.exists() else program.parent / os.environ.get("CHAOS_CONFIG", "") / program.name
 
 
 def find_old(build: Path, name: str) -> Path:
@@ -31,7 +37,7 @@ def find_programs(root, build, series):
         if not builds:
             raise Failed("nothing was built; 'cmake --preset dev && cmake --build --preset dev' does it")
         build = builds[-1].parents[1]
-    found = {name: build / path for name, path in wanted.items()}
+    found = {name: of_configuration(build / path) for name, path in wanted.items()}
     missing = [name for name, path in found.items() if not path.exists()]
     if missing:
         targets = " ".join(map(target, missing))

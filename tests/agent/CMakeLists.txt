@@ -17,7 +17,11 @@ if(redlock_with_agent AND TARGET redlock_program AND NOT REDLOCK_SANITIZE)
     if(name STREQUAL agent_same_answers) # only newer servers have all of the agent's commands
       set(labels LABELS redis)
     endif()
-    redlock_python_test(${name} GROUP main SECONDS 30 ${labels} FILE ${file} NEEDS redlock_program
+    set(group main)
+    if(name MATCHES "^agent_(own_commands|node_faults|scripts)$")
+      set(group basic)
+    endif()
+    redlock_python_test(${name} GROUP ${group} SECONDS 30 ${labels} FILE ${file} NEEDS redlock_program
       ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
   endforeach()
   redlock_python_test(soak_cluster GROUP soak SECONDS 75 FILE commands/soak_cluster.py NEEDS redlock_program

@@ -18,6 +18,8 @@ foreach(file IN LISTS files)
   set(labels redis threads)
   if(name STREQUAL "run_shared") # the one test with five nodes before a commit: it takes, waits, shares and releases
     set(group quick)
+  elseif(name MATCHES "^(cli_commands|run_run|run_lost|run_several)$")
+    set(group basic)
   elseif(name STREQUAL "run_three_hosts")
     set(group soak)
     set(labels "")

@@ -17,7 +17,7 @@ set(only_with_fast_paths "")
 if(REDLOCK_GENERIC_POSIX)
   set(only_with_fast_paths WITHOUT /lent_loop_test.cpp)
 endif()
-redlock_test(redis_test GROUP main SECONDS 10 LABELS redis threads FOLDERS api api/guard c net/redis NEEDS static_end clock_shim
+redlock_test(redis_test GROUP basic SECONDS 10 LABELS redis threads FOLDERS api api/guard c net/redis NEEDS static_end clock_shim
   ${only_with_fast_paths} LINK redlock_fixtures redlock_verify)
 target_compile_definitions(redis_test PRIVATE REDLOCK_DOCS="${PROJECT_SOURCE_DIR}/docs"
   REDLOCK_STATIC_END="$<TARGET_FILE:static_end>" REDLOCK_CLOCK_SHIM="$<TARGET_FILE:clock_shim>")
@@ -33,10 +33,16 @@ redlock_command_test(model_and_server_long GROUP seeds LABELS computes SECONDS 6
   ENVIRONMENT REDLOCK_TRUTH_STEPS=40000 REDLOCK_TRUTH_SEED=2 COMMAND $<TARGET_FILE:scripts_test> --gtest_filter=ModelAndServer.*)
 
 # The header of examples/ that drives a client's loop from GLib.
-pkg_check_modules(glib REQUIRED IMPORTED_TARGET glib-2.0)
-redlock_test(other_loops_test GROUP main LABELS redis FOLDERS api/other_loops LINK redlock_fixtures PkgConfig::glib)
+pkg_check_modules(glib QUIET IMPORTED_TARGET glib-2.0)
+if(glib_FOUND)
+  redlock_test(other_loops_test GROUP main LABELS redis FOLDERS api/other_loops LINK redlock_fixtures PkgConfig::glib)
+elseif(REDLOCK_ALL_TESTS)
+  message(STATUS "redlock: libglib2.0-dev is not installed, so other_loops_test is left out")
+endif()
 
-redlock_test(asio_test GROUP main LABELS threads FOLDERS api/asio LINK redlock_fixtures redlock_asio_flags)
+if(REDLOCK_ASIO_INCLUDE)
+  redlock_test(asio_test GROUP main LABELS threads FOLDERS api/asio LINK redlock_fixtures redlock_asio_flags)
+endif()
 redlock_test(boost_asio_test GROUP packages FOLDERS api/asio LINK redlock_fixtures)
 target_compile_definitions(boost_asio_test PRIVATE REDLOCK_BOOST_ASIO=1)
 set_target_properties(boost_asio_test PROPERTIES EXCLUDE_FROM_ALL ON) # only `scripts/setup all` installs Boost

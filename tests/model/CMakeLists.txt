@@ -26,7 +26,7 @@ function(redlock_simulation name group seeds)
   redlock_command_test(${name} GROUP ${group} LABELS computes SECONDS 10 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> ${ARGN} --count ${seeds})
 endfunction()
 
-# The default run has every mode. The long runs are the controls in mutants/, and the group `seeds` for the modes without one.
+# The group `main` has every mode. The long runs are the controls in mutants/, and the group `seeds` for the modes without one.
 set(seeds 1000)
 if(REDLOCK_SANITIZE)
   set(seeds 300)
@@ -107,6 +107,6 @@ redlock_python_test(schemata GROUP tools FILE conditions/test_schemata.py)
 
 add_subdirectory(fuzz)
 # The source tree of scripts/mutants has a fault already, so the text that a mutant replaces may be missing there.
-if(REDLOCK_BUILD_MUTANTS AND NOT REDLOCK_SANITIZE)
+if(REDLOCK_ALL_TESTS AND REDLOCK_BUILD_MUTANTS AND NOT REDLOCK_SANITIZE)
   add_subdirectory(mutants)
 endif()

@@ -1,6 +1,6 @@
 # Tests with software of others: clients of Redis from npm and NuGet, a browser, nginx and Prometheus. And the examples,
 # which run as processes.
-if(REDLOCK_BUILD_EXAMPLES)
+if(REDLOCK_BUILD_EXAMPLES AND REDLOCK_ASIO_INCLUDE)
   find_package(nlohmann_json REQUIRED)
   set(examples example_coroutine example_cron_job example_hold example_leader example_own_loop example_sell
     example_timed_lockable example_trace example_readme example_readme_here example_guide_order example_guide_mutex
@@ -15,12 +15,19 @@ if(REDLOCK_BUILD_EXAMPLES)
   target_include_directories(examples_test PRIVATE "${PROJECT_SOURCE_DIR}")
   target_compile_definitions(examples_test PRIVATE REDLOCK_EXAMPLES="${PROJECT_BINARY_DIR}/examples"
     REDLOCK_EXAMPLES_SOURCE="${PROJECT_SOURCE_DIR}/examples")
+endif()
 
-  # The order service with real lock nodes, and with each database. The tests read the database with the service's own
-  # classes.
-  foreach(module cpp-httplib sqlite3 libpq libmariadb)
-    pkg_check_modules(${module} REQUIRED IMPORTED_TARGET ${module})
-  endforeach()
+# The order service with real lock nodes, and with each database. The tests read the database with the service's own
+# classes.
+set(tests_order_service ${REDLOCK_BUILD_EXAMPLES})
+foreach(module cpp-httplib sqlite3 libpq libmariadb)
+  pkg_check_modules(${module} QUIET IMPORTED_TARGET ${module})
+  if(tests_order_service AND NOT ${module}_FOUND)
+    message(STATUS "redlock: ${module} is not installed, so the tests of the order service are left out")
+    set(tests_order_service OFF)
+  endif()
+endforeach()
+if(tests_order_service)
   set(service "${PROJECT_SOURCE_DIR}/examples/order_service")
   redlock_test(order_service_test GROUP outside SECONDS 30 LABELS redis postgresql mariadb FOLDERS order_service NEEDS order_service
     LINK redlock_fixtures PkgConfig::cpp-httplib PkgConfig::sqlite3 PkgConfig::libpq PkgConfig::libmariadb)
@@ -37,7 +44,7 @@ if(NOT TARGET redlock_program)
 endif()
 set(program "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
 
-if(REDLOCK_BUILD_EXAMPLES)
+if(tests_order_service)
   # A small sale with the balancer, faults, and missing safeguards; and the page in a browser.
   set(sale GROUP outside SECONDS 60 NEEDS redlock_program order_service ENVIRONMENT "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")
   redlock_python_test(order_service_run FILE order_service/test_run.py ${sale})

@@ -23,11 +23,7 @@ def output(*arguments: str | Path) -> str:
 
 def entries(*options: str) -> dict[str, Any]:
     """The entries that ctest runs with these options, by name."""
-    # From another directory: ctest writes a log even if it only lists, and must not touch that of the running tests.
-    view = BUILD / "tests" / "listing"
-    view.mkdir(exist_ok=True)
-    (view / "CTestTestfile.cmake").write_text(f"subdirs([[{BUILD}]])\n", encoding="utf-8")
-    listed = json.loads(output("ctest", "--test-dir", view, "--show-only=json-v1", *options))
+    listed = json.loads(output("ctest", "--test-dir", BUILD, "--show-only=json-v1", *options))
     return {test["name"]: test for test in listed["tests"]}
 
 
@@ -76,8 +72,15 @@ class Tiers(unittest.TestCase):
 
     def test_each_command_runs_more_than_the_one_before(self) -> None:
         self.assertLess(set(), run_by("quick"))
-        self.assertLess(run_by("quick"), run_by())
-        self.assertLess(run_by(), run_by("all"))
+        self.assertLess(run_by("quick"), run_by("main"))
+        self.assertLess(run_by("main"), run_by("all"))
+
+    def test_ci_repeats_the_default_tests_with_optimization(self) -> None:
+        first, second = re.findall(r"^scripts/test(.*)", (ROOT / ".ci/run").read_text(encoding="utf-8"), re.MULTILINE)
+        selections = filter(None, (ctest_options(arguments, "build/basic") for arguments in commands(*first.split())))
+        default = {name for options in selections for name in entries(*options)}
+        self.assertEqual(default, set(entries("-L", "^(quick|basic)$")))
+        self.assertLess(default, run_by(*second.split()))
 
     def test_all_runs_every_group_also_those_of_other_builds(self) -> None:
         text = "".join(file.read_text(encoding="utf-8") for file in tracked("*CMakeLists.txt"))

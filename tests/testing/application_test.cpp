@@ -15,12 +15,14 @@
 #include <utility>
 #include <vector>
 
-#include "redlock/asio.h"
 #include "redlock/mutex.h"
 #include "redlock/recursive_mutex.h"
 #include "redlock/semaphore.h"
 #include "redlock/shared_mutex.h"
 #include "redlock/testing.h"
+#if __has_include(<asio.hpp>)
+#include "redlock/asio.h"
+#endif
 
 namespace redlock::test {
 namespace {
@@ -52,6 +54,7 @@ std::error_code failure_of_lock(Mutex& mutex) {
   }
 }
 
+#if __has_include(<asio.hpp>)
 // A request handler. It sets an HTTP status.
 asio::awaitable<void> buy(LockManager& manager, int& status) {
   const AsioLocks locks(co_await asio::this_coro::executor, manager);
@@ -115,6 +118,7 @@ TEST_F(Application, DestroyingAnIoContextCancelsItsCalls) {
   }
   EXPECT_EQ(world_.waiting("stock"), 0U);
 }
+#endif
 
 TEST_F(Application, AMutexReportsItsLoss) {
   RecursiveMutex mutex(locks_, "a", {.acquire = {.fencing = true}});
