@@ -19,9 +19,9 @@ cores() { nproc 2>/dev/null || echo 2; }
 # True if nothing listens on the port. Another program may take it before the server starts, so check again then.
 port_is_free() { ! (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
 
-# True if PID is the redis-server that we started on PORT. The system may have given the PID to another program.
-is_our_redis() { # PID PORT
-  [[ -n ${1:-} && -r /proc/$1/cmdline ]] && tr '\0' ' ' 2>/dev/null <"/proc/$1/cmdline" | grep -q "redis-server.*:$2"
+# True if PID is the redis-server that we started in DIRECTORY. The system may have given the PID to another program.
+is_our_redis() { # PID DIRECTORY
+  [[ -n ${1:-} && /proc/$1/cwd -ef $2 ]] && grep -qas redis-server "/proc/$1/cmdline"
 }
 
 # Repeats COMMAND every 20 ms until it succeeds, for at most SECONDS.

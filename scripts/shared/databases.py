@@ -5,6 +5,7 @@ import getpass
 import shutil
 import signal
 import sqlite3
+import unittest
 from pathlib import Path
 
 from .ports import free_port
@@ -97,6 +98,14 @@ class MariaDB(DatabaseServer):
     @classmethod
     def find_program(cls) -> str:
         return need(cls.program, f"{INSTALL_MARIADB} mariadb-server-core", "/usr/sbin")
+
+    @classmethod
+    def skip_test_if_missing(cls) -> None:
+        """scripts/setup leaves MariaDB out where it conflicts with MySQL."""
+        try:
+            cls.find_program()
+        except Failed as missing:
+            raise unittest.SkipTest(str(missing)) from None
 
     @staticmethod
     def find_client() -> str:

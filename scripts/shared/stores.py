@@ -94,6 +94,10 @@ class MariaDBStore(Server):
         "GRANT SELECT, INSERT, UPDATE, DELETE ON shop.redlock_locks TO clerk@'127.0.0.1'"
     )
 
+    def __init__(self, directory: Path) -> None:
+        MariaDB.skip_test_if_missing()
+        super().__init__(directory)
+
 
 class SQLiteStore(Store):
     def nodes(self) -> str:

@@ -7,7 +7,7 @@ import unittest
 from pathlib import Path
 
 from shared import processes
-from shared.databases import DatabaseServer
+from shared.databases import DatabaseServer, MariaDB
 
 
 def run_cli(url: str, *arguments: str, cwd: str | None = None, **env: str) -> subprocess.CompletedProcess[str]:
@@ -24,6 +24,8 @@ class ServerFixture(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
+        if cls.kind is MariaDB:
+            MariaDB.skip_test_if_missing()
         cls.directory = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         cls.directory.chmod(0o755)
         cls.server = cls.kind(cls.directory / "server")

@@ -10,8 +10,9 @@ from unittest import mock
 
 from shared import manual
 from shared.databases import MariaDB, MySQL
-from shared.ports import free_port
+from shared.ports import free_port, listens
 from shared.processes import Failed
+from shared.redis_server import RedisServer
 
 ROOT = Path(__file__).resolve().parents[2]
 # Runs in a mount namespace, and gives it the files of an installed Docker.
@@ -50,6 +51,18 @@ class Directories(Machine):
         (node / "port").write_text(str(free_port()))
         self.call(ROOT / "scripts/nodes", "stop", REDLOCK_NODES_DIR=str(node.parent))
         self.assertFalse(node.parent.exists())
+
+    def test_nodes_spares_a_server_that_has_got_its_pid_and_port(self) -> None:
+        server = RedisServer(self.work)
+        self.addCleanup(server.kill)
+        server.start()
+        server.wait_up()
+        node = self.work / "data/1"
+        node.mkdir(parents=True)
+        (node / "port").write_text(str(server.port))
+        (node / "pid").write_text(server.facts("INFO", "server")["process_id"])
+        self.call(ROOT / "scripts/nodes", "stop", REDLOCK_NODES_DIR=str(node.parent))
+        self.assertTrue(listens(server.port))
 
     def test_npm_clients(self) -> None:
         for tool in ("node", "npm"):

@@ -14,8 +14,11 @@ namespace redlock::test {
 namespace {
 
 std::string run_client(const std::string& directory, const std::string& database, const std::string& sql) {
-  Program client({"/usr/bin/mariadb", "--no-defaults", "--socket=" + directory + "/socket", "--user=root",
-                  "--batch", "--skip-column-names", "--execute=" + sql, database});
+  const char* program = std::filesystem::exists("/usr/bin/mariadb") ? "/usr/bin/mariadb" : "/usr/bin/mysql";
+  // Without --host, the client would prefer MYSQL_HOST to the socket.
+  Program client({program, "--no-defaults", "--host=localhost", "--protocol=socket",
+                  "--socket=" + directory + "/socket", "--user=root", "--batch", "--skip-column-names",
+                  "--execute=" + sql, database});
   client.wait();
   return client.output();
 }
@@ -50,8 +53,9 @@ std::vector<std::string> installation(const std::string& directory) {
   }
   const std::string base = std::filesystem::canonical(programs).parent_path();
   arguments.front() = base + "/bin/mariadb-install-db";
-  arguments.insert(arguments.end(),
-                   {"--basedir=" + base, "--skip-test-db", "--auth-root-authentication-method=normal"});
+  // Without --rpm, it changes the owner of the installed server's auth_pam_tool_dir.
+  arguments.insert(arguments.end(), {"--basedir=" + base, "--rpm", "--skip-test-db",
+                                     "--auth-root-authentication-method=normal"});
   return arguments;
 }
 
