@@ -104,7 +104,18 @@ function(_redlock_lua_constant_name name result)
   set(${result} "${constant}Script" PARENT_SCOPE)
 endfunction()
 
-# The objects are not const, so that a test can replace them with mutants.
+# The text becomes an array of characters, because MSVC limits a string literal to 16,380 bytes, and adjacent literals to
+# 65,535 in total. Use TEXTS to read it. The object is not const, so that a test can replace it with a mutant.
+function(_redlock_lua_definition name text in_slot result)
+  string(SHA1 hash "${text}")
+  string(LENGTH "${text}" size)
+  string(HEX "${text}" characters)
+  string(REGEX REPLACE "(..)" "'\\\\x\\1'," characters "${characters}")
+  string(REPLACE "'\\x0a'," "'\\n',\n" characters "${characters}")
+  set(${result} "static constexpr char ${name}_text[] = {\n${characters}'\\0'};
+static constinit Script ${name}{{${name}_text, ${size}}, \"${hash}\", ${in_slot}};\n" PARENT_SCOPE)
+endfunction()
+
 function(_redlock_lua_write_definitions root directory output)
   file(GLOB paths ${ARGN} RELATIVE "${root}" "${root}/${directory}/*.lua")
   set(code "")
@@ -112,16 +123,15 @@ function(_redlock_lua_write_definitions root directory output)
     get_filename_component(name "${path}" NAME_WE)
     _redlock_lua_prepare("${root}" "${path}" on_server text)
     _redlock_lua_prepare("${root}" "${path}" in_slot slot_text)
-    string(SHA1 hash "${text}")
-    string(SHA1 slot_hash "${slot_text}")
     set(in_slot nullptr)
-    if(NOT slot_hash STREQUAL hash)
-      string(APPEND code "static constinit Script ${name}_in_slot{R\"lua(${slot_text})lua\", \"${slot_hash}\"};\n")
+    if(NOT slot_text STREQUAL text)
+      _redlock_lua_definition(${name}_in_slot "${slot_text}" nullptr definition)
+      string(APPEND code "${definition}")
       set(in_slot "&${name}_in_slot")
     endif()
     _redlock_lua_constant_name(${name} constant)
-    string(APPEND code "static constinit Script ${name}_on_server{R\"lua(${text})lua\", \"${hash}\", ${in_slot}};\n"
-      "constinit const Script& ${constant} = ${name}_on_server;\n\n")
+    _redlock_lua_definition(${name}_on_server "${text}" "${in_slot}" definition)
+    string(APPEND code "${definition}constinit const Script& ${constant} = ${name}_on_server;\n\n")
   endforeach()
   file(CONFIGURE OUTPUT "${output}" @ONLY CONTENT "// Generated from src/@directory@.
 #include \"lock/redis/scripts.h\"
