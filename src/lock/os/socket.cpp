@@ -18,21 +18,42 @@ socklen_t size_of(const sockaddr_storage& address) {
   return address.ss_family == AF_INET6 ? sizeof(sockaddr_in6) : sizeof(sockaddr_in);
 }
 
+// Whether the system lacks an option, or a sandbox forbids it. Neither must prevent connections. libuv
+// translates Winsock's codes for a missing option to UV_UNKNOWN.
+bool is_option_unavailable(int error) {
+  return error == UV_ENOPROTOOPT || error == UV_ENOTSUP || error == UV_ENOSYS || error == UV_EPERM ||
+         error == UV_EACCES || error == UV_UNKNOWN;
+}
+
+// Returns 0 if the option is now enabled or is unavailable, or else the error.
+int enable_option(uv_os_sock_t socket, int level, int name) {
+  const int on = 1;
+  if (::setsockopt(socket, level, name, reinterpret_cast<const char*>(&on), sizeof on) == 0) return 0;
+  const int error = last_socket_error();
+  return is_option_unavailable(error) ? 0 : error;
+}
+
+// The options come first, because Windows refuses them while a connect() is pending.
+int configure_and_connect(uv_os_sock_t socket, const sockaddr_storage& address) {
+  if (address.ss_family != AF_UNIX) {
+    if (const int error = enable_option(socket, IPPROTO_TCP, TCP_NODELAY); error != 0) return error;
+    if (const int error = enable_option(socket, SOL_SOCKET, SO_KEEPALIVE); error != 0) return error;
+    // These are optional: emulated kernels lack some of them, and report that with varying errors.
+    set_tcp_timeouts(socket, kKeepAliveSeconds, kUnacknowledgedSeconds);
+  }
+  const int connected = ::connect(socket, reinterpret_cast<const sockaddr*>(&address), size_of(address));
+  return connected == 0 || is_still_connecting() ? 0 : last_socket_error();
+}
+
 }  // namespace
 
 expected<uv_os_sock_t, int> begin_connecting(const sockaddr_storage& address) {
   const uv_os_sock_t socket = open_socket(address.ss_family);
   if (socket == kNoSocket) return unexpected<int>(last_socket_error());
-  const int connected = ::connect(socket, reinterpret_cast<const sockaddr*>(&address), size_of(address));
-  if (connected != 0 && !is_still_connecting()) {
-    const int error = last_socket_error();
+  if (const int error = configure_and_connect(socket, address); error != 0) {
     close_socket(socket);
     return unexpected<int>(error);
   }
-  if (address.ss_family == AF_UNIX) return socket;
-  set_option(socket, IPPROTO_TCP, TCP_NODELAY, 1);
-  set_option(socket, SOL_SOCKET, SO_KEEPALIVE, 1);
-  set_tcp_timeouts(socket, kKeepAliveSeconds, kUnacknowledgedSeconds);
   return socket;
 }
 
