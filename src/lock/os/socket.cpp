@@ -3,6 +3,8 @@
 #include <array>
 #include <string>
 
+#include "lock/os/loopback.h"
+
 namespace redlock::os {
 namespace {
 
@@ -40,6 +42,7 @@ int configure_and_connect(uv_os_sock_t socket, const sockaddr_storage& address) 
     if (const int error = enable_option(socket, SOL_SOCKET, SO_KEEPALIVE); error != 0) return error;
     // These are optional: emulated kernels lack some of them, and report that with varying errors.
     set_tcp_timeouts(socket, kKeepAliveSeconds, kUnacknowledgedSeconds);
+    fail_fast_on_loopback(socket, address);
   }
   const int connected = ::connect(socket, reinterpret_cast<const sockaddr*>(&address), size_of(address));
   return connected == 0 || is_still_connecting() ? 0 : last_socket_error();

@@ -8,6 +8,7 @@
 #include "lock/os/clocks.h"
 #include "lock/os/descriptors.h"
 #include "lock/os/files.h"
+#include "lock/os/loopback.h"
 #include "lock/os/system.h"
 
 namespace redlock::os {
@@ -30,6 +31,9 @@ bool at_fork(void (*before)(), void (*in_parent)(), void (*in_child)()) noexcept
 std::string lookup_error(int status) {
   return status == EAI_SYSTEM ? std::generic_category().message(errno) : ::gai_strerror(status);
 }
+
+// These systems never retry a refused connection.
+void fail_fast_on_loopback(uv_os_sock_t /*socket*/, const sockaddr_storage& /*address*/) noexcept {}
 
 // ---- files
 

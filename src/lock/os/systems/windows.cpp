@@ -16,6 +16,7 @@
 #include "lock/os/clocks.h"
 #include "lock/os/descriptors.h"
 #include "lock/os/files.h"
+#include "lock/os/loopback.h"
 #include "lock/os/process.h"
 #include "lock/os/thread.h"
 
@@ -27,6 +28,15 @@ constexpr DWORD kHighResolutionTimer = 2;
 constexpr int kTcpKeepIdle = 3;
 constexpr int kTcpMaxRetransmitTime = 5;
 constexpr int kTcpKeepInterval = 17;
+
+// SIO_TCP_INITIAL_RTO and its TCP_INITIAL_RTO_PARAMETERS, a type that uv.h can hide.
+constexpr DWORD kTcpInitialRto = _WSAIOW(IOC_VENDOR, 17);
+struct InitialRto {
+  USHORT round_trip_ms;
+  UCHAR max_syn_retransmissions;
+};
+constexpr USHORT kUnspecifiedRoundTrip = 0xFFFF;
+constexpr UCHAR kNoSynRetransmissions = 0xFE;  // since Windows 10 1709
 
 // Windows accepts all of a send() while its buffer has any room, which would defeat the limit on unsent
 // bytes.
@@ -77,6 +87,13 @@ bool vouches_for_servers(PCCERT_CONTEXT certificate) {
   const std::span purposes(memory[0].rgpszUsageIdentifier, memory[0].cUsageIdentifier);
   if (purposes.empty()) return ::GetLastError() == static_cast<DWORD>(CRYPT_E_NOT_FOUND);  // no restriction
   return std::ranges::count(purposes, std::string_view(szOID_PKIX_KP_SERVER_AUTH)) > 0;
+}
+
+bool is_loopback(const sockaddr_storage& address) {
+  if (address.ss_family == AF_INET6)
+    return IN6_IS_ADDR_LOOPBACK(&reinterpret_cast<const sockaddr_in6*>(&address)->sin6_addr) != 0;
+  return address.ss_family == AF_INET &&
+         reinterpret_cast<const sockaddr_in*>(&address)->sin_addr.s_net == 127;
 }
 
 }  // namespace
@@ -225,6 +242,14 @@ void set_tcp_timeouts(uv_os_sock_t socket, int keep_alive_seconds, int unacknowl
   set_option(socket, IPPROTO_TCP, kTcpKeepIdle, keep_alive_seconds);
   set_option(socket, IPPROTO_TCP, kTcpKeepInterval, keep_alive_seconds);
   set_option(socket, IPPROTO_TCP, kTcpMaxRetransmitTime, unacknowledged_seconds);
+}
+
+// If this fails, as under Wine, the next address is still tried within the connect timeout.
+void fail_fast_on_loopback(uv_os_sock_t socket, const sockaddr_storage& address) noexcept {
+  if (!is_loopback(address)) return;
+  InitialRto setting{kUnspecifiedRoundTrip, kNoSynRetransmissions};
+  DWORD ignored = 0;
+  ::WSAIoctl(socket, kTcpInitialRto, &setting, sizeof setting, nullptr, 0, &ignored, nullptr, nullptr);
 }
 
 std::ptrdiff_t receive_some(uv_os_sock_t socket, std::span<char> buffer) {
