@@ -145,7 +145,7 @@ bool reserve(std::uint16_t port) {
 bool server_is_before(int major, int minor) {
   static const auto version = [] {
     std::pair<int, int> found;
-    const std::unique_ptr<FILE, decltype(&pclose)> out(popen("redis-server --version", "r"), &pclose);
+    const std::unique_ptr<FILE, int (*)(FILE*)> out(popen("redis-server --version", "r"), &pclose);
     if (!out || std::fscanf(out.get(), "%*s server v=%d.%d", &found.first, &found.second) != 2)
       throw std::runtime_error("redis-server does not tell its version");
     return found;
