@@ -97,7 +97,7 @@ int health(const ClientOptions& /*client*/, const HealthArguments& arguments, Ou
 }
 
 Action prepare_health(const Input& input) {
-  const std::string_view text = input.line.arguments.at("ADDRESS:PORT");
+  const std::string_view text = input.line.arguments.at("ADDRESS");
   constexpr std::string_view kScheme = "http://";
   const std::string_view rest = text.substr(text.starts_with(kScheme) ? kScheme.size() : 0);
   const auto slash = std::min(rest.find('/'), rest.size());

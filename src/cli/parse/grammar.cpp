@@ -55,7 +55,8 @@ void add_arguments(CLI::App& sub, const Command& command, CommandLine& line) {
     const bool optional = terms[i].starts_with('[');
     const bool repeats = command.counts_arguments || (i + 1 < terms.size() && terms[i + 1] == "...");
     const std::string_view term = terms[i].substr(optional ? 1 : 0);
-    const std::string name(term.substr(0, term.find_first_of("[]")));
+    // Since version 2.4, CLI11 refuses a colon in a name.
+    const std::string name(term.substr(0, term.find_first_of("[]:")));
     (repeats ? sub.add_option(name, line.repeated) : sub.add_option(name, line.arguments[name]))
         ->required(!optional);
   }
