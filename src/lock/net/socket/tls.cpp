@@ -118,8 +118,9 @@ void Tls::on_clear_text(std::string_view text) {
       in_clear_[0] == '-' && in_clear_.size() < kMaxChars && in_clear_.find('\n') == std::string::npos;
   if (may_go_on) return;
   state_ = State::failed;
-  problem_ = full ? redis::clean_text(std::string_view(in_clear_).substr(1))
-                  : "the server does not use TLS on this port; use redis://";
+  problem_ =
+      full ? redis::clean_text(std::string_view(in_clear_).substr(1))
+           : "the server does not use TLS on this port; use redis://, or redis+sentinel:// for a Sentinel";
 }
 
 void Tls::feed(std::string_view wire) {

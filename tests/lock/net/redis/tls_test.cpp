@@ -55,13 +55,15 @@ class TlsTest : public testing::Test {
 
   // Makes a request, and then tries to connect. Returns the error of that attempt. The request must fail
   // without being sent.
-  static std::string why_not(const NodeUrl& url, const TransportOptions& options, Cause cause = Cause::tls) {
+  static std::string why_not(const NodeUrl& url, const TransportOptions& options,
+                             std::optional<Cause> cause = Cause::tls) {
     Transport transport(url, options);
     transport.acquire("k");
     transport.connection->start();
     if (!transport.run_for_replies(1)) return "nothing was said";
     EXPECT_EQ(transport.replies[0].reply.kind, ReplyKind::unknown);
-    EXPECT_EQ(transport.replies[0].reply.cause, cause) << transport.replies[0].text;
+    EXPECT_EQ(transport.replies[0].reply.cause, cause.value_or(transport.replies[0].reply.cause))
+        << transport.replies[0].text;
     EXPECT_TRUE(transport.replies[0].reply.never_sent());
     EXPECT_THAT(transport.replies[0].text, Not(HasSubstr("\n")));
     return transport.replies[0].text;
@@ -123,6 +125,11 @@ TEST_F(TlsTest, ConnectsToSentinelsAndTheirMaster) {
   behind.sentinels = {{"localhost", sentinel.port()}};
   auto hasty = trusting();
   hasty.connect_timeout = core::Millis{300};
+  // Depending on the bytes of OpenSSL's handshake, the Sentinel either rejects it or waits for more.
+  EXPECT_TRUE(mentions(why_not(behind, hasty, std::nullopt), {"TLS", "redis+sentinel://"}));
+  FakeServer silent({.greeting = {}, .on_unix_socket = false, .reads = false},
+                    [](int, const Arguments&) { return Act{}; });
+  behind.sentinels = {{"localhost", silent.port()}};
   EXPECT_TRUE(mentions(why_not(behind, hasty, Cause::connecting), {"TLS port", "redis+sentinel://"}));
 }
 
