@@ -90,6 +90,7 @@ endif()
 # The optimizer takes most of the remaining time. -O3 gains almost nothing over -O2, and -O1 is enough for cold code,
 # which accounts for little of a lock's cost.
 set(redlock_cold_code_options "")
+set(redlock_has_ample_memory OFF)
 if(REDLOCK_UNITY)
   set(CMAKE_UNITY_BUILD ON)
   set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
@@ -104,6 +105,10 @@ if(REDLOCK_UNITY)
   math(EXPR needed "${cores} * 3000")
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND PROJECT_IS_TOP_LEVEL AND mebibytes GREATER needed)
     add_compile_options(--param=ggc-min-heapsize=524288)
+    set(redlock_has_ample_memory ON)
+  endif()
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND PROJECT_IS_TOP_LEVEL)
+    add_compile_options($<$<CONFIG:None>:-ffold-simple-inlines>) # no code for std::move() and the like, even unoptimized
   endif()
 endif()
 

@@ -107,10 +107,22 @@ function(redlock_python_test name)
   _redlock_entries(redlock_python_entries "${python}" "${CMAKE_CURRENT_SOURCE_DIR}/${ARG_FILE}" ${ARG_ARGUMENTS})
 endfunction()
 
+function(_redlock_split_into_units name max_files) # then the sources
+  list(LENGTH ARGN count)
+  math(EXPR units "(${count} + ${max_files} - 1) / ${max_files}")
+  string(MAKE_C_IDENTIFIER "${name}" prefix)
+  set(index 0)
+  foreach(source IN LISTS ARGN)
+    math(EXPR unit "${index} * ${units} / ${count}")
+    math(EXPR index "${index} + 1")
+    set_source_files_properties("${source}" PROPERTIES UNITY_GROUP ${prefix}_${unit})
+  endforeach()
+endfunction()
+
 # redlock_test(name [FOLDERS folder...] [SOURCES file...] [WITHOUT regex] LINK target... [OPTIMISED]) adds a GoogleTest
 # program of these files and all *.cpp in these folders. Each suite is an entry in ctest.
 #
-# Tests are compiled without optimisation, unless they compute for long. Files of a folder are compiled together, so
+# Tests are compiled without optimisation, unless they compute for long. Files of a program are compiled together, so
 # they must not define the same name twice.
 function(redlock_test name)
   _redlock_parse_test(OPTIMISED WITHOUT "FOLDERS;SOURCES;LINK")
@@ -126,17 +138,14 @@ function(redlock_test name)
       list(FILTER sources EXCLUDE REGEX "${ARG_WITHOUT}")
     endif()
     target_sources(${name} PRIVATE ${sources})
-    # Units of equal size. Twelve files take about 15 s, which is the wait after a change to one of them.
-    list(LENGTH sources count)
-    math(EXPR units "(${count} + 11) / 12")
-    string(MAKE_C_IDENTIFIER "${folder}" prefix)
-    set(index 0)
-    foreach(source IN LISTS sources)
-      math(EXPR unit "${index} * ${units} / ${count}")
-      math(EXPR index "${index} + 1")
-      set_source_files_properties("${source}" PROPERTIES UNITY_GROUP ${prefix}_${unit})
-    endforeach()
+    # Twelve files take about 15 s, which is the wait after a change to one of them.
+    _redlock_split_into_units("${folder}" 12 ${sources})
   endforeach()
+  # Users build only once. Larger units share their templates, which saves a third of the time but takes up to 2 GB each.
+  if(redlock_has_ample_memory AND NOT REDLOCK_ALL_TESTS)
+    get_target_property(sources ${name} SOURCES)
+    _redlock_split_into_units(all 48 ${sources})
+  endif()
   set_target_properties(${name} PROPERTIES UNITY_BUILD_MODE GROUP)
   target_link_libraries(${name} PRIVATE ${ARG_LINK} GTest::gmock GTest::gtest_main redlock_flags)
   target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}")

@@ -54,7 +54,11 @@ redlock_simulation(sim_contention main 40 --contention)
 redlock_simulation(sim_overload main 300 --overload)
 redlock_simulation(sim_lists_agents main 60 --lists --agents)
 redlock_simulation(sim_cluster_agents main 60 --cluster --agents --from 301)
-redlock_command_test(sim_few_seeds GROUP quick LABELS computes NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count 200)
+set(seeds 50)
+if(REDLOCK_ALL_TESTS)
+  set(seeds 200)
+endif()
+redlock_command_test(sim_few_seeds GROUP quick LABELS computes NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count ${seeds})
 
 # The simulator for locks in a table. It replaces libuv's loop and the clocks (tables/virtual_loop.h).
 file(GLOB tables_sources CONFIGURE_DEPENDS tables/*.cpp)
