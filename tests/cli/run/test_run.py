@@ -17,11 +17,12 @@ FORWARDED = [signal.SIGTERM, signal.SIGINT, signal.SIGHUP, signal.SIGQUIT, signa
 
 # A program that prints "on" when its signal handlers are set, and then the number of each signal. It wakes
 # regularly: if a signal comes just before a sleep, Python calls the handler only after it.
+# A handler must not use print(), which the signal may have interrupted.
 LISTENER = """
-import signal, sys, time
+import os, signal, time
 def heard(number, frame):
-    print(number, flush=True)
-    sys.exit(10)
+    os.write(1, f"{number}\\n".encode())
+    os._exit(10)
 for number in [%s]: signal.signal(number, heard)
 print("on", flush=True)
 while True: time.sleep(0.1)
