@@ -90,7 +90,9 @@ install_packages() { # PACKAGE...
   "${as_root[@]}" env LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 REDLOCK_SETUP=1 \
     "${apt_install[@]}" --no-remove "$@" || status=$?
   for service in $(existing_services); do
-    grep -qxF "$service" <<<"$before" || "${as_root[@]}" systemctl disable --quiet "$service" || true
+    ! grep -qxF "$service" <<<"$before" || continue
+    "${as_root[@]}" systemctl disable --quiet "$service" || true
+    "${as_root[@]}" systemctl stop "$service" || true # in case the system's own policy has let it start
   done
   return "$status"
 }

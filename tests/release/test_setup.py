@@ -106,6 +106,8 @@ class Setup(unittest.TestCase):
         (self.tools / "sudo").unlink()
         self.assertIn("libpq-dev", self.setup("basic", *OFFERED - {"libpq-dev"}))
         self.assertIn("libuv1-dev", self.setup("basic", *OFFERED - {"libuv1-dev"}, code=1))
+        self.offer(OFFERED - {"spin"})
+        self.assertIn("spin", self.setup("test", *OFFERED - {"spin"}))
 
     def test_a_known_conflict_needs_no_root(self) -> None:
         self.assertIn("libmariadb-dev", self.setup("basic", "libmysqlclient-dev", *OFFERED - {"libmariadb-dev"}))

@@ -10,7 +10,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${sources} ${tabl
 execute_process(COMMAND "${Python3_EXECUTABLE}" "${generator}" "${PROJECT_SOURCE_DIR}" "${copy}" ${layers}
   COMMAND_ERROR_IS_FATAL ANY)
 # The copy leaves out a mutant whose quoted text has changed, so that the build still works. This test reports it.
-redlock_command_test(mutants_apply GROUP main ENVIRONMENT PYTHONDONTWRITEBYTECODE=1
+redlock_command_test(mutants_apply GROUP quick ENVIRONMENT PYTHONDONTWRITEBYTECODE=1
   COMMAND "${Python3_EXECUTABLE}" "${PROJECT_SOURCE_DIR}/scripts/mutants" --check)
 
 list(FILTER sources INCLUDE REGEX "\\.cpp$")
