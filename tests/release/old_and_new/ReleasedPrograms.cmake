@@ -21,6 +21,12 @@ find_package(redlock ${RELEASED} CONFIG REQUIRED COMPONENTS async lock testing p
 set(REDLOCK_BUILD_EXAMPLES ON)
 set(redlock_with_prometheus ON)
 pkg_check_modules(prometheus_pull REQUIRED IMPORTED_TARGET prometheus-cpp-pull)
+# From 0.5 on, they use these names.
+set(redlock_is_linux ON)
+pkg_check_modules(redlock_prometheus_pull REQUIRED IMPORTED_TARGET prometheus-cpp-pull)
+pkg_check_modules(redlock_sqlite3 REQUIRED IMPORTED_TARGET sqlite3)
+include("${redlock_DIR}/RedlockFind.cmake")
+redlock_find_library(hiredis 0.14)
 add_library(redlock_flags INTERFACE)
 target_compile_features(redlock_flags INTERFACE cxx_std_20)
 find_path(REDLOCK_ASIO_INCLUDE asio.hpp REQUIRED)

@@ -27,7 +27,7 @@ INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 PARTS = ("README.md", "cmake", "docs", "examples", "tests")  # what to copy from the released source
 # Directories of tests/ that test inner layers, the program or the packages.
 INNER = {"agent", "cli", "client", "core", "cost", "fuzz", "model", "monitoring", "old_and_new", "package", "program", "record",
-         "release", "scenarios", "sim"}
+         "release", "scenarios", "sim", "systems"}
 SHORT = re.compile(r"consumer|example_.*|(testing|prometheus)_test")  # the programs that need no server, and the examples
 LIMIT = 900  # seconds for one program
 FILTERS = {"all": "*", "timed": "*Timed.*", "untimed": "-*Timed.*"}  # for GoogleTest
