@@ -21,6 +21,7 @@
 #include "cli/output/progress.h"
 #include "cli/password/password_command.h"
 #include "cli/system/synchronized.h"
+#include "lock/core/api/timeout_cause.h"
 
 namespace redlock::cli {
 
@@ -149,10 +150,7 @@ bool failed_with(const Waited& waited, ErrorCode code) {
 
 // Whether the wait ended before a majority could answer, although it is not late either.
 bool was_cut_short(const Waited& waited) {
-  if (!failed_with(waited, ErrorCode::too_slow)) return false;
-  const std::vector<NodeReport>& nodes = waited.result->error().nodes;
-  const auto is_late = [](const NodeReport& node) { return node.vote == Vote::unknown; };
-  return nodes.empty() || std::ranges::count_if(nodes, is_late) <= (std::ssize(nodes) - 1) / 2;
+  return waited.signal == 0 && !*waited.result && core::is_cut_short(waited.result->error());
 }
 
 // Whether nodes settle or are slow, as opposed to being down.

@@ -65,6 +65,13 @@ class Client {
   // keys as long as the host passes events to it. quiet() returns true when nothing is left to do.
   void close();
   [[nodiscard]] bool quiet() const;
+  // Aborts unless calls, sessions and local queues refer to each other consistently. It visits them all, so
+  // only tests call it, between events.
+  void check_invariants() {
+    admission_.check_invariants();
+    sessions_.check_invariants();
+    multi_.check_invariants();
+  }
   // How often a node has confirmed that it removed a key of this client, or has none.
   [[nodiscard]] std::uint64_t confirmed_removals() const { return releases_.confirmed(); }
   // Call this before the host passes the first event.

@@ -203,6 +203,7 @@ class FakeHost final : public redlock::test::NodeHost {
     EXPECT_FALSE(entered_);
     entered_ = true;
     fn();
+    client->check_invariants();
     entered_ = false;
   }
 

@@ -77,7 +77,7 @@ TEST(LocalQueues, AnErasedQueueServesAnyOtherName) {
     LocalQueue& queue = queues.of(name);
     const CallId id = queue.id;
     EXPECT_EQ(queues.find(name), &queue);
-    EXPECT_FALSE(std::exchange(queue.state.obstacle, core::Obstacle{}));
+    EXPECT_FALSE(std::exchange(queue.history.obstacle, core::Obstacle{}));
     queues.erase(queue);
     EXPECT_EQ(queues.find(name), nullptr);
     EXPECT_EQ(queues.find(id), nullptr);

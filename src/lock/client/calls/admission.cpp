@@ -7,42 +7,14 @@
 #include <string>
 #include <utility>
 
+#include "lock/core/api/timeout_cause.h"
 #include "lock/core/guard/guard_facts.h"
 
 namespace redlock::client {
 
 using core::CallMode;
 using core::EventKind;
-
-namespace {
-
-// The time that a call needs to get a request of its own granted, or to collect its other locks.
-constexpr core::Micros kMinTimeLeft{20000};
-constexpr int kRoundTripsLeft = 8;
-// The time to collect locks that others want too: enough for the turns of several cohorts.
-constexpr core::Micros kMinTimeAtGate{200000};
-
-bool is_alike(const SessionSlot& request, const Call& call) {
-  return core::asks_alike(request.session.setup(), call.setup) && request.token_prefix == call.token_prefix;
-}
-
-// Votes count from when they were requested. After a stall, too little would be left of a lease that cannot
-// be extended at will.
-bool suits(const SessionSlot& request, const Call& call) {
-  const auto obstacle = request.session.obstacle();
-  const bool is_stalled = obstacle && obstacle->is_stall;
-  return is_alike(request, call) && (!is_stalled || (call.setup.watchdog && !call.setup.max_hold));
-}
-
-// The attempt of the guest's successor bypasses the nodes' queue, so it serves only members of the cohort
-// (L8). It began in time, so the cohort's age no longer matters.
-bool jumps_queue(const LocalQueue& queue, const Call& call) {
-  const auto& cohort = queue.state.guest_cohort;
-  return cohort && !queue.state.session->value.session.queued() &&
-         !cohort->admits({call.setup, call.order}, call.setup, {});
-}
-
-}  // namespace
+using QueueState = LocalQueue::State;
 
 // ---- calls -----------------------------------------------------------------------------------------------
 
@@ -158,6 +130,17 @@ void Admission::close() {
   });
 }
 
+void Admission::check_invariants() {
+  // A closed client starts no requests, and is about to fail its calls.
+  if (!sessions_.is_closed()) queues_.check_invariants();
+  calls_.each([this](const auto& entry) {
+    const Call& call = entry.value;
+    REDLOCK_ASSERT(call.queue != nullptr ? queues_.find(call.queue->id) == call.queue
+                                         : call.session != nullptr);
+    REDLOCK_ASSERT(call.session == nullptr || (call.session->used && call.session->value.call == &call));
+  });
+}
+
 // ---- parts of a call for several locks
 
 // If an earlier call of this client waits, it enters the nodes' queues before the release is sent. So it gets
@@ -182,22 +165,21 @@ bool Admission::has_waiters(const LockName& name) const {
 bool Admission::earlier_waits(CallId lease) {
   const SessionSlot* const held = sessions_.held(lease);
   const Call* const next =
-      held != nullptr && held->queue != nullptr ? first_with_time(*held->queue, true) : nullptr;
+      held != nullptr && held->queue != nullptr ? oldest_waiter(*held->queue, timing_) : nullptr;
   return next != nullptr && next->order < held->holder.order;
 }
 
 std::optional<PartId> Admission::later_holder(CallId waiting) {
   const Call& call = *find(waiting);
-  const SessionEntry* const entry = call.queue->state.session;
-  if (entry == nullptr || !entry->value.holds()) return std::nullopt;
-  const SessionSlot::Holder& holder = entry->value.holder;
+  if (!call.queue->is(QueueState::held)) return std::nullopt;
+  const SessionSlot::Holder& holder = call.queue->session()->value.holder;
   return holder.part.is_set() && holder.order > call.order ? std::optional(holder.part) : std::nullopt;
 }
 
 // ---- requests --------------------------------------------------------------------------------------------
 
 void Admission::schedule(LocalQueue& queue) {
-  if (std::exchange(queue.state.is_scheduled, true)) return;
+  if (std::exchange(queue.is_scheduled, true)) return;
   changed_.add(&queue);
   scheduler_.wake_at_iteration_end();
 }
@@ -207,21 +189,21 @@ void Admission::review_queues() {
 }
 
 void Admission::review(LocalQueue& queue) {
-  if (queue.state.is_held_back && !queue.waiting.empty() && queue.waiting.first()->part.is_set())
+  if (queue.is(QueueState::held_for_guest) && !queue.waiting.empty() && queue.waiting.first()->part.is_set())
     resume(queue.name, false);
-  const Call* const served = queue.state.session != nullptr ? queue.state.session->value.call : nullptr;
+  const Call* const served = queue.session() != nullptr ? queue.session()->value.call : nullptr;
   const bool has_choice = served != nullptr && !queue.waiting.empty();
   if (has_choice && (served->part.is_set() || queue.waiting.first()->part.is_set())) reassign(queue);
   if (!sessions_.is_closed()) {
     start_request(queue);
     admit_tries(queue);
   }
-  queue.state.is_scheduled = false;
+  queue.is_scheduled = false;
   if (queue.empty()) erase(queue);
 }
 
 void Admission::erase(LocalQueue& queue) {
-  if (queue.state.is_held_back) scheduler_.clear_timer({Machine::cohort, queue.id.slot});
+  if (queue.is(QueueState::held_for_guest)) scheduler_.clear_timer({Machine::cohort, queue.id.slot});
   queues_.erase(queue);
 }
 
@@ -257,38 +239,8 @@ void Admission::admit_behind(LocalQueue& queue, Call& call) {
   sessions_.step(sessions_.open(queue.name, call), {.kind = EventKind::begin});
 }
 
-// Returns the oldest waiting call that is not about to time out, or null. A part that got the first lock of
-// its call too late would keep it idle, and then give it up. But a call that has begun to collect must
-// finish. The oldest call with time left is about to have none, so each would otherwise be passed over in
-// turn (L12).
-Call* Admission::first_with_time(const LocalQueue& queue, bool only_parts_need_time) const {
-  Call* call = queue.waiting.first();
-  if (call == nullptr || (only_parts_need_time && !call->part.is_set())) return call;
-  const core::Instant now = scheduler_.now();
-  const core::Micros needed = std::max(kMinTimeLeft, kRoundTripsLeft * sessions_.round_trip());
-  for (; call != nullptr; call = call->following) {
-    if (call->stage == Stage::collecting || (only_parts_need_time && !call->part.is_set())) break;
-    const core::Micros time = call->stage == Stage::gate ? std::max(needed, kMinTimeAtGate) : needed;
-    if (call->deadline.leaves(std::min(time, call->deadline.timeout() / 2), now)) break;
-  }
-  return call;
-}
-
-// The call for which the next request is made. After a withdrawal, the calls may all differ. Then each
-// request for the oldest one would be withdrawn in turn. If only a stall caused it, calls keep their order.
-Call* Admission::next_call(const LocalQueue& queue) const {
-  Call* waiter = first_with_time(queue, !queue.state.withdrawn);
-  if (waiter == nullptr) waiter = queue.waiting.first();
-  if (waiter != nullptr && queue.state.obstacle && queue.state.obstacle->is_stall) {
-    Call* const oldest = first_with_time(queue, true);
-    if (oldest != nullptr && core::asks_alike(oldest->setup, waiter->setup)) waiter = oldest;
-  }
-  Call* const tries = queue.tries.first();
-  return tries != nullptr && (waiter == nullptr || tries->order < waiter->order) ? tries : waiter;
-}
-
 void Admission::start_request(LocalQueue& queue) {
-  while (Call* const call = queue.may_start() ? next_call(queue) : nullptr) {
+  while (Call* const call = queue.is(QueueState::idle) ? call_for_new_request(queue, timing_) : nullptr) {
     const bool may_be_futile = call->setup.mode == CallMode::try_lock && !context_.silent.empty();
     if (call->deadline.at() && call->deadline.has_passed(scheduler_.now())) {
       expire(*call);
@@ -296,40 +248,36 @@ void Admission::start_request(LocalQueue& queue) {
                                         : std::nullopt) {
       fail(*call, std::move(*why));
     } else {
-      const core::Arrival kept = queue.state.withdrawn.value_or(core::kNoArrival);
+      const core::Arrival kept = queue.history.withdrawn.value_or(core::kNoArrival);
       const bool is_contended = !contended_.empty() && contended_.has(queue.name, scheduler_.now());
       begin(queue, *call,
             {.kind = EventKind::begin,
              .arrival = core::earlier(kept, call->arrival),
              .contended = call->waits() && is_contended,
              .is_held =
-                 call->waits() && ((call->is_held && !queue.state.was_held) || kept != core::kNoArrival)});
+                 call->waits() && ((call->is_held && !queue.history.was_held) || kept != core::kNoArrival)});
     }
   }
 }
 
 void Admission::begin(LocalQueue& queue, Call& call, const core::Event& event) {
   SessionEntry& entry = sessions_.open(queue.name, call);
-  entry.value.queue = &queue;
-  queue.state.session = &entry;
-  queue.state.withdrawn.reset();
+  queue.ask(entry);
   sessions_.step(entry, event);
 }
 
 // Lets the queue's request serve the call that is next now. If it suits none and has lost its call, it is
 // withdrawn, and the next request takes its position.
 void Admission::reassign(LocalQueue& queue) {
-  SessionEntry& entry = *queue.state.session;
-  SessionSlot& request = entry.value;
-  Call* next = first_with_time(queue, true);
-  const core::Arrival arrival = next != nullptr ? next->arrival : core::kNoArrival;
-  if (next != nullptr && !is_alike(request, *next)) next = first_with_time(queue, false);
-  if (next == nullptr && request.call == nullptr) next = queue.waiting.first();
-  if (next != nullptr && suits(request, *next) && !jumps_queue(queue, *next) && !sessions_.is_closed()) {
+  REDLOCK_ASSERT(queue.is(QueueState::asking));
+  SessionEntry& entry = *queue.session();
+  const SessionSlot& request = entry.value;
+  const auto [next, arrival] = call_for_current_request(queue, timing_);
+  if (next != nullptr && !sessions_.is_closed()) {
     sessions_.serve(entry, *next);
   } else if (request.call == nullptr) {
-    if (request.session.obstacle() == core::Obstacle{}) queue.state.contended_at = scheduler_.now();
-    if (request.session.setup().mode == CallMode::wait) queue.state.withdrawn = request.session.arrival();
+    if (request.session.obstacle() == core::Obstacle{}) queue.history.contended_at = scheduler_.now();
+    if (request.session.setup().mode == CallMode::wait) queue.history.withdrawn = request.session.arrival();
     return sessions_.step(entry, {.kind = EventKind::cancel});
   }
   // Otherwise a client of another process could get the lock before that call, although it came later.
@@ -338,12 +286,11 @@ void Admission::reassign(LocalQueue& queue) {
 
 // Lets the next request start, although this session may go on.
 void Admission::leave(SessionSlot& slot) {
-  LocalQueue& queue = *std::exchange(slot.queue, nullptr);
-  queue.state.session = nullptr;
-  if (!queue.state.is_held_back) queue.state.guest_cohort.reset();
-  if (queue.empty() && !queue.state.is_scheduled) return erase(queue);
-  queue.state.was_held = slot.session.was_held();
-  if (queue.state.was_held) queue.state.contended_at = scheduler_.now();
+  LocalQueue& queue = *slot.queue;
+  queue.leave();
+  if (queue.empty() && !queue.is_scheduled) return erase(queue);
+  queue.history.was_held = slot.session.was_held();
+  if (queue.history.was_held) queue.history.contended_at = scheduler_.now();
   schedule(queue);
 }
 
@@ -353,10 +300,6 @@ void Admission::leave(SessionSlot& slot) {
 // docs/internals/protocol.md).
 
 namespace {
-
-// Healthy nodes are late now and then. A call that has waited for a holder until shortly before its deadline
-// does not blame them.
-constexpr core::Micros kMaxHiccup{1000000};
 
 Error held_locally() {
   return {ErrorCode::contended, "another caller in this process holds the lock or is waiting for it", {}, {}};
@@ -376,7 +319,7 @@ bool asks_again(const core::Session& waiter) {
 }
 
 bool is_joining(const Call& call) {
-  return call.session != nullptr && call.queue != nullptr && call.queue->state.session != call.session;
+  return call.queue != nullptr && call.queue->is_joiner(call);
 }
 
 }  // namespace
@@ -391,8 +334,8 @@ void Admission::on_waiting(SessionEntry& entry, core::Instant now) {
     context_.silent.on_stall(session.votes(), [&] { return sessions_.error_of(&entry, obstacle->code); });
   if (entry.value.call->queue == nullptr) return;
   LocalQueue& queue = *entry.value.call->queue;
-  queue.state.obstacle = obstacle;
-  if (obstacle->code == ErrorCode::contended) queue.state.contended_at = now;
+  queue.history.obstacle = obstacle;
+  if (obstacle->code == ErrorCode::contended) queue.history.contended_at = now;
   answer_tries(queue);
 }
 
@@ -400,11 +343,12 @@ void Admission::on_granted(SessionEntry& entry, core::Instant now) {
   SessionSlot& slot = entry.value;
   Call& call = *slot.call;
   LocalQueue* const queue = call.queue;
+  if (slot.queue != nullptr) slot.queue->hold();
   form_cohort(slot, now);
   answer(call, sessions_.grant(entry, now));
   if (queue == nullptr) return;
-  queue->state.obstacle = core::Obstacle{ErrorCode::contended};
-  queue->state.contended_at = now;
+  queue->history.obstacle = core::Obstacle{ErrorCode::contended};
+  queue->history.contended_at = now;
   answer_tries(*queue);
   if (slot.session.setup().sharing == core::Sharing::readers) gather_readers(*queue, slot);
   if (slot.session.setup().sharing != core::Sharing::exclusive && slot.queue != nullptr) leave(slot);
@@ -416,8 +360,8 @@ void Admission::on_failed(SessionEntry& entry, ErrorCode why) {
   Call& call = *slot.call;
   LocalQueue* const queue = call.queue;
   if (is_joining(call)) {  // it waits on, like the readers after it
-    queue->state.readers.last_order = 0;
-    --queue->state.readers.joining;
+    queue->readers.last_order = 0;
+    queue->remove_joiner();
     call.session = nullptr;
     slot.call = nullptr;
     return schedule(*queue);
@@ -459,25 +403,28 @@ void Admission::expire(Call& call) {
 }
 
 // Whatever keeps the queue's request from its lock also keeps the calls behind it waiting. Until that request
-// knows better, they have waited for what kept the one before it. But on hung nodes, a series of requests may
-// each be withdrawn before it learns anything, so the news of a holder must not last.
+// knows better, they have waited for what kept the one before it.
 Error Admission::why_waiting(const Call& call) const {
   if (call.queue == nullptr) {
     const auto obstacle = call.session->value.session.obstacle();
     return sessions_.error_of(call.session, obstacle ? obstacle->code : ErrorCode::too_slow);
   }
   if (call.queue->is_held()) return held_locally();
-  const LocalQueue::State& state = call.queue->state;
-  ErrorCode why = state.obstacle ? state.obstacle->code : ErrorCode::too_slow;
-  if (state.obstacle && state.contended_at) {
-    const core::Micros hiccup = std::min(call.deadline.timeout() / 2, kMaxHiccup);
-    const bool is_recent = !core::passed(*state.contended_at + hiccup, scheduler_.now());
-    const bool is_confirmed = state.session != nullptr && has_heard(state.session->value.session);
-    if (is_recent && state.obstacle->is_stall) why = ErrorCode::contended;
-    if (!is_recent && !is_confirmed && why == ErrorCode::contended) why = ErrorCode::too_slow;
+
+  const LocalQueue::History& history = call.queue->history;
+  const SessionEntry* const request = call.queue->session();
+  core::TimeoutEvidence evidence;
+  if (history.obstacle) {
+    const core::Micros memory = core::holder_memory(call.deadline.timeout());
+    evidence = {.seen = history.obstacle->code,
+                .is_stall = history.obstacle->is_stall,
+                .is_confirmed = request != nullptr && has_heard(request->value.session),
+                .has_recent_holder =
+                    history.contended_at && !core::passed(*history.contended_at + memory, scheduler_.now())};
   }
+  const ErrorCode why = core::timeout_cause(evidence);
   if (why == ErrorCode::contended && call.session == nullptr) return held_locally();
-  return sessions_.error_of(call.session != nullptr ? call.session : state.session, why);
+  return sessions_.error_of(call.session != nullptr ? call.session : request, why);
 }
 
 // Ends the tries that are behind a holder, or behind a request that is known to be getting nowhere.
@@ -485,10 +432,10 @@ void Admission::answer_tries(LocalQueue& queue) {
   if (queue.tries.empty()) return;
   if (!queue.is_held()) {
     const auto obstacle =
-        queue.state.session != nullptr ? queue.state.session->value.session.obstacle() : std::nullopt;
+        queue.session() != nullptr ? queue.session()->value.session.obstacle() : std::nullopt;
     // The request of another try may still win split votes. It ends soon, with the answer for all of them.
-    if (!obstacle || obstacle->is_stall || !queue.state.session->value.call->waits()) return;
-    if (obstacle->code == ErrorCode::no_quorum && asks_again(queue.state.session->value.session)) return;
+    if (!obstacle || obstacle->is_stall || !queue.session()->value.call->waits()) return;
+    if (obstacle->code == ErrorCode::no_quorum && asks_again(queue.session()->value.session)) return;
   }
   for (Call* tries = queue.tries.first(); tries != nullptr;) {
     Call& call = *std::exchange(tries, tries->following);
@@ -508,7 +455,10 @@ void Admission::fail(Call& call, Error why) {
 }
 
 void Admission::answer(Call& call, expected<Granted, Error> result) {
-  if (is_joining(call) && --call.queue->state.readers.joining == 0) schedule(*call.queue);
+  if (is_joining(call)) {
+    call.queue->remove_joiner();
+    if (call.queue->is(QueueState::idle)) schedule(*call.queue);
+  }
   if (call.session != nullptr) call.session->value.call = nullptr;
   if (call.queue != nullptr) call.queue->list_of(call).remove(call);
   if (call.deadline.at()) scheduler_.clear_timer({Machine::call, call.slot});
@@ -562,20 +512,20 @@ void Admission::gather_readers(LocalQueue& queue, const SessionSlot& first) {
   constexpr core::Arrival kLead = core::Micros{std::chrono::seconds(1)}.count();
   core::Arrival arrival = first.session.arrival();
   if (context_.config.cohorts && arrival > kLead) arrival -= kLead;
-  if (first.queue != nullptr) queue.state.readers = {orders_, arrival};
+  if (first.queue != nullptr) queue.readers = {orders_, arrival};
   scheduler_.begin_later([this, id = queue.id] { admit_readers(id); });
 }
 
 // Each reader asks only once, so the one entry that the client has in the nodes' queues is enough.
 void Admission::admit_readers(CallId id) {
   LocalQueue* const queue = queues_.find(id);
-  if (queue == nullptr || queue->state.session != nullptr || sessions_.is_closed()) return;
-  LocalQueue::Readers& readers = queue->state.readers;
+  if (queue == nullptr || !queue->may_admit() || sessions_.is_closed()) return;
+  const LocalQueue::Readers& readers = queue->readers;
   for (Call* call = queue->waiting.first(); call != nullptr; call = call->following) {
     if (call->order > readers.last_order || call->setup.sharing != core::Sharing::readers) return;
-    if (readers.joining == kMaxJoining) return;
+    if (queue->joiners() == kMaxJoining) return;
     if (call->session != nullptr) continue;
-    ++readers.joining;
+    queue->add_joiner();
     // Without cohorts, a reader overtakes no writer that came before it.
     const bool has_position =
         readers.arrival != core::kNoArrival && (context_.config.cohorts || call->arrival != core::kNoArrival);
@@ -604,29 +554,28 @@ void Admission::hold_back(const SessionSlot& lease) {
   if (!next.deadline.leaves(needed, now) && !queue.waiting.last()->deadline.leaves(needed, now)) return;
   // Each member gets its fencing token from the nodes, so the cohort never runs out of them.
   const core::Cohort formed({queue.waiting.size(), orders_}, {1, core::kMaxFencing}, now);
-  queue.state.guest_cohort = queue.state.guest_cohort.value_or(formed);
-  queue.state.is_held_back = true;
+  queue.hold_for_guest(formed);
   scheduler_.set_timer({Machine::cohort, queue.id.slot}, now + core::Cohort::kDuration);
 }
 
 // A successor sets its own keys, so its options need not match those of the holder.
 bool Admission::has_successor(std::string_view name) {
   const LocalQueue* const queue = queues_.find(name);
-  if (queue == nullptr || !queue->state.is_held_back || sessions_.is_closed()) return false;
+  if (queue == nullptr || !queue->is(QueueState::held_for_guest) || sessions_.is_closed()) return false;
   const Call* const next = queue->waiting.first();
   return next != nullptr && !next->part.is_set() &&
-         queue->state.guest_cohort->admits({next->setup, next->order}, next->setup, scheduler_.now());
+         queue->guest_cohort()->admits({next->setup, next->order}, next->setup, scheduler_.now());
 }
 
 // A successor starts at once, before it can be cancelled. The release has handed the lock to nobody, so other
 // clients would wait for their next heartbeat. After a cancelled attempt, the removal hands the lock over.
 void Admission::resume(std::string_view name, bool as_successor) {
   LocalQueue* const queue = queues_.find(name);
-  if (queue == nullptr || !std::exchange(queue->state.is_held_back, false)) return;
+  if (queue == nullptr || !queue->is(QueueState::held_for_guest)) return;
+  queue->resume(as_successor);
   scheduler_.clear_timer({Machine::cohort, queue->id.slot});
-  queue->state.contended_at = scheduler_.now();
+  queue->history.contended_at = scheduler_.now();
   if (as_successor) return begin(*queue, *queue->waiting.first(), {.kind = core::EventKind::begin});
-  queue->state.guest_cohort.reset();
   schedule(*queue);
 }
 

@@ -12,6 +12,7 @@
 
 #include "lock/client/calls/contended.h"
 #include "lock/client/calls/local_queue.h"
+#include "lock/client/calls/next_call.h"
 #include "lock/client/calls/sessions.h"
 #include "lock/client/loop/slots.h"
 #include "lock/client/loop/work_list.h"
@@ -72,6 +73,7 @@ class Admission final : public Sessions::Listener {
   void on_cohort_timeout(std::uint32_t slot) { resume(queues_.at(slot).name, false); }
 
   [[nodiscard]] bool empty() const { return calls_.size() == 0; }
+  void check_invariants();
 
  private:
   [[nodiscard]] Call* find(CallId id);
@@ -87,8 +89,6 @@ class Admission final : public Sessions::Listener {
   void admit_tries(LocalQueue& queue);
   void admit_behind(LocalQueue& queue, Call& call);
 
-  [[nodiscard]] Call* first_with_time(const LocalQueue& queue, bool only_parts_need_time) const;
-  [[nodiscard]] Call* next_call(const LocalQueue& queue) const;
   void start_request(LocalQueue& queue);
   void begin(LocalQueue& queue, Call& call, const core::Event& event);
   void reassign(LocalQueue& queue);
@@ -114,6 +114,7 @@ class Admission final : public Sessions::Listener {
   Context& context_;
   Scheduler& scheduler_ = context_.scheduler;
   Sessions& sessions_;
+  const ReadTiming timing_ = [this] { return Timing{scheduler_.now(), sessions_.round_trip()}; };
   Slots<Call> calls_;
   LocalQueues queues_;
   WorkList<LocalQueue*> changed_;

@@ -11,7 +11,7 @@
 
 namespace redlock::client {
 
-struct LocalQueue;
+class LocalQueue;
 struct SessionSlot;
 using SessionEntry = Slots<SessionSlot>::Entry;
 

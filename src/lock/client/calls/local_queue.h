@@ -1,5 +1,16 @@
 // The callers of one client that want the same lock, and the one session that asks the nodes for all of them.
 // So a process competes for each lock only once. admission.h decides what happens in a queue.
+//
+//   state          | event                                     | next state     | function
+//   idle           | a request starts                          | asking         | ask
+//   asking         | it wins                                   | held           | hold
+//   asking         | it fails, or is withdrawn                 | idle           | leave
+//   held           | the lease ends, yields, or is a share     | idle           | leave
+//   held           | the guest takes the lease over            | held for guest | hold_for_guest, leave
+//   held for guest | it releases the lock, or keeps it long    | idle           | resume
+//   idle           | calls follow one that has got a share     | admitting      | add_joiner
+//   admitting      | the last of them has the nodes' answer    | idle           | remove_joiner
+// A queue is idle only until the end of the loop iteration, when it starts a request or is erased.
 #pragma once
 
 #include <cstddef>
@@ -46,44 +57,64 @@ class CallList {
   std::size_t size_ = 0;
 };
 
-struct LocalQueue {
-  // The readers that were waiting when one of them got its share.
-  struct Readers {
-    std::uint64_t last_order = 0;
-    core::Arrival arrival = core::kNoArrival;  // the position at which that share was won
-    int joining = 0;                           // how many of them are asking the nodes
-  };
-  struct State {
-    SessionEntry* session = nullptr;  // asks for the lock, or holds all of it
-    bool is_scheduled = false;        // for Admission::review()
+class LocalQueue {
+ public:
+  enum class State : std::uint8_t { idle, asking, held, held_for_guest, admitting };
+
+  // What the queue's earlier requests have found out.
+  struct History {
     // Why the calls wait, as last seen, and when that was last another holder.
     std::optional<core::Obstacle> obstacle;
     std::optional<core::Instant> contended_at;
     // Set if the latest request was withdrawn because it suited no caller: its position in the nodes' queues.
     std::optional<core::Arrival> withdrawn;
     bool was_held = false;  // the latest session had the lock, so no other client can be holding it
-    Readers readers;
-    // The guest holds the lock, and no request starts until it is released (admission.cpp).
-    bool is_held_back = false;
-    std::optional<core::Cohort> guest_cohort;
   };
+  // The readers that were waiting when one of them got its share.
+  struct Readers {
+    std::uint64_t last_order = 0;
+    core::Arrival arrival = core::kNoArrival;  // the position at which that share was won
+  };
+
+  void ask(SessionEntry& entry);
+  void hold();
+  void leave();
+  void hold_for_guest(const core::Cohort& formed);
+  void resume(bool keeps_cohort);
+  void add_joiner();
+  void remove_joiner();
+
+  [[nodiscard]] bool is(State state) const { return state_ == state; }
+  // Whether a caller of this client has the whole lock.
+  [[nodiscard]] bool is_held() const { return is(State::held) || is(State::held_for_guest); }
+  [[nodiscard]] bool may_admit() const { return is(State::idle) || is(State::admitting); }
+  // Null unless the queue is asking or held.
+  [[nodiscard]] SessionEntry* session() const { return session_; }
+  // A *joiner* asks the nodes for a share with a session of its own.
+  [[nodiscard]] bool is_joiner(const Call& call) const {
+    return call.session != nullptr && call.session != session_;
+  }
+  [[nodiscard]] int joiners() const { return joiners_; }
+  [[nodiscard]] const std::optional<core::Cohort>& guest_cohort() const { return guest_cohort_; }
+  [[nodiscard]] CallList& list_of(const Call& call) { return call.waits() ? waiting : tries; }
+  [[nodiscard]] bool empty() const { return session_ == nullptr && waiting.empty() && tries.empty(); }
+
+  void recycle();
+  void check_invariants() const;
 
   CallId id;
   std::string name;
   CallList waiting;
   CallList tries;  // the calls that do not wait for other holders
-  State state;
+  History history;
+  Readers readers;
+  bool is_scheduled = false;  // for Admission::review()
 
-  [[nodiscard]] CallList& list_of(const Call& call) { return call.waits() ? waiting : tries; }
-  [[nodiscard]] bool empty() const { return state.session == nullptr && waiting.empty() && tries.empty(); }
-  // Whether a caller of this client has the whole lock.
-  [[nodiscard]] bool is_held() const {
-    return state.is_held_back || (state.session != nullptr && state.session->value.holds());
-  }
-  [[nodiscard]] bool may_start() const {
-    return state.session == nullptr && state.readers.joining == 0 && !state.is_held_back;
-  }
-  void recycle() { state = {}; }
+ private:
+  State state_ = State::idle;
+  SessionEntry* session_ = nullptr;
+  int joiners_ = 0;
+  std::optional<core::Cohort> guest_cohort_;
 };
 
 // Most names have only one caller at a time. So a queue's memory is reused for other names.
@@ -116,6 +147,10 @@ class LocalQueues {
     auto node = by_name_.extract(queue.name);
     if (spare_.size() < kSpare) spare_.push_back(std::move(node));
     slots_.remove(slots_.at(queue.id.slot));
+  }
+  void check_invariants() {
+    REDLOCK_ASSERT(by_name_.size() == slots_.size());
+    slots_.each([](const auto& entry) { entry.value.check_invariants(); });
   }
 
  private:

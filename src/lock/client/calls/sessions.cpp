@@ -7,11 +7,14 @@
 #include <utility>
 #include <variant>
 
+#include "lock/client/calls/local_queue.h"
+
 namespace redlock::client {
 
 // ---- requests --------------------------------------------------------------------------------------------
 
 SessionEntry& Sessions::open(std::string_view name, Call& call, std::optional<core::CallMode> mode) {
+  REDLOCK_ASSERT(call.session == nullptr);
   Entry& entry = slots_.add();
   SessionSlot& slot = entry.value;
   core::Session::Setup setup = call.setup;
@@ -84,6 +87,15 @@ core::Arrival Sessions::arrival_at(core::Instant then) const {
   const core::Arrival time = node_clocks_.now(context_.nodes, now);
   return time == core::kNoArrival ? time
                                   : std::max<core::Arrival>(time - core::elapsed(then, now).count(), 1);
+}
+
+void Sessions::check_invariants() {
+  slots_.each([](const Entry& entry) {
+    const SessionSlot& slot = entry.value;
+    REDLOCK_ASSERT(slot.holds() ? slot.call == nullptr
+                                : slot.call != nullptr && slot.call->session == &entry);
+    REDLOCK_ASSERT(slot.queue == nullptr || slot.queue->session() == &entry);
+  });
 }
 
 // ---- leases ----------------------------------------------------------------------------------------------

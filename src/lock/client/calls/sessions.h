@@ -118,6 +118,7 @@ class Sessions {
                     const core::Reply& vote);
 
   [[nodiscard]] bool empty() const { return slots_.size() == 0; }
+  void check_invariants();
 
  private:
   using Entry = SessionEntry;

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "lock/core/api/lock_request.h"
+#include "lock/core/api/timeout_cause.h"
 #include "lock/core/vote/validity.h"
 
 namespace redlock::client {
@@ -40,12 +41,13 @@ expected<CallId, Error> MultiCalls::acquire(const core::LockRequest& request, Ac
   call.order = admission_.next_order();
   core::MultiAcquisition::Setup setup;
   setup.names = static_cast<int>(call.names.size());
-  setup.once = options.wait && options.wait->count() == 0;
-  if (options.wait) call.deadline = {call.began, setup.once ? core::try_timeout(options) : *options.wait};
+  const bool is_try = options.wait == core::Millis{0};
+  if (is_try) setup.mode = core::CallMode::try_lock;
+  if (options.wait) call.deadline = {call.began, is_try ? core::try_timeout(options) : *options.wait};
   setup.give_up_at = call.deadline.at();
   setup.has_queue = context_.config.waiter != core::kNobody;
   setup.jitter = context_.host.random().jitter;
-  const std::vector<int> busy = setup.once ? std::vector<int>() : busy_names(call);
+  const std::vector<int> busy = is_try ? std::vector<int>() : busy_names(call);
   if (!busy.empty()) setup.round_trip = sessions_.round_trip();
   call.machine = core::MultiAcquisition(setup);
   call.machine.set_gate(gate_among(busy));
@@ -90,6 +92,15 @@ void MultiCalls::cancel(CallId id) {
   });
 }
 
+void MultiCalls::check_invariants() {
+  parts_.each([this](const PartEntry& part) {
+    const CallEntry& entry = call_of(part);
+    REDLOCK_ASSERT(entry.used &&
+                   find(entry.value.parts.at(static_cast<std::size_t>(part.value.name))) == &part);
+    REDLOCK_ASSERT(part.value.held || !entry.value.held);
+  });
+}
+
 // ---- actions of a call's state machine -------------------------------------------------------------------
 
 // Carries out actions_, and also the actions that are added to the list meanwhile.
@@ -127,10 +138,10 @@ void MultiCalls::run(CallEntry& entry) {
 void MultiCalls::start(CallEntry& entry, const core::MultiAction& action) {
   Call& call = entry.value;
   const bool attempts = action.kind == core::MultiAction::Kind::attempt;
-  const bool once = call.options.wait && call.options.wait->count() == 0;
+  const bool is_try = call.machine.is_try();
   // Wait queues are sorted by time of arrival. Use one time for all locks of the call. Otherwise two such
   // calls could each be first for one lock, and wait for each other.
-  if (call.arrival == core::kNoArrival && (once || !attempts))
+  if (call.arrival == core::kNoArrival && (is_try || !attempts))
     call.arrival = sessions_.arrival_at(call.began);
 
   PartEntry& part = parts_.add();
@@ -149,7 +160,7 @@ void MultiCalls::start(CallEntry& entry, const core::MultiAction& action) {
   how.id = id;
   how.order = call.order;
   how.arrival = call.arrival;
-  if (attempts) how.mode = once ? core::CallMode::try_lock : core::CallMode::attempt;
+  if (attempts) how.mode = is_try ? core::CallMode::try_lock : core::CallMode::attempt;
   how.deadline = call.deadline;
   how.is_held = action.contended;
   if (call.machine.has_gate()) how.stage = Stage::gate;
@@ -206,14 +217,11 @@ void MultiCalls::fail(CallEntry& entry, ErrorCode why) {
 // ---- events ----------------------------------------------------------------------------------------------
 
 // Whether a part has failed only because the call had spent its time waiting for the holder of another lock.
-bool MultiCalls::is_cut_short(const Call& call, const Error& why, core::Instant now) const {
-  const auto is_late = [](const NodeReport& node) { return node.vote == Vote::unknown; };
-  const bool nodes_are_late =
-      std::ranges::count_if(why.nodes, is_late) > context_.nodes - core::quorum_of(context_.nodes);
+bool MultiCalls::is_cut_short(const Call& call, const Error& why, core::Instant now) {
   // A refusal by the local queue shows no holder.
   const bool has_waited =
       call.error.code == ErrorCode::contended && (!call.error.nodes.empty() || call.had_part);
-  return why.code == ErrorCode::too_slow && !nodes_are_late && has_waited && call.deadline.has_passed(now);
+  return has_waited && call.deadline.has_passed(now) && core::is_cut_short(why);
 }
 
 void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {

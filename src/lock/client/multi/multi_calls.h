@@ -50,6 +50,7 @@ class MultiCalls {
   void on_reply(core::Node node, RequestTag tag, const core::Reply& reply);
 
   [[nodiscard]] bool empty() const { return calls_.size() == 0; }
+  void check_invariants();
 
  private:
   struct Part {
@@ -113,7 +114,7 @@ class MultiCalls {
   static void name_lock(Error& error, const Call& call, int name);
   void look(Call& call);
   void fail(CallEntry& entry, ErrorCode why);
-  [[nodiscard]] bool is_cut_short(const Call& call, const Error& why, core::Instant now) const;
+  [[nodiscard]] static bool is_cut_short(const Call& call, const Error& why, core::Instant now);
   void on_answer(PartId id, expected<Granted, Error> result);
   void make_way(CallEntry& entry);
 

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "lock/core/api/timeout_cause.h"
 #include "lock/core/vote/grant.h"
 
 namespace redlock::core {
@@ -142,11 +143,10 @@ std::optional<Obstacle> Acquisition::obstacle() const {
 // do not show that while the other nodes are late.
 std::optional<Obstacle> Acquisition::obstacle_in(const Votes& votes) {
   const ErrorCode why = votes.reason();
-  const bool is_contended = why == ErrorCode::contended;
-  if (is_contended && votes.is_answered()) return Obstacle{};
+  if (why == ErrorCode::contended && votes.is_answered()) return Obstacle{};
   if (votes.tally().verdict() != Verdict::lost) return std::nullopt;
   if (!votes.awaits_late_nodes()) return Obstacle{why};
-  return Obstacle{is_contended ? ErrorCode::too_slow : why, true};
+  return Obstacle{timeout_cause({.seen = why}), true};
 }
 
 void Acquisition::await_token(Actions& out) {

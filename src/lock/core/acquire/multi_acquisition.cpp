@@ -57,7 +57,7 @@ void MultiAcquisition::on_refused(int name, ErrorCode why, Instant now, MultiAct
   const bool has_waited = std::exchange(at(name), Lock::none) == Lock::awaited;
   if (!setup_.round_trip) setup_.round_trip = elapsed(began_, now);
   last_error_ = why;
-  if (has_waited || setup_.once || is_hopeless(why) || too_late(now)) return fail(why, out);
+  if (has_waited || is_try() || is_hopeless(why) || too_late(now)) return fail(why, out);
   retreat(name, why == ErrorCode::contended, out);
 }
 
@@ -65,7 +65,7 @@ void MultiAcquisition::on_lost(int name, Instant now, MultiActions& out) {
   REDLOCK_ASSERT(at(name) == Lock::held);
   at(name) = Lock::none;
   last_error_ = ErrorCode::contended;
-  if (setup_.once || too_late(now)) return fail(ErrorCode::contended, out);
+  if (is_try() || too_late(now)) return fail(ErrorCode::contended, out);
   retreat(name, false, out);
 }
 
@@ -82,7 +82,7 @@ void MultiAcquisition::on_finished(MultiActions& out) {
 void MultiAcquisition::on_unfinished(ErrorCode why, Instant now, MultiActions& out) {
   REDLOCK_ASSERT(state_ == State::finishing);
   last_error_ = why;
-  if (setup_.once || is_hopeless(why) || too_late(now)) return fail(why, out);
+  if (is_try() || is_hopeless(why) || too_late(now)) return fail(why, out);
   give_up_all(std::nullopt, out);
   state_ = State::pausing;
   retry_at_ = now + backoff_.next(why, Millis{-1}, setup_.jitter);
@@ -93,7 +93,7 @@ void MultiAcquisition::on_wake(Instant now, MultiActions& out) {
   // Those attempts and waits end at the same deadline, with an error that explains the failure better than
   // `last_error_`.
   if ((state_ == State::finishing || state_ == State::pausing) && too_late(now))
-    return fail(setup_.once ? ErrorCode::too_slow : last_error_, out);
+    return fail(is_try() ? ErrorCode::too_slow : last_error_, out);
   if (state_ == State::pausing && passed(retry_at_, now)) return wait_for(next_missing(), false, out);
   if (state_ != State::collecting) return;
   if (passed(idle_until_, now)) return retreat(next_missing(), true, out);

@@ -41,6 +41,7 @@
 
 #include "lock/core/acquire/backoff.h"
 #include "lock/core/base/time.h"
+#include "lock/core/messages/session_input.h"
 #include "redlock/error.h"
 
 namespace redlock::core {
@@ -67,7 +68,7 @@ class MultiAcquisition {
  public:
   struct Setup {
     int names = 0;
-    bool once = false;                    // do not wait for other holders
+    CallMode mode = CallMode::wait;       // or try_lock
     std::optional<Instant> give_up_at{};  // when the call stops waiting
     std::uint64_t jitter = 0;             // random bits, so that callers give up at different times
     bool has_queue = true;
@@ -97,6 +98,7 @@ class MultiAcquisition {
   // The latest time at which the driver must call on_wake().
   [[nodiscard]] std::optional<Instant> deadline(Instant now) const;
 
+  [[nodiscard]] bool is_try() const { return setup_.mode == CallMode::try_lock; }
   [[nodiscard]] State state() const { return state_; }
   // True if the call had to wait. Its locks were then granted at different times, so some are valid for less
   // time than others.

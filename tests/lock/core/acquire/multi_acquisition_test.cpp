@@ -99,7 +99,7 @@ TEST_F(MultiAcquisitionTest, IfOneIsRefusedTheCallHoldsNothingAndWaitsForIt) {
 }
 
 TEST_F(MultiAcquisitionTest, ACallThatDoesNotWaitFailsAtTheFirstRefusal) {
-  begin({.names = 2, .once = true});
+  begin({.names = 2, .mode = CallMode::try_lock});
   actions.clear();
   call.on_refused(1, ErrorCode::contended, at(1ms), actions);
   EXPECT_EQ(take(), Lines{"fail contended"});
@@ -243,7 +243,8 @@ TEST_F(MultiAcquisitionTest, ASetbackEndsACallThatCannotWait) {
     actions.clear();
   };
   for (const bool once : {true, false}) {
-    const MultiAcquisition::Setup setup{.names = 1, .once = once, .give_up_at = at(once ? 9s : 1s)};
+    const MultiAcquisition::Setup setup{
+        .names = 1, .mode = once ? CallMode::try_lock : CallMode::wait, .give_up_at = at(once ? 9s : 1s)};
     finish(setup);
     call.on_lost(0, at(1s), actions);
     EXPECT_EQ(take(), Lines{"fail contended"});

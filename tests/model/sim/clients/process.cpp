@@ -218,6 +218,7 @@ void Process::run_iteration() {
     iteration_end_wanted_ = false;
     client_->on_iteration_end();
   }
+  if (alive()) client_->check_invariants();
   const auto end = truth();
   running_ = false;
   lag_ = Micros{0};
