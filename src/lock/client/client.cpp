@@ -1,3 +1,5 @@
+// Long, since every call and event of the interface passes through here.
+//
 // Implements Client by passing each call and each event to the object that handles it. Some of these objects
 // do not know each other, for example NodeGuard and Sessions. This file connects them.
 #include "lock/client/client.h"
@@ -216,6 +218,14 @@ std::optional<core::Reply> Client::withheld(core::Node node, const core::Request
 }
 
 void Client::on_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text) {
+  if (SendWindow::counts(tag)) {
+    context_.window.on_reply(node, reply);
+    admission_.on_room();
+  }
+  deliver(node, tag, reply, text);
+}
+
+void Client::deliver(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text) {
   context_.silent.on_reply(node, reply);
   if (tag.machine == Machine::release) {  // the reply to a removal is no vote, so the guard does not check it
     releases_.on_reply(node, tag, reply, text);
@@ -272,6 +282,8 @@ void Client::on_lost(core::Node node, std::string_view key, Token token, std::st
 
 void Client::on_node_up(core::Node node) {
   context_.silent.on_node_up(node);
+  context_.window.on_node_up(node);
+  admission_.on_room();
   notes_.on_node_up(node);
   if (nodes_) nodes_->on_up(node);
   releases_.on_node_up(node);
@@ -280,6 +292,7 @@ void Client::on_node_up(core::Node node) {
 
 void Client::on_node_down(core::Node node) {
   context_.silent.on_node_down(node);
+  context_.window.on_node_down(node);
   notes_.on_node_down(node);
   if (nodes_) nodes_->on_down(node);
   guard_.on_node_down(node);
@@ -287,20 +300,20 @@ void Client::on_node_down(core::Node node) {
 
 void Client::on_verified(core::Node node, const core::Verification* found) {
   guard_.on_verified(node, found);
-  if (found != nullptr) context_.settling.record(node, guard_.verdict(node, found->reading), found->reading);
-  if (nodes_) {
-    const bool votes = found != nullptr && guard_.votes(node, found->reading);
-    nodes_->on_verified(
-        node, votes,
-        found ? std::optional(core::elapsed(found->reading.sent, found->reading.received)) : std::nullopt);
+  std::optional<core::Micros> round_trip;
+  if (found != nullptr) {
+    context_.settling.record(node, guard_.verdict(node, found->reading), found->reading);
+    round_trip = core::elapsed(found->reading.sent, found->reading.received);
+    context_.window.on_round_trip(core::NodeSet::of(node), *round_trip);
   }
+  if (nodes_) nodes_->on_verified(node, found != nullptr && guard_.votes(node, found->reading), round_trip);
   run_guard_commands();
   scheduler_.finish_event();
   // If this verification failed, the next one may be a second away.
   deliver_early_votes(found == nullptr ? Discard::stale : Discard::none);
 }
 
-// Delivers the votes that on_reply() held back, as far as they are decided. A round that still needs a vote
+// Delivers the votes that deliver() held back, as far as they are decided. A round that still needs a vote
 // has a deadline of its own, so its vote waits however slowly the other nodes report their lists (L9, L10).
 void Client::deliver_early_votes(Discard discard) {
   for (EarlyVote& vote : std::exchange(early_votes_, {})) {
@@ -313,7 +326,7 @@ void Client::deliver_early_votes(Discard discard) {
       }
       vote.reply.reject(Cause::unverified);
     }
-    on_reply(vote.node, vote.tag, vote.reply, vote.text);
+    deliver(vote.node, vote.tag, vote.reply, vote.text);
   }
 }
 

@@ -149,6 +149,7 @@ class Client {
   [[nodiscard]] bool allows(core::Millis ttl) const;
   void detach_one(CallId lease);
   void run_guard_commands();
+  void deliver(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text);
   void on_guest_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text);
   // Which of the held-back votes that are still undecided are delivered as not counted.
   enum class Discard : std::uint8_t { none, stale, all };

@@ -16,7 +16,8 @@ constexpr std::string_view kUsage =
                [--keep-going]                          runs many seeds; stops at the first fault, or lists all
                [--expect KIND | --expect-two-holders | --expect-fault]
                                                        fails unless a seed has such a fault
-       always: [--unguarded] [--turns] [--several | --ring | --slow | --contention | --overload]
+       always: [--unguarded] [--turns] [--several | --ring | --slow | --contention | --overload |
+               --flood]
                [--lists] [--agents | --libraries | --resumes | --durable]
                [--cluster | --isolation] [--restarts] [--cohorts] [--adoptions]
                [--settle-percent N] [--apart-percent N]
@@ -59,7 +60,7 @@ constexpr Mode kModes[] = {
     {"--cohorts", &Arguments::cohorts},       {"--slow", &Arguments::slow},
     {"--contention", &Arguments::contention}, {"--durable", &Arguments::durable},
     {"--overload", &Arguments::overload},     {"--adoptions", &Arguments::adoptions},
-    {"--resumes", &Arguments::resumes},
+    {"--flood", &Arguments::flood},           {"--resumes", &Arguments::resumes},
 };
 
 void add_system_options(test::CommandLine& line, Arguments& args) {
@@ -97,6 +98,7 @@ Swarm Arguments::drawn(std::uint64_t seed) const {
   auto swarm = ring ? Swarm::draw_ring(seed) : slow ? Swarm::draw_slow(seed) : Swarm::draw(seed);
   if (contention) swarm = Swarm::draw_contention(seed);
   if (overload) swarm = Swarm::draw_overload(seed);
+  if (flood) swarm = Swarm::draw_flood(seed);
   if (durable) swarm = Swarm::draw_durable(seed);
   if (several) swarm.use_several_names(seed);
   if (lists) swarm.use_lists(seed);

@@ -34,6 +34,7 @@ struct Arguments {
   bool ring = false;     // ten callers in a ring: each takes two neighbouring locks
   bool durable = false;
   bool contention = false;  // many processes compete, and their progress is measured
+  bool flood = false;       // requests for new names arrive faster than the nodes can execute them
   bool overload = false;    // requests arrive faster than they can be served
   bool restarts = false;
   bool adoptions = false;

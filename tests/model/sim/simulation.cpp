@@ -8,6 +8,7 @@
 
 #include "tests/model/sim/agents/agent_workload.h"
 #include "tests/model/sim/clients/contention.h"
+#include "tests/model/sim/clients/flood.h"
 #include "tests/model/sim/clients/multi_workload.h"
 #include "tests/model/sim/clients/observer.h"
 #include "tests/model/sim/clients/overload.h"
@@ -47,6 +48,7 @@ class Simulation {
     changes_.plan();
     contention_.plan();
     overload_.plan();
+    flood_.plan();
     if (world_.swarm.is_durable) truth_.watch();
     if (world_.swarm.trouble != Swarm::Trouble::none)
       troublemakers_.emplace(world_, observer_, servers_).plan();
@@ -71,6 +73,7 @@ class Simulation {
       observer_.violation(std::move(violation));
     contention_.check();
     overload_.check();
+    flood_.check();
     for (const std::string& violation : changes_.violations()) observer_.violation(violation);
     for (auto& violation : agent_history_.violations(world_.swarm, truth_, observer_.history()))
       observer_.violation(std::move(violation));
@@ -81,7 +84,7 @@ class Simulation {
   void add_server(int i) {
     const Micros apart = world_.swarm.max_apart();
     const SkewedClock clock{world_.swarm.nodes_in_step
-                                ? Micros{1800000000} + Micros{dice_.between(0, apart.count())}
+                                ? Swarm::kNodeEpoch + Micros{dice_.between(0, apart.count())}
                                 : Micros{dice_.between(0, 3600000000)},
                             dice_.between(world_.swarm.node_ppm_low, world_.swarm.node_ppm_high)};
     servers_.push_back(std::make_unique<Server>(world_, i, clock));
@@ -153,7 +156,7 @@ class Simulation {
   }
 
   bool idle() {
-    bool all = contention_.idle() && overload_.idle();
+    bool all = contention_.idle() && overload_.idle() && flood_.idle();
     each_living([&](Process&, Workload& w) { all = all && w.idle(); });
     for (const auto& workload : multi_workloads_) all = all && workload->idle();
     for (const auto& agent : agents_) all = all && agent->idle();
@@ -270,6 +273,7 @@ class Simulation {
   };
   Contention contention_{world_, observer_, servers_, add_idle_process_};
   Overload overload_{world_, observer_, servers_, add_idle_process_};
+  Flood flood_{world_, observer_, servers_, add_idle_process_};
   Faults faults_{world_, servers_, processes_, [this] { add_process(); }};
 };
 

@@ -12,6 +12,7 @@
 #include "lock/api/blocking/observer_thread.h"
 #include "lock/config/default_ttl.h"
 #include "lock/net/engine.h"
+#include "lock/os/clocks.h"
 #include "lock/os/process.h"
 #include "lock/os/system.h"
 
@@ -136,6 +137,7 @@ bool LoopCore::start_here(Command& command, std::optional<os::SignalsBlocked>& s
 }
 
 bool LoopCore::push(Command& command) noexcept {
+  if (command.kind == Command::Kind::acquire) command.call->request->called_at = os::read_clocks();
   const auto pushed = commands_.push(command);
   if (pushed == CommandStack::Pushed::refused) return false;
   // Only the first command wakes the loop. It then takes all of them, including those that other threads have

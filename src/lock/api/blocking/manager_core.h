@@ -44,8 +44,8 @@ struct Call : ListItem<Call> {
 
   // ---- set by the caller
   Command command;
-  const core::LockRequest* request = nullptr;  // for an acquire
-  std::optional<core::Millis> ttl;             // for an extend
+  core::LockRequest* request = nullptr;  // for an acquire
+  std::optional<core::Millis> ttl;       // for an extend
   // For a non-blocking call, which is on the heap: runs on the loop thread instead of waking a caller.
   void (*on_answer)(Call&) noexcept = nullptr;
 

@@ -83,9 +83,9 @@ expected<CallId, Error> Admission::acquire(const core::LockRequest& request, Acq
         ErrorCode::overloaded, "too many callers are waiting for this lock (max_waiters_per_name)", {}, {}});
   Call& call = add(options, tries ? CallMode::try_lock : CallMode::wait, std::move(done), std::move(events));
   call.setup.sharing = request.sharing;
-  if (options.wait && !tries) call.deadline = {scheduler_.now(), *options.wait, request.patient};
+  if (options.wait && !tries) call.deadline = {start_of(request), *options.wait, request.patient};
   // Without the option, a try is limited by its request, which allows more time for split votes.
-  if (tries && options.try_timeout) call.deadline = {scheduler_.now(), call.try_timeout};
+  if (tries && options.try_timeout) call.deadline = {start_of(request), call.try_timeout};
   if (request.sharing == core::Sharing::readers && !context_.config.cohorts)
     call.arrival = sessions_.arrival_at(scheduler_.now());
   enqueue(queue, call);
@@ -185,10 +185,18 @@ void Admission::schedule(LocalQueue& queue) {
 }
 
 void Admission::review_queues() {
-  while (!changed_.empty()) changed_.work_off([this](LocalQueue* queue) { review(*queue); });
+  while (true) {
+    while (!changed_.empty()) changed_.work_off([this](LocalQueue* queue) { review(*queue); });
+    LocalQueue* const next = throttled_.next();
+    if (next == nullptr) break;
+    next->is_scheduled = true;
+    review(*next);
+  }
+  if (!throttled_.empty() || !context_.window.is_light()) context_.window.measure();
 }
 
 void Admission::review(LocalQueue& queue) {
+  if (queue.is(QueueState::throttled)) throttled_.remove(queue);
   if (queue.is(QueueState::held_for_guest) && !queue.waiting.empty() && queue.waiting.first()->part.is_set())
     resume(queue.name, false);
   const Call* const served = queue.session() != nullptr ? queue.session()->value.call : nullptr;
@@ -214,10 +222,20 @@ void Admission::admit_tries(LocalQueue& queue) {
     next = call;
   while (next != nullptr) {
     Call& call = *std::exchange(next, next->following);
-    call.is_admitted = true;
-    if (call.session == nullptr) admit_behind(queue, call);
+    if (queue.is(QueueState::throttled)) {  // nothing is known about the lock yet
+      if (call.setup.mode == CallMode::try_lock && !call.deadline.at()) limit_try(call, scheduler_.now());
+    } else {
+      call.is_admitted = true;
+      if (call.session == nullptr) admit_behind(queue, call);
+    }
   }
   answer_tries(queue);
+}
+
+// For a try that has no request of its own, which would limit it.
+void Admission::limit_try(Call& call, core::Instant now) {
+  if (!call.deadline.at()) call.deadline = {now, call.try_timeout};
+  set_timer(call);
 }
 
 // A try stays in the queue until the request before it shows whether the lock is free.
@@ -227,10 +245,7 @@ void Admission::admit_behind(LocalQueue& queue, Call& call) {
   if (queue.is_held() && !is_shared) return;
   const core::Instant now = scheduler_.now();
   if (auto why = context_.silent.refusal(call.try_timeout, now)) return fail(call, std::move(*why));
-  if (!is_shared) {
-    if (!call.deadline.at()) call.deadline = {now, call.try_timeout};
-    return set_timer(call);
-  }
+  if (!is_shared) return limit_try(call, now);
   // Both calls may get a share. The nodes' queues have only one entry for each client, so this one must not
   // use them.
   queue.tries.remove(call);
@@ -247,7 +262,7 @@ void Admission::start_request(LocalQueue& queue) {
     } else if (auto why = may_be_futile ? context_.silent.refusal(call->try_timeout, scheduler_.now())
                                         : std::nullopt) {
       fail(*call, std::move(*why));
-    } else {
+    } else if (throttled_.admit(queue, *call)) {
       const core::Arrival kept = queue.history.withdrawn.value_or(core::kNoArrival);
       const bool is_contended = !contended_.empty() && contended_.has(queue.name, scheduler_.now());
       begin(queue, *call,
@@ -303,6 +318,13 @@ namespace {
 
 Error held_locally() {
   return {ErrorCode::contended, "another caller in this process holds the lock or is waiting for it", {}, {}};
+}
+
+Error never_sent() {
+  return {ErrorCode::too_slow,
+          "the request was not sent, because the nodes are behind with this client's earlier ones",
+          {},
+          {}};
 }
 
 // Whether the nodes have answered a round of this request, or have timed out.
@@ -394,6 +416,8 @@ void Admission::on_ended(SessionEntry& entry) {
 // ---- calls that give up ----------------------------------------------------------------------------------
 
 void Admission::expire(Call& call) {
+  if (call.queue != nullptr && call.queue->is(QueueState::throttled))
+    sessions_.log().overload(scheduler_.now());
   Error why = why_waiting(call);
   if (!call.deadline.ends_call(why.code != ErrorCode::contended, scheduler_.now())) return set_timer(call);
   const core::Session* const request = call.session != nullptr ? &call.session->value.session : nullptr;
@@ -410,6 +434,7 @@ Error Admission::why_waiting(const Call& call) const {
     return sessions_.error_of(call.session, obstacle ? obstacle->code : ErrorCode::too_slow);
   }
   if (call.queue->is_held()) return held_locally();
+  if (call.queue->is(QueueState::throttled)) return never_sent();
 
   const LocalQueue::History& history = call.queue->history;
   const SessionEntry* const request = call.queue->session();

@@ -14,6 +14,7 @@
 #include "lock/client/calls/local_queue.h"
 #include "lock/client/calls/next_call.h"
 #include "lock/client/calls/sessions.h"
+#include "lock/client/calls/throttled_queues.h"
 #include "lock/client/loop/slots.h"
 #include "lock/client/loop/work_list.h"
 #include "lock/client/nodes/context.h"
@@ -37,6 +38,9 @@ class Admission final : public Sessions::Listener {
   void mark_adoption_lock(CallId id) { find(id)->is_adoption_lock = true; }
   // Returns the error if a call for this name cannot begin now, otherwise nothing.
   [[nodiscard]] std::optional<Error> refusal(const LockName& name) const;
+  [[nodiscard]] core::Instant start_of(const core::LockRequest& request) const {
+    return request.called_at ? *request.called_at : scheduler_.now();
+  }
 
   // ---- a *part*: one of several locks that a call takes together
   struct Part {
@@ -69,6 +73,10 @@ class Admission final : public Sessions::Listener {
   // ---- events
   // Starts requests for the queues that have changed in this loop iteration.
   void review_queues();
+  // Call this when the send window may have grown.
+  void on_room() {
+    if (!throttled_.empty()) scheduler_.wake_at_iteration_end();
+  }
   void on_deadline(std::uint32_t slot) { expire(calls_.at(slot).value); }
   void on_cohort_timeout(std::uint32_t slot) { resume(queues_.at(slot).name, false); }
 
@@ -87,6 +95,7 @@ class Admission final : public Sessions::Listener {
   void review(LocalQueue& queue);
   void erase(LocalQueue& queue);
   void admit_tries(LocalQueue& queue);
+  void limit_try(Call& call, core::Instant now);
   void admit_behind(LocalQueue& queue, Call& call);
 
   void start_request(LocalQueue& queue);
@@ -117,6 +126,7 @@ class Admission final : public Sessions::Listener {
   const ReadTiming timing_ = [this] { return Timing{scheduler_.now(), sessions_.round_trip()}; };
   Slots<Call> calls_;
   LocalQueues queues_;
+  ThrottledQueues throttled_{context_};
   WorkList<LocalQueue*> changed_;
   Contended contended_;
   std::uint64_t orders_ = 0;

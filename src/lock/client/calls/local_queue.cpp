@@ -2,6 +2,18 @@
 
 namespace redlock::client {
 
+void LocalQueue::throttle(std::uint64_t order) {
+  REDLOCK_ASSERT(state_ == State::idle);
+  state_ = State::throttled;
+  throttled_order_ = order;
+}
+
+std::uint64_t LocalQueue::unthrottle() {
+  REDLOCK_ASSERT(state_ == State::throttled);
+  state_ = State::idle;
+  return throttled_order_;
+}
+
 void LocalQueue::ask(SessionEntry& entry) {
   REDLOCK_ASSERT(state_ == State::idle);
   state_ = State::asking;
@@ -58,6 +70,7 @@ void LocalQueue::check_invariants() const {
   REDLOCK_ASSERT(guest_cohort_ || state_ != State::held_for_guest);
   // Otherwise nothing would ever start a request for its calls, or erase it.
   REDLOCK_ASSERT(is_scheduled || state_ != State::idle);
+  REDLOCK_ASSERT(is_scheduled || state_ != State::throttled || !empty());
   if (session_ != nullptr) {
     const SessionSlot& slot = session_->value;
     REDLOCK_ASSERT(session_->used && slot.queue == this);

@@ -3,6 +3,8 @@
 //
 //   state          | event                                     | next state     | function
 //   idle           | a request starts                          | asking         | ask
+//   idle           | the send window is full                   | throttled      | throttle
+//   throttled      | it has room, or the calls have changed    | idle           | unthrottle
 //   asking         | it wins                                   | held           | hold
 //   asking         | it fails, or is withdrawn                 | idle           | leave
 //   held           | the lease ends, yields, or is a share     | idle           | leave
@@ -10,7 +12,7 @@
 //   held for guest | it releases the lock, or keeps it long    | idle           | resume
 //   idle           | calls follow one that has got a share     | admitting      | add_joiner
 //   admitting      | the last of them has the nodes' answer    | idle           | remove_joiner
-// A queue is idle only until the end of the loop iteration, when it starts a request or is erased.
+// A queue is idle only until the end of the loop iteration, when it is reviewed.
 #pragma once
 
 #include <cstddef>
@@ -59,7 +61,7 @@ class CallList {
 
 class LocalQueue {
  public:
-  enum class State : std::uint8_t { idle, asking, held, held_for_guest, admitting };
+  enum class State : std::uint8_t { idle, throttled, asking, held, held_for_guest, admitting };
 
   // What the queue's earlier requests have found out.
   struct History {
@@ -76,6 +78,8 @@ class LocalQueue {
     core::Arrival arrival = core::kNoArrival;  // the position at which that share was won
   };
 
+  void throttle(std::uint64_t order);
+  [[nodiscard]] std::uint64_t unthrottle();  // returns that order
   void ask(SessionEntry& entry);
   void hold();
   void leave();
@@ -113,6 +117,7 @@ class LocalQueue {
  private:
   State state_ = State::idle;
   SessionEntry* session_ = nullptr;
+  std::uint64_t throttled_order_ = 0;
   int joiners_ = 0;
   std::optional<core::Cohort> guest_cohort_;
 };

@@ -62,6 +62,14 @@ void LockLog::check_outage(const SessionSlot& slot, core::Instant now) {
   enabled() ? config_.log(LogLevel::error, line) : config_.report_outage(line);
 }
 
+void LockLog::overload(core::Instant now) {
+  if (!enabled() || config_.log_level > LogLevel::warning || !core::passed(next_overload_, now)) return;
+  next_overload_ = now + kRepeat;
+  config_.log(LogLevel::warning,
+              "overload: locks are requested faster than the nodes answer, so some calls time out without "
+              "being sent");
+}
+
 // Warns when the watchdog could not extend a lease, and at most half of the ttl is left. The lease is then
 // still valid, so an operator has time to act.
 void LockLog::check_danger(const SessionSlot& slot, core::Instant now) {

@@ -1,7 +1,8 @@
 // Logs what observe/observed_calls.h does not report. At the level `trace`, it logs failed attempts that will
-// be repeated. For operators there are two kinds of lines, each at most once a minute, however many calls and
-// leases are affected:
+// be repeated. For operators there are three kinds of lines, each at most once a minute, however many calls
+// and leases are affected:
 //   - outage: calls wait, and nobody can get a lock because no majority of the nodes votes;
+//   - overload: calls time out while they wait for the send window;
 //   - danger: a lease cannot be extended, and will be lost unless the nodes recover.
 //
 // Tokens are secret, so they are never logged as a whole.
@@ -36,6 +37,8 @@ class LockLog {
       check_outage(slot, now);
     if (enabled()) check_danger(slot, now);
   }
+  // Call this when a call times out without having been sent.
+  void overload(core::Instant now);
   // Call this when any lock is granted. It ends the current outage, if there is one.
   void granted() { outage_.reset(); }
 
@@ -53,6 +56,7 @@ class LockLog {
   const Reporter& reporter_;
   std::optional<Outage> outage_;
   std::optional<core::Instant> silent_until_;  // do not log another danger before this time
+  core::Instant next_overload_;                // the same for an overload
 };
 
 }  // namespace redlock::client

@@ -329,15 +329,14 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
   SessionSlot& slot = entry.value;
   switch (action.kind) {
     case ActionKind::send:
-      if (std::holds_alternative<core::ExtendRequest>(action.request) &&
-          action.nodes.count() == context_.nodes)
-        slot.messages.clear();
-      if (std::holds_alternative<core::AcquireRequest>(action.request)) notes_.on_attempt(slot, now);
-      send(context_, action, slot.key, {entry.slot, slot.tag_generation, {}, Machine::session},
-           context_.subscriptions.waiter());
+      send_request(entry, action, now);
       break;
     case ActionKind::granted:
       log_.granted();
+      if (!context_.config.guard.on && !slot.session.queued()) {  // otherwise, verifications measure this
+        const core::Votes& votes = slot.session.votes();
+        context_.window.on_round_trip(votes.tally().granted(), core::elapsed(votes.t0(), now));
+      }
       listener_.on_granted(entry, now);
       break;
     case ActionKind::failed:
@@ -381,6 +380,18 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
     case ActionKind::released:
       break;
   }
+}
+
+void Sessions::send_request(Entry& entry, const core::Action& action, core::Instant now) {
+  SessionSlot& slot = entry.value;
+  if (std::holds_alternative<core::ExtendRequest>(action.request) && action.nodes.count() == context_.nodes)
+    slot.messages.clear();
+  if (std::holds_alternative<core::AcquireRequest>(action.request)) notes_.on_attempt(slot, now);
+
+  const RequestTag tag{entry.slot, slot.tag_generation, action.round, Machine::session};
+  if (SendWindow::counts(tag)) context_.window.on_sent(action.nodes);
+  context_.window.protect(action.ttl, now);
+  send(context_, action, slot.key, tag, context_.subscriptions.waiter());
 }
 
 // Reports the watchdog's latest extension to the user's observer. With `extended`, reports its success.

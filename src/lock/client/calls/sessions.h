@@ -64,6 +64,7 @@ class Sessions {
   // at `then` uses the result as its position in the nodes' wait queues.
   [[nodiscard]] core::Arrival arrival_at(core::Instant then) const;
   [[nodiscard]] core::Micros round_trip() const { return node_clocks_.round_trip(context_.nodes); }
+  [[nodiscard]] LockLog& log() { return log_; }
 
   // ---- leases; client.h describes these calls
   expected<void, Error> extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done);
@@ -135,6 +136,7 @@ class Sessions {
   // the time of that step.
   void run(Entry& entry, core::Instant now);
   void run(Entry& entry, const core::Action& action, core::Instant now);
+  void send_request(Entry& entry, const core::Action& action, core::Instant now);
   void remove_keys(Entry& entry, const core::Action& action);
   void answer_extension(SessionSlot& slot, expected<core::Instant, Error> result);
   void report_watchdog(SessionSlot& slot, core::Instant now, bool extended);

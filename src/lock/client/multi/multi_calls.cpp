@@ -43,7 +43,9 @@ expected<CallId, Error> MultiCalls::acquire(const core::LockRequest& request, Ac
   setup.names = static_cast<int>(call.names.size());
   const bool is_try = options.wait == core::Millis{0};
   if (is_try) setup.mode = core::CallMode::try_lock;
-  if (options.wait) call.deadline = {call.began, is_try ? core::try_timeout(options) : *options.wait};
+  if (options.wait)
+    call.deadline = {request.called_at.value_or(call.began),
+                     is_try ? core::try_timeout(options) : *options.wait};
   setup.give_up_at = call.deadline.at();
   setup.has_queue = context_.config.waiter != core::kNobody;
   setup.jitter = context_.host.random().jitter;

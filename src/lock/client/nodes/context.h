@@ -7,6 +7,7 @@
 #include "lock/client/interface/types.h"
 #include "lock/client/loop/scheduler.h"
 #include "lock/client/nodes/reporter.h"
+#include "lock/client/nodes/send_window.h"
 #include "lock/client/nodes/settling_nodes.h"
 #include "lock/client/nodes/silent_nodes.h"
 #include "lock/client/nodes/subscriptions.h"
@@ -23,6 +24,7 @@ struct Context {
   const Reporter reporter{host, config.node_labels, config.guessed_server};
   SettlingNodes settling{};
   SilentNodes silent{scheduler};
+  SendWindow window{host, nodes};
 };
 
 // The nodes that must not get this request, because it would set an attempt's key while they settle.

@@ -135,7 +135,7 @@ class MultiAcquisition {
   Micros look_every_{0};
   Instant retry_at_;  // in state `pausing`: when the pause ends
   Backoff backoff_;
-  ErrorCode last_error_ = ErrorCode::contended;
+  ErrorCode last_error_ = ErrorCode::too_slow;  // until a lock is refused
 };
 
 }  // namespace redlock::core

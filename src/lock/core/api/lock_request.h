@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "lock/core/base/share.h"
+#include "lock/core/base/time.h"
 #include "redlock/detached.h"
 #include "redlock/error.h"
 #include "redlock/name.h"
@@ -51,6 +52,7 @@ struct LockRequest {
   bool patient = false;
   std::optional<Adopted> adopted{};
   std::vector<LockName> all{};  // for several locks, their distinct names; one lock needs no allocation
+  std::optional<Instant> called_at{};  // if the call has waited for the event loop; deadlines count from then
 
   [[nodiscard]] std::span<const LockName> names() const { return all.empty() ? std::span(&name, 1) : all; }
 };

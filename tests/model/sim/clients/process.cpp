@@ -30,6 +30,8 @@ Process::Process(World& world, Observer& observer, std::vector<std::unique_ptr<S
   clocks_.raw = clock();
   if (world.swarm.fenced_per_million > 0 && dice.coin())
     wall_error_ = Micros{dice.between(-7200000000, 7200000000)};
+  // Otherwise each fencing token would need a second round.
+  if (world.swarm.is_flood()) wall_error_ = Swarm::kNodeEpoch;
   links_.resize(list_.size());
   subscriptions_.resize(list_.size());
 }
@@ -218,7 +220,8 @@ void Process::run_iteration() {
     iteration_end_wanted_ = false;
     client_->on_iteration_end();
   }
-  if (alive()) client_->check_invariants();
+  // In a flood, there are thousands of calls to visit.
+  if (alive() && (!world_.swarm.is_flood() || dice_.chance(10000))) client_->check_invariants();
   const auto end = truth();
   running_ = false;
   lag_ = Micros{0};

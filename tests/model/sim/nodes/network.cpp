@@ -13,9 +13,11 @@ void Connection::send(Flight flight) {
   if (severed_) return;
   under_way_.push_back(std::move(flight));
   if (kept_back_) return;
-  if (under_way_.back().continues_batch) return schedule_arrival(last_arrival_);
-  schedule_arrival(std::max(world_.queue.now(), way_.blocked_out) + world_.network_delay(dice_) +
-                   server_.slowness());
+  const Micros arrival =
+      under_way_.back().continues_batch
+          ? last_arrival_
+          : std::max(world_.queue.now(), way_.blocked_out) + world_.network_delay(dice_) + server_.slowness();
+  schedule_arrival(under_way_.back().ask == Ask::request ? server_.serve(arrival) : arrival);
 }
 
 void Connection::schedule_arrival(Micros at) {

@@ -108,6 +108,12 @@ class Server {
   [[nodiscard]] bool evicts() const { return redis_.identity.evicts; }
   [[nodiscard]] bool demoted() const { return !redis_.identity.master; }
   [[nodiscard]] core::Micros slowness() const;
+  // Queues a request that arrives at this time behind the earlier ones. Returns when it is executed.
+  [[nodiscard]] core::Micros serve(core::Micros arrival) {
+    if (service_time == core::Micros{0}) return arrival;
+    return busy_until_ = std::max(busy_until_, arrival) + service_time;
+  }
+  core::Micros service_time{0};
   // What a client reads from the node when it connects.
   core::Verification introduce();
   // Returns the connections that have not ended, so that faults.cpp can break some of them.
@@ -151,6 +157,7 @@ class Server {
   std::optional<core::Micros> last_step_;
   core::Micros slow_until_{0};
   core::Micros slow_by_{0};
+  core::Micros busy_until_{0};
   // Whether the server has a replication backlog. The first replica creates the backlog, which changes the
   // server's replication id. Later replicas do not change it.
   bool has_backlog_ = false;

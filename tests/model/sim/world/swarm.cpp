@@ -317,6 +317,7 @@ std::string Swarm::describe() const {
   if (has_bursts()) out << " burst_us=" << us(burst_every) << " usual_ttl_ms=" << usual_ttl.count();
   if (contest != Contest::none)
     out << " contest=" << static_cast<int>(contest) << " reverses_lists=" << reverses_lists;
+  if (is_flood()) out << " service_us=" << service_time.count();
   if (overload) out << " overload=1 strict_order=" << strict_order;
   if (some_never_reserve) out << " some_never_reserve=1";
   if (several > 0) out << " several=" << several << " ring_sections=" << ring_sections;

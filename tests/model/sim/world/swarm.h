@@ -169,10 +169,15 @@ struct Swarm {
   bool reverses_lists = false;  // every other process lists the nodes in reverse order
   static Swarm draw_contention(std::uint64_t seed);
 
+  static constexpr core::Micros kNodeEpoch{1800000000};  // where the clocks begin, with nodes_in_step
+
   // ---- requests that keep arriving: see overload.h
   bool overload = false;
   bool strict_order = false;
   static Swarm draw_overload(std::uint64_t seed);
+  core::Micros service_time{0};  // of a node, for each request; only in a flood (flood.h)
+  [[nodiscard]] bool is_flood() const { return service_time > core::Micros{0}; }
+  static Swarm draw_flood(std::uint64_t seed);
 
   // ---- agents: see agent_workload.h
   bool agents = false;
@@ -248,7 +253,7 @@ struct Swarm {
   // `apart_percent` is small enough for that.
   // The order of the wait queues is only as exact as the clocks, so runs that measure it have good ones.
   [[nodiscard]] core::Micros max_apart() const {
-    return overload ? core::Micros{1000} : core::Micros{max_ttl} * apart_percent / 100;
+    return overload || is_flood() ? core::Micros{1000} : core::Micros{max_ttl} * apart_percent / 100;
   }
 
   // If set, only these faults happen, each named by kind and number, such as crash.0. That serves to shorten

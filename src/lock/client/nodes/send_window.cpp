@@ -1,0 +1,117 @@
+#include "lock/client/nodes/send_window.h"
+
+#include <algorithm>
+#include <cstdint>
+
+namespace redlock::client {
+namespace {
+
+// An extension begins with two thirds of the TTL left. This leaves a tenfold margin for wrong estimates.
+constexpr int kQueueTimesPerTtl = 16;
+constexpr core::Micros kMaxQueueTime{1000000};
+// The releases of earlier grants join the queue too, so its latency fluctuates.
+constexpr int kQueueTimesPerCall = 3;
+
+}  // namespace
+
+// Returns the smallest value that a majority of the nodes does not exceed, or T{} if too few have one.
+template <class T, class Fn>
+T SendWindow::of_majority(Fn&& value_of) const {
+  const core::NodeSet known =
+      (nodes_ - failed_).where([&](core::Node node) { return value_of(node).has_value(); });
+  std::optional<T> smallest;
+  known.each([&](core::Node node) {
+    const T value = *value_of(node);
+    const int within = known.where([&](core::Node other) { return *value_of(other) <= value; }).count();
+    if (within >= quorum()) smallest = std::min(smallest.value_or(value), value);
+  });
+  return smallest.value_or(T{});
+}
+
+void SendWindow::on_sent(core::NodeSet nodes) {
+  nodes.each([&](core::Node node) {
+    if (++in_flight_[node] == kLight) busy_.add(node);
+  });
+}
+
+void SendWindow::on_reply(core::Node node, const core::Reply& reply) {
+  if (!reply.final()) return;
+  if (in_flight_[node]-- == kLight) busy_.remove(node);
+
+  // A full backlog shows a node that is busy, not one that is down.
+  const bool has_failed = reply.kind == core::ReplyKind::unknown && reply.cause != Cause::backlog;
+  if (has_failed != failed_.has(node)) {
+    failed_.set(node, has_failed);
+    probe_.reset();  // it measures another set of nodes
+  }
+  if (probe_ && !has_failed) advance_probe(node);
+}
+
+void SendWindow::advance_probe(core::Node node) {
+  if (--probe_->unanswered[node] == 0) probe_->done.add(node);
+  if (probe_->done.count() < quorum()) return;
+  sample_ = {probe_->requests, core::elapsed(probe_->began, host_.now())};
+  probe_.reset();
+}
+
+void SendWindow::protect(core::Millis ttl, core::Instant now) {
+  if (ttl > shortest_ttl_ && !core::passed(protected_until_, now)) return;
+  shortest_ttl_ = ttl;
+  protected_until_ = now + ttl;
+}
+
+void SendWindow::on_round_trip(core::NodeSet nodes, core::Micros time) {
+  nodes.each(
+      [&](core::Node node) { round_trips_[node] = std::min(round_trips_[node].value_or(time), time); });
+}
+
+void SendWindow::on_node_up(core::Node node) {
+  failed_.remove(node);
+  probe_.reset();  // it would include the time to connect
+}
+
+void SendWindow::measure() {
+  if (probe_) return;
+  const int requests = of_majority<int>([&](core::Node node) { return std::optional(in_flight_[node]); });
+  if (requests == 0) return;
+  probe_ = {.began = host_.now(),
+            .requests = requests,
+            .unanswered = in_flight_,
+            .done = (nodes_ - failed_).where([&](core::Node node) { return in_flight_[node] == 0; })};
+}
+
+// Without a majority, requests fail at once, and their errors name the nodes.
+bool SendWindow::has_fewer_than(int requests) const {
+  const core::NodeSet serving = nodes_ - failed_;
+  const core::NodeSet with_room = serving.where([&](core::Node node) { return in_flight_[node] < requests; });
+  return with_room.count() >= quorum() || serving.count() < quorum();
+}
+
+int SendWindow::size(std::optional<core::Micros> time_left) const {
+  const auto round_trip = of_majority<core::Micros>([&](core::Node node) { return round_trips_[node]; });
+  const std::int64_t in_transit = round_trip / kSpacing;
+  const auto largest = std::min<std::int64_t>(in_transit + (sample_ ? kMaxQueued : kInitial), kMax);
+  if (!sample_) return static_cast<int>(largest);
+
+  core::Micros queue_time = std::min(core::Micros{shortest_ttl_} / kQueueTimesPerTtl, kMaxQueueTime);
+  if (time_left) queue_time = std::min(queue_time, (*time_left - round_trip) / kQueueTimesPerCall);
+
+  // By Little's law, the latency of saturated nodes is proportional to the requests in flight. Below
+  // saturation, that would let the window of distant nodes grow only slowly, so the queueing time decides.
+  const core::Micros queued = std::max(sample_->latency - round_trip, core::Micros{1});
+  const std::int64_t when_saturated = sample_->requests * (round_trip + queue_time) / (round_trip + queued);
+  const std::int64_t by_queueing = sample_->requests * queue_time / queued;
+
+  // The network or other clients may cause the latency. So a light load is reduced only if it nearly misses
+  // its deadlines.
+  const std::int64_t in_time =
+      time_left ? sample_->requests * (*time_left * 2 / 3) / (round_trip + queued) : kLight;
+  const auto smallest = std::clamp<std::int64_t>(in_time, 1, kLight);
+  return static_cast<int>(std::clamp(std::max(when_saturated, by_queueing), smallest, largest));
+}
+
+core::Micros SendWindow::time_needed() const {
+  return sample_ ? sample_->latency * kQueueTimesPerCall : core::Micros{0};
+}
+
+}  // namespace redlock::client

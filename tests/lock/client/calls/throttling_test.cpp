@@ -1,0 +1,124 @@
+// Calls that wait for the send window (docs/internals/waiting.md; rules L2, L13 and L14).
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "tests/lock/client/calls/answering_nodes.h"
+
+namespace redlock::client::test {
+namespace {
+
+class Throttling : public AnsweringNodes {
+ protected:
+  void fill_window() {
+    for (int i = 0; i < SendWindow::kInitial; ++i)
+      callers.emplace_back(std::make_unique<Caller>(*nodes))->acquire(std::to_string(i) + "-");
+    nodes->finish_iteration();
+  }
+  // The locks that have been requested since the window was filled.
+  [[nodiscard]] std::string asked() const {
+    const std::string all = locks_in<core::AcquireRequest>();
+    return all.substr(all.rfind('-') + 1);
+  }
+};
+
+TEST_F(Throttling, CallsStartInOrderAsRepliesMakeRoom) {
+  fill_window();
+  start("a");
+  start("b", {.wait = 0s});
+  const Caller& last = start("c");
+  start("a");
+  for (const char* expected : {"", "a", "ab", "abc"}) {
+    EXPECT_EQ(asked(), expected);
+    each(kGranted);
+  }
+  serve();
+  EXPECT_TRUE(last.lease);
+}
+
+TEST_F(Throttling, EveryKindOfCallTimesOutWithoutARequest) {
+  int warnings = 0;
+  make([&](ClientConfig& config) {
+    config.log = [&](LogLevel level, std::string_view) { warnings += level == LogLevel::warning ? 1 : 0; };
+  });
+  fill_window();
+  const std::size_t sent_before = nodes->sent.size();
+  const AcquireOptions tries{.ttl = 400ms, .wait = 0s};
+  const std::vector<const Caller*> waiting{
+      &start("a", {.wait = 300ms}), &start("a", tries), &start("bc", {.wait = 300ms}),
+      &start("de", tries),          &read(tries),       &read(tries)};
+  nodes->advance(299ms);
+  for (const Caller* caller : waiting) EXPECT_EQ(caller->answers, 0);
+  nodes->advance(1ms);
+  for (const Caller* caller : waiting) EXPECT_EQ(error_of(*caller), ErrorCode::too_slow);
+  each(kGranted);
+  EXPECT_EQ(nodes->sent.size(), sent_before);
+  EXPECT_EQ(warnings, 1);
+}
+
+TEST_F(Throttling, CallsPastHalfTheirWaitGoLastAndTheNewestFirst) {
+  fill_window();
+  start("a", {.wait = 100ms});
+  start("b", {.wait = 100ms});
+  start("c", {.wait = 100ms});
+  nodes->advance(60ms);
+  start("d", {.wait = 100ms});
+  start("c", {.wait = 100ms});
+  for (int i = 0; i < 4; ++i) each(kGranted);
+  EXPECT_EQ(asked(), "cdba");
+}
+
+TEST_F(Throttling, TheLocksOfOneCallStartTogether) {
+  fill_window();
+  start("abc");
+  start("d");
+  each(kGranted);
+  EXPECT_EQ(asked(), "abc");
+}
+
+TEST_F(Throttling, ExtensionsAndReleasesDoNotWait) {
+  Caller& extended = get("a");
+  Caller& released = get("b");
+  fill_window();
+  start("c");
+  extended.extend();
+  release(released);
+  EXPECT_EQ(requests_for('a'), "acquire extend");
+  EXPECT_EQ(requests_for('b'), "acquire remove");
+  EXPECT_EQ(requests_for('c'), "");
+}
+
+TEST_F(Throttling, CallsThatGiveUpMakeNoRoom) {
+  fill_window();
+  for (const auto& caller : callers) nodes->client->cancel(caller->call);
+  const Caller& later = start("a");
+  EXPECT_EQ(asked(), "");
+  serve();
+  EXPECT_TRUE(later.lease);
+}
+
+TEST_F(Throttling, ThrottledCallsCanBeCancelledOrClosed) {
+  fill_window();
+  const Caller& cancelled = start("a");
+  const Caller& closed = start("b");
+  cancel(cancelled);
+  nodes->client->close();
+  serve();
+  EXPECT_EQ(error_of(cancelled), ErrorCode::cancelled);
+  EXPECT_EQ(error_of(closed), ErrorCode::closed);
+  EXPECT_EQ(asked(), "");
+  EXPECT_TRUE(is_idle());
+}
+
+TEST_F(Throttling, ADeadlineCountsFromTheCall) {
+  for (core::LockRequest request : {request_for("a", {.wait = 100ms}), request_for("bc", {.wait = 100ms}),
+                                    request_for("d", {.wait = 0s, .try_timeout = 100ms})}) {
+    request.called_at = nodes->time;
+    nodes->advance(100ms);
+    EXPECT_EQ(error_of(call(request)), ErrorCode::too_slow);
+  }
+  EXPECT_TRUE(nodes->sent.empty());
+}
+
+}  // namespace
+}  // namespace redlock::client::test

@@ -1,0 +1,144 @@
+#include "tests/model/sim/clients/flood.h"
+
+#include <string>
+#include <utility>
+
+namespace redlock::sim {
+
+using namespace std::chrono_literals;
+using core::Micros;
+
+namespace {
+
+constexpr Micros kFloodBegins = 1s;
+constexpr Micros kFloodMeasured = 5s;  // twenty processes send seconds of work before their first measurement
+constexpr Micros kFloodEnds = 8s;
+constexpr Micros kRecovery = 500ms;  // after the last call of the flood has timed out
+constexpr int kMinPercentServed = 80;
+
+}  // namespace
+
+Swarm Swarm::draw_flood(std::uint64_t seed) {
+  Swarm s = draw_overload(seed);
+  s.overload = false;
+  s.service_time = Dice(seed ^ 0xF100DULL).between(1000us, 2500us);
+  s.faults_stop = 12s;
+  s.backlog = 16384;
+  return s;
+}
+
+Flood::Flood(World& world, Observer& observer, std::vector<std::unique_ptr<Server>>& servers,
+             std::function<Process&()> add_process)
+    : world_(world),
+      observer_(observer),
+      servers_(servers),
+      add_process_(std::move(add_process)),
+      dice_(world.dice_for(World::Luck::fault, 0, 4)) {}
+
+void Flood::plan() {
+  if (!world_.swarm.is_flood()) return;
+  const Kind kinds[] = {Kind::exclusive, Kind::exclusive, Kind::tries,
+                        Kind::readers,   Kind::permits,   Kind::pairs};
+  const core::Millis waits[] = {500ms, 500ms, 3000ms};
+  kind_ = dice_.pick(kinds);
+  wait_ = dice_.pick(waits);
+  const auto services = dice_.between(1, dice_.chance(200000) ? 20 : 4);
+  const auto load = dice_.between(2, 4);
+  const core::Millis leader_ttl = services == 1 ? 1s : services <= 4 ? 4s : 10s;
+  const bool has_slow_node = dice_.chance(300000);
+  world_.trace(world_.queue.now(), "flood of kind", static_cast<int>(kind_), "services", services, "load",
+               load, "wait ms", wait_.count(), "leader ttl ms", leader_ttl.count(), "slow node",
+               has_slow_node);
+
+  for (const auto& server : servers_) server->service_time = world_.swarm.service_time;
+  if (has_slow_node) {
+    servers_.front()->service_time *= 2;
+    world_.queue.at(kFloodEnds, [this] { servers_.front()->service_time /= 20; });
+  }
+
+  const Micros gap_at_capacity = time_per_order() * services;
+  for (int service = 0; service < services; ++service) {
+    Process& process = add_process_();
+    process.post(kFloodBegins / 2, [this, &process, leader_ttl] {
+      call(process, {new_name(), {.ttl = leader_ttl}}, kFloodEnds + wait_);
+    });
+    plan_orders(process, kFloodBegins, kFloodEnds, gap_at_capacity / load);
+    plan_orders(process, kFloodEnds, kFloodEnds + wait_ + 2 * kRecovery, gap_at_capacity * 3);
+  }
+}
+
+// Each lock is acquired and released. A pair also raises one fencing counter to that of the other.
+Micros Flood::time_per_order() const {
+  const int for_a_pair = world_.swarm.fenced_per_million > 0 ? 5 : 4;
+  return world_.swarm.service_time * (kind_ == Kind::pairs ? for_a_pair : 2);
+}
+
+LockName Flood::new_name() {
+  return *LockName::make("order" + std::to_string(++names_));
+}
+
+core::LockRequest Flood::draw_order() {
+  core::LockRequest request{new_name(), {.wait = wait_, .fencing = world_.swarm.fenced_per_million > 0}};
+  if (kind_ == Kind::tries) request.options.try_timeout = std::exchange(request.options.wait, 0ms);
+  if (kind_ == Kind::readers) request.sharing = core::Sharing::readers;
+  if (kind_ == Kind::permits) request.sharing = core::permits(2);
+  if (kind_ == Kind::pairs) request.all = {request.name, new_name()};
+  return request;
+}
+
+void Flood::plan_orders(Process& process, Micros from, Micros until, Micros mean_gap) {
+  for (Micros at = from; at < until; at += dice_.between(1us, 2 * mean_gap))
+    process.post(at, [this, &process] { call(process, draw_order(), 1ms); });
+}
+
+void Flood::call(Process& process, const core::LockRequest& request, Micros hold) {
+  const auto tokens = std::make_shared<std::vector<Token>>();
+  const auto done = [=, this, &process,
+                     began = process.truth()](const expected<client::Granted, Error>& grant) {
+    const Micros now = process.truth();
+    if (!grant) {
+      --busy_;
+      return check_failure(grant.error().code, began, now);
+    }
+    if (now >= kFloodMeasured && now < kFloodEnds) ++served_;
+    tokens->assign(grant->tokens().begin(), grant->tokens().end());
+    for (std::size_t i = 0; i < tokens->size(); ++i)
+      observer_.granted(process, request.names()[i].str(),
+                        {grant->call, (*tokens)[i], grant->valid_until, grant->fencing, {}},
+                        request.options.min_validity, request.sharing);
+    process.post(now + hold, [this, &process, tokens, lease = grant->call] {
+      for (const Token token : *tokens) observer_.release_called(process, token);
+      process.client().release(lease, nullptr);
+      --busy_;
+    });
+  };
+
+  client::LeaseEvents events;
+  events.extended = [this, &process, tokens](core::Instant end) {
+    for (const Token token : *tokens) observer_.extended(process, token, end);
+  };
+  events.lost = [this, &process](const Error&) {
+    observer_.violation("L9: load alone has ended a lease of " + process.name());
+  };
+  if (process.client().acquire(request, done, std::move(events))) ++busy_;
+}
+
+void Flood::check_failure(ErrorCode why, Micros began, Micros now) {
+  const auto report = [&](const std::string& rule) {
+    observer_.violation(rule + ": a call of " + verify::seconds(began) + " for a free lock failed with " +
+                        std::string(to_string(why)) + " at " + verify::seconds(now));
+  };
+  if (why != ErrorCode::too_slow) report("L13");
+  if (std::chrono::abs(now - began - wait_) > 5ms) report("L2");
+  if (began > kFloodEnds + wait_ + kRecovery) report("L14");
+}
+
+void Flood::check() {
+  if (!world_.swarm.is_flood()) return;
+  const auto percent = 100 * served_ * time_per_order() / (kFloodEnds - kFloodMeasured);
+  world_.trace(world_.queue.now(), "flood served percent", percent);
+  if (percent < kMinPercentServed)
+    observer_.violation("L14: the grants used " + std::to_string(percent) + "% of the nodes' capacity");
+}
+
+}  // namespace redlock::sim

@@ -1,0 +1,48 @@
+// Runs in which each request locks new names, and the nodes cannot execute them all. No lock is contended, so
+// only the nodes' service rate limits the grants. Each process also holds one lease throughout (rule L14).
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "tests/model/sim/clients/observer.h"
+#include "tests/model/sim/clients/process.h"
+#include "tests/model/sim/nodes/server.h"
+#include "tests/model/sim/world/world.h"
+
+namespace redlock::sim {
+
+class Flood {
+ public:
+  Flood(World& world, Observer& observer, std::vector<std::unique_ptr<Server>>& servers,
+        std::function<Process&()> add_process);
+
+  void plan();
+  [[nodiscard]] bool idle() const { return busy_ == 0; }
+  // Reports a collapse to the observer, at the end of the run.
+  void check();
+
+ private:
+  enum class Kind : std::uint8_t { exclusive, tries, readers, permits, pairs };
+
+  [[nodiscard]] core::Micros time_per_order() const;
+  [[nodiscard]] LockName new_name();
+  [[nodiscard]] core::LockRequest draw_order();
+  void plan_orders(Process& process, core::Micros from, core::Micros until, core::Micros mean_gap);
+  void call(Process& process, const core::LockRequest& request, core::Micros hold);
+  void check_failure(ErrorCode why, core::Micros began, core::Micros now);
+
+  World& world_;
+  Observer& observer_;
+  std::vector<std::unique_ptr<Server>>& servers_;
+  std::function<Process&()> add_process_;
+  Dice dice_;
+  Kind kind_ = Kind::exclusive;
+  core::Millis wait_{0};
+  int names_ = 0;
+  int busy_ = 0;    // calls that wait for their locks or have them
+  int served_ = 0;  // while the flood is measured
+};
+
+}  // namespace redlock::sim
