@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "lock/core/api/timeout_cause.h"
@@ -344,6 +345,18 @@ bool is_joining(const Call& call) {
   return call.queue != nullptr && call.queue->is_joiner(call);
 }
 
+// A permit may become free between two attempts of a group. It goes to the oldest call (L5), if that would
+// have made the same request (S14).
+void keep_order_of_permits(SessionEntry& won) {
+  Call& winner = *won.value.call;
+  Call& oldest = *winner.queue->waiting.first();
+  const auto request_of = [](const Call& call) { return std::tie(call.setup, call.note, call.value); };
+  if (!core::has_permits(winner.setup.sharing) || request_of(oldest) != request_of(winner)) return;
+  std::swap(winner.session, oldest.session);
+  won.value.call = &oldest;
+  if (winner.session != nullptr) winner.session->value.call = &winner;
+}
+
 }  // namespace
 
 // ---- what sessions report --------------------------------------------------------------------------------
@@ -363,6 +376,7 @@ void Admission::on_waiting(SessionEntry& entry, core::Instant now) {
 
 void Admission::on_granted(SessionEntry& entry, core::Instant now) {
   SessionSlot& slot = entry.value;
+  if (is_joining(*slot.call)) keep_order_of_permits(entry);
   Call& call = *slot.call;
   LocalQueue* const queue = call.queue;
   if (slot.queue != nullptr) slot.queue->hold();
@@ -373,6 +387,7 @@ void Admission::on_granted(SessionEntry& entry, core::Instant now) {
   queue->history.contended_at = now;
   answer_tries(*queue);
   if (slot.session.setup().sharing == core::Sharing::readers) gather_readers(*queue, slot);
+  if (core::has_permits(slot.session.setup().sharing)) gather_permits(*queue, slot);
   if (slot.session.setup().sharing != core::Sharing::exclusive && slot.queue != nullptr) leave(slot);
 }
 
@@ -381,8 +396,8 @@ void Admission::on_failed(SessionEntry& entry, ErrorCode why) {
   if (slot.call == nullptr) return;
   Call& call = *slot.call;
   LocalQueue* const queue = call.queue;
-  if (is_joining(call)) {  // it waits on, like the readers after it
-    queue->readers.last_order = 0;
+  if (is_joining(call)) {  // it waits on, like the calls after it
+    queue->group.last_order = 0;
     queue->remove_joiner();
     call.session = nullptr;
     slot.call = nullptr;
@@ -498,11 +513,12 @@ void Admission::answer(Call& call, expected<Granted, Error> result) {
 // How one grant serves all calls that were waiting for it, its *cohort* (docs/internals/waiting.md):
 //   - A released lease passes to the next caller. lock/core/lease/cohort.h decides whether that is permitted.
 //   - Readers get shares of their own, at the position of the first.
+//   - Calls for permits ask together, as long as permits are free.
 //   - The guest's callers take turns with tokens of their own.
 
 namespace {
 
-// Each reader makes the nodes rewrite the list of all, which must not delay other locks for long.
+// Each joiner makes the nodes rewrite the list of all, which must not delay other locks for long.
 constexpr int kMaxJoining = 64;
 
 }  // namespace
@@ -527,7 +543,7 @@ bool Admission::pass_on(SessionEntry& entry, TokenIs token, bool at_once) {
   return true;
 }
 
-// ---- readers ---------------------------------------------------------------------------------------------
+// ---- readers and permits ---------------------------------------------------------------------------------
 
 // The others must ask before `first` can release its share, or the nodes would hand the lock to a writer.
 void Admission::gather_readers(LocalQueue& queue, const SessionSlot& first) {
@@ -537,26 +553,35 @@ void Admission::gather_readers(LocalQueue& queue, const SessionSlot& first) {
   constexpr core::Arrival kLead = core::Micros{std::chrono::seconds(1)}.count();
   core::Arrival arrival = first.session.arrival();
   if (context_.config.cohorts && arrival > kLead) arrival -= kLead;
-  if (first.queue != nullptr) queue.readers = {orders_, arrival};
-  scheduler_.begin_later([this, id = queue.id] { admit_readers(id); });
+  if (first.queue != nullptr) queue.group = {core::Sharing::readers, orders_, arrival};
+  scheduler_.begin_later([this, id = queue.id] { admit_joiners(id); });
 }
 
-// Each reader asks only once, so the one entry that the client has in the nodes' queues is enough.
-void Admission::admit_readers(CallId id) {
+// If a permit was free, more probably are. The others only make attempts, which overtake no waiting client.
+void Admission::gather_permits(LocalQueue& queue, const SessionSlot& first) {
+  const bool has_waited = first.session.queued() && !first.session.queue_was_empty();
+  if (has_waited || queue.waiting.empty()) return;
+  if (first.queue != nullptr) queue.group = {first.session.setup().sharing, orders_};
+  scheduler_.begin_later([this, id = queue.id] { admit_joiners(id); });
+}
+
+// Each joiner asks only once, so the one entry that the client has in the nodes' queues is enough.
+void Admission::admit_joiners(CallId id) {
   LocalQueue* const queue = queues_.find(id);
   if (queue == nullptr || !queue->may_admit() || sessions_.is_closed()) return;
-  const LocalQueue::Readers& readers = queue->readers;
+  const LocalQueue::Group& group = queue->group;
+  const int limit = std::min(kMaxJoining, static_cast<int>(group.sharing) - 1);  // the first has one permit
   for (Call* call = queue->waiting.first(); call != nullptr; call = call->following) {
-    if (call->order > readers.last_order || call->setup.sharing != core::Sharing::readers) return;
-    if (queue->joiners() == kMaxJoining) return;
+    if (call->order > group.last_order || call->setup.sharing != group.sharing) return;
+    if (queue->joiners() == limit) return;
     if (call->session != nullptr) continue;
     queue->add_joiner();
     // Without cohorts, a reader overtakes no writer that came before it.
     const bool has_position =
-        readers.arrival != core::kNoArrival && (context_.config.cohorts || call->arrival != core::kNoArrival);
+        group.arrival != core::kNoArrival && (context_.config.cohorts || call->arrival != core::kNoArrival);
     sessions_.step(sessions_.open(queue->name, *call, core::CallMode::attempt),
                    {.kind = core::EventKind::begin,
-                    .arrival = std::max(readers.arrival, call->arrival),
+                    .arrival = std::max(group.arrival, call->arrival),
                     .contended = has_position});
   }
 }

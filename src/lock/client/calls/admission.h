@@ -118,7 +118,8 @@ class Admission final : public Sessions::Listener {
 
   void form_cohort(SessionSlot& slot, core::Instant now);
   void gather_readers(LocalQueue& queue, const SessionSlot& first);
-  void admit_readers(CallId id);
+  void gather_permits(LocalQueue& queue, const SessionSlot& first);
+  void admit_joiners(CallId id);
 
   Context& context_;
   Scheduler& scheduler_ = context_.scheduler;

@@ -72,10 +72,11 @@ class LocalQueue {
     std::optional<core::Arrival> withdrawn;
     bool was_held = false;  // the latest session had the lock, so no other client can be holding it
   };
-  // The readers that were waiting when one of them got its share.
-  struct Readers {
+  // The calls that were waiting when one of them got its share.
+  struct Group {
+    core::Sharing sharing = core::Sharing::readers;
     std::uint64_t last_order = 0;
-    core::Arrival arrival = core::kNoArrival;  // the position at which that share was won
+    core::Arrival arrival = core::kNoArrival;  // only for readers: the position at which that share was won
   };
 
   void throttle(std::uint64_t order);
@@ -111,7 +112,7 @@ class LocalQueue {
   CallList waiting;
   CallList tries;  // the calls that do not wait for other holders
   History history;
-  Readers readers;
+  Group group;
   bool is_scheduled = false;  // for Admission::review()
 
  private:

@@ -62,6 +62,34 @@ TEST_F(SharedGrants, OnlyAReaderInStrictOrderKeepsThePositionOfItsCall) {
     }
 }
 
+TEST_F(SharedGrants, FreePermitsAreRequestedTogether) {
+  for (int i = 0; i < 6; ++i) call({}, core::permits(4));
+  answer_round();
+  EXPECT_EQ(requests_for('x'), "join join join join");
+}
+
+TEST_F(SharedGrants, AfterAWaitPermitsAreRequestedOneByOne) {
+  taken = {'x'};
+  for (int i = 0; i < 3; ++i) call({}, core::permits(4));
+  serve();
+  set_free('x');
+  EXPECT_EQ(locks_in<core::JoinRequest>(), "xx");
+}
+
+TEST_F(SharedGrants, APermitGoesToTheOldestCallThatAsksForTheSame) {
+  for (const core::Millis ttl : {5000ms, 6000ms}) {
+    make_without_queues();
+    call({}, core::permits(4));
+    const Caller& older = call({.ttl = 5s}, core::permits(4));
+    const Caller& newer = call({.ttl = ttl}, core::permits(4));
+    answer_round();
+    each(kHeld);
+    each(kGranted);
+    EXPECT_EQ(older.lease.has_value(), ttl == 5s);
+    EXPECT_EQ(newer.lease.has_value(), ttl != 5s);
+  }
+}
+
 TEST_F(SharedGrants, AReaderWithoutAPositionMakesAnAttempt) {
   read();
   read();
