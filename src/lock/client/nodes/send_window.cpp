@@ -91,23 +91,32 @@ int SendWindow::size(std::optional<core::Micros> time_left) const {
   const auto round_trip = of_majority<core::Micros>([&](core::Node node) { return round_trips_[node]; });
   const std::int64_t in_transit = round_trip / kSpacing;
   const auto largest = std::min<std::int64_t>(in_transit + (sample_ ? kMaxQueued : kInitial), kMax);
-  if (!sample_) return static_cast<int>(largest);
+
+  // While a queue builds up, the measurement under way shows that long before it ends.
+  std::optional<Sample> sample = sample_;
+  if (probe_) {
+    const core::Micros age = core::elapsed(probe_->began, host_.now());
+    if (age > sample_.value_or(Sample{}).latency) sample = {probe_->requests, age};
+  }
+  if (!sample) return static_cast<int>(largest);
 
   core::Micros queue_time = std::min(core::Micros{shortest_ttl_} / kQueueTimesPerTtl, kMaxQueueTime);
   if (time_left) queue_time = std::min(queue_time, (*time_left - round_trip) / kQueueTimesPerCall);
 
   // By Little's law, the latency of saturated nodes is proportional to the requests in flight. Below
   // saturation, that would let the window of distant nodes grow only slowly, so the queueing time decides.
-  const core::Micros queued = std::max(sample_->latency - round_trip, core::Micros{1});
-  const std::int64_t when_saturated = sample_->requests * (round_trip + queue_time) / (round_trip + queued);
-  const std::int64_t by_queueing = sample_->requests * queue_time / queued;
+  const core::Micros queued = std::max(sample->latency - round_trip, core::Micros{1});
+  const std::int64_t when_saturated = sample->requests * (round_trip + queue_time) / (round_trip + queued);
+  const std::int64_t by_queueing = sample->requests * queue_time / queued;
 
   // The network or other clients may cause the latency. So a light load is reduced only if it nearly misses
   // its deadlines.
   const std::int64_t in_time =
-      time_left ? sample_->requests * (*time_left * 2 / 3) / (round_trip + queued) : kLight;
+      time_left ? sample->requests * (*time_left * 2 / 3) / (round_trip + queued) : kLight;
   const auto smallest = std::clamp<std::int64_t>(in_time, 1, kLight);
-  return static_cast<int>(std::clamp(std::max(when_saturated, by_queueing), smallest, largest));
+  const auto size = static_cast<int>(std::clamp(std::max(when_saturated, by_queueing), smallest, largest));
+  // Many clients may have backed off at once, and would otherwise all return at once.
+  return sample->requests < kLight ? std::min(size, sample->requests * 5 / 4 + 1) : size;
 }
 
 core::Micros SendWindow::time_needed() const {

@@ -64,7 +64,7 @@ TEST_F(Throttling, CallsPastHalfTheirWaitGoLastAndTheNewestFirst) {
   nodes->advance(60ms);
   start("d", {.wait = 100ms});
   start("c", {.wait = 100ms});
-  for (int i = 0; i < 4; ++i) each(kGranted);
+  serve();
   EXPECT_EQ(asked(), "cdba");
 }
 

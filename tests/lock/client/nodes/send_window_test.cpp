@@ -71,6 +71,20 @@ TEST_F(SendWindowTest, AShortLeaseShrinksItUntilThatLeaseHasExpired) {
   EXPECT_EQ(window.size({}), 500);
 }
 
+TEST_F(SendWindowTest, AVerySmallWindowGrowsGradually) {
+  send(4);
+  window.measure();
+  for (int node = 0; node < 3; ++node) reply(node, 4);
+  EXPECT_EQ(window.size(1s), 6);
+}
+
+TEST_F(SendWindowTest, ItShrinksWhileRepliesAreOverdue) {
+  measure(100, 1ms);
+  send(100);
+  host.advance(200ms);
+  EXPECT_EQ(window.size(300ms), 50);
+}
+
 TEST_F(SendWindowTest, ASlowMinorityDoesNotShrinkIt) {
   send(100);
   reply(0, 100);

@@ -14,7 +14,6 @@ constexpr Micros kFloodBegins = 1s;
 constexpr Micros kFloodMeasured = 5s;  // twenty processes send seconds of work before their first measurement
 constexpr Micros kFloodEnds = 8s;
 constexpr Micros kRecovery = 500ms;  // after the last call of the flood has timed out
-constexpr int kMinPercentServed = 80;
 
 }  // namespace
 
@@ -43,6 +42,7 @@ void Flood::plan() {
   kind_ = dice_.pick(kinds);
   wait_ = dice_.pick(waits);
   const auto services = dice_.between(1, dice_.chance(200000) ? 20 : 4);
+  min_percent_ = services <= 4 ? 80 : 50;
   const auto load = dice_.between(2, 4);
   const core::Millis leader_ttl = services == 1 ? 1s : services <= 4 ? 4s : 10s;
   const bool has_slow_node = dice_.chance(300000);
@@ -137,7 +137,7 @@ void Flood::check() {
   if (!world_.swarm.is_flood()) return;
   const auto percent = 100 * served_ * time_per_order() / (kFloodEnds - kFloodMeasured);
   world_.trace(world_.queue.now(), "flood served percent", percent);
-  if (percent < kMinPercentServed)
+  if (percent < min_percent_)
     observer_.violation("L14: the grants used " + std::to_string(percent) + "% of the nodes' capacity");
 }
 

@@ -40,6 +40,7 @@ class Flood {
   Dice dice_;
   Kind kind_ = Kind::exclusive;
   core::Millis wait_{0};
+  int min_percent_ = 0;  // of the nodes' capacity that must become grants
   int names_ = 0;
   int busy_ = 0;    // calls that wait for their locks or have them
   int served_ = 0;  // while the flood is measured
