@@ -23,14 +23,27 @@ bool ThrottledQueues::admit(LocalQueue& queue, const Call& call) {
     return true;
   }
   queue.throttle(call.order);
-  fresh_.emplace(Position{call.order, queue.id.slot}, &queue);
+  ++size_;
+  lane_of(call).fresh.emplace(Position{call.order, queue.id.slot}, &queue);
   return false;
 }
 
 void ThrottledQueues::remove(LocalQueue& queue) {
   const Position position{queue.unthrottle(), queue.id.slot};
-  const std::size_t removed = fresh_.erase(position) + stale_.erase(position);
+  std::size_t removed = 0;
+  for (Lane& lane : lanes_) removed += lane.fresh.erase(position) + lane.stale.erase(position);
   REDLOCK_ASSERT(removed == 1);
+  --size_;
+}
+
+// Each lane has waits that are four times as long as those of the one before.
+ThrottledQueues::Lane& ThrottledQueues::lane_of(const Call& call) {
+  const bool is_try = call.setup.mode == core::CallMode::try_lock;
+  if (!is_try && !call.deadline.at()) return lanes_.back();
+  const core::Micros wait = is_try ? call.try_timeout : call.deadline.timeout();
+  std::size_t lane = 0;
+  for (core::Millis limit{64}; limit < wait && lane + 1 < kLanes; limit *= 4) ++lane;
+  return lanes_.at(lane);
 }
 
 LocalQueue* ThrottledQueues::next() {
@@ -43,19 +56,28 @@ LocalQueue* ThrottledQueues::find_next() {
   if (LocalQueue* const queue = find_remaining_part()) return queue;
 
   const core::Instant now = context_.host.now();
-  while (!fresh_.empty()) {
-    LocalQueue* const oldest = fresh_.begin()->second;
+  for (std::size_t tried = 0; tried < kLanes; ++tried) {
+    turn_ = (turn_ + 1) % kLanes;
+    LocalQueue* const first = first_in(lanes_.at(turn_), now);
+    if (first != nullptr && has_room(*first, now)) return first;
+  }
+  return nullptr;
+}
+
+LocalQueue* ThrottledQueues::first_in(Lane& lane, core::Instant now) const {
+  while (!lane.fresh.empty()) {
+    LocalQueue* const oldest = lane.fresh.begin()->second;
     const core::Deadline& deadline = newest_call(*oldest).deadline;
     const core::Micros needed = std::max(deadline.timeout() / 2, context_.window.time_needed());
-    if (deadline.leaves(needed, now)) return has_room(*oldest, now) ? oldest : nullptr;
-    stale_.insert(fresh_.extract(fresh_.begin()));
+    if (deadline.leaves(needed, now)) return oldest;
+    lane.stale.insert(lane.fresh.extract(lane.fresh.begin()));
   }
-  LocalQueue* const newest = stale_.rbegin()->second;
-  return has_room(*newest, now) ? newest : nullptr;
+  return lane.stale.empty() ? nullptr : lane.stale.rbegin()->second;
 }
 
 LocalQueue* ThrottledQueues::find_remaining_part() const {
-  for (const Queues* queues : {&fresh_, &stale_}) {
+  const Lane& lane = lanes_.at(turn_);
+  for (const Queues* queues : {&lane.fresh, &lane.stale}) {
     const auto found = queues->lower_bound({admitted_, 0});
     if (found != queues->end() && found->first.first == admitted_) return found->second;
   }

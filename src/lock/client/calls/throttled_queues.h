@@ -1,10 +1,13 @@
 // The local queues that wait for room in the send window (docs/internals/waiting.md, "The send window").
 //
-// They start in the order of their calls. But under lasting overload, the oldest call is always about to time
-// out. So a queue becomes *stale* when half of the wait has passed, or sooner on slow nodes. Stale queues
-// start only while no others wait, and the newest first.
+// Calls with similar waits share a *lane*. The lanes take turns, so that a batch job does not block urgent
+// calls. Within a lane, queues start in the order of their calls. But under lasting overload, the oldest call
+// is always about to time out. So a queue becomes *stale* when half of the wait has passed, or sooner on slow
+// nodes. Stale queues start last, and the newest first.
 #pragma once
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <utility>
@@ -24,19 +27,27 @@ class ThrottledQueues {
   void remove(LocalQueue& queue);
   // Returns the queue whose turn has come, or null. admit() then accepts its call.
   [[nodiscard]] LocalQueue* next();
-  [[nodiscard]] bool empty() const { return fresh_.empty() && stale_.empty(); }
+  [[nodiscard]] bool empty() const { return size_ == 0; }
 
  private:
   using Position = std::pair<std::uint64_t, std::uint32_t>;  // the call's order, and the queue's slot
   using Queues = std::map<Position, LocalQueue*>;
+  struct Lane {
+    Queues fresh;
+    Queues stale;
+  };
+  static constexpr std::size_t kLanes = 6;
 
+  [[nodiscard]] Lane& lane_of(const Call& call);
   [[nodiscard]] LocalQueue* find_next();
+  [[nodiscard]] LocalQueue* first_in(Lane& lane, core::Instant now) const;
   [[nodiscard]] LocalQueue* find_remaining_part() const;
   [[nodiscard]] bool has_room(const LocalQueue& queue, core::Instant now) const;
 
   const Context& context_;
-  Queues fresh_;
-  Queues stale_;
+  std::array<Lane, kLanes> lanes_;
+  std::size_t turn_ = 0;  // the lane that was served last
+  std::size_t size_ = 0;
   const LocalQueue* chosen_ = nullptr;  // by the latest next()
   // The order of the latest call that was admitted. If it is for several locks, all its parts may follow.
   std::uint64_t admitted_ = 0;

@@ -22,7 +22,7 @@ class SendWindow {
   static constexpr int kLight = 16;
   // The window for nearby nodes before the first measurement, and at most. A longer queue gains nothing.
   static constexpr int kInitial = 256;
-  static constexpr int kMaxQueued = 1024;
+  static constexpr int kMaxQueued = 2048;
   // Distant nodes get one more for each such part of their round trip, which allows 50,000 locks per second.
   static constexpr core::Micros kSpacing{20};
   // With as many releases, this fills a connection's backlog.

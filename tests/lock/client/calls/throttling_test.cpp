@@ -25,7 +25,7 @@ class Throttling : public AnsweringNodes {
 TEST_F(Throttling, CallsStartInOrderAsRepliesMakeRoom) {
   fill_window();
   start("a");
-  start("b", {.wait = 0s});
+  start("b");
   const Caller& last = start("c");
   start("a");
   for (const char* expected : {"", "a", "ab", "abc"}) {
@@ -66,6 +66,15 @@ TEST_F(Throttling, CallsPastHalfTheirWaitGoLastAndTheNewestFirst) {
   start("c", {.wait = 100ms});
   serve();
   EXPECT_EQ(asked(), "cdba");
+}
+
+TEST_F(Throttling, CallsWithDifferentWaitsTakeTurns) {
+  fill_window();
+  for (const char* name : {"a", "b", "c"}) start(name);
+  for (const char* name : {"d", "e"}) start(name, {.wait = 500ms});
+  start("f", {.wait = 0s});
+  serve();
+  EXPECT_EQ(asked(), "dfaebc");
 }
 
 TEST_F(Throttling, TheLocksOfOneCallStartTogether) {
