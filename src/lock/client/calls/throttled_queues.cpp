@@ -70,7 +70,12 @@ LocalQueue* ThrottledQueues::first_in(Lane& lane, core::Instant now) const {
     const core::Deadline& deadline = newest_call(*oldest).deadline;
     const core::Micros needed = std::max(deadline.timeout() / 2, context_.window.time_needed());
     if (deadline.leaves(needed, now)) return oldest;
-    lane.stale.insert(lane.fresh.extract(lane.fresh.begin()));
+
+    // By its oldest call, a lock that keeps being requested would never be the newest.
+    auto entry = lane.fresh.extract(lane.fresh.begin());
+    entry.key().first = std::max(oldest->unthrottle(), newest_call(*oldest).order);
+    oldest->throttle(entry.key().first);
+    lane.stale.insert(std::move(entry));
   }
   return lane.stale.empty() ? nullptr : lane.stale.rbegin()->second;
 }

@@ -93,7 +93,7 @@ void MultiAcquisition::on_wake(Instant now, MultiActions& out) {
   // Those attempts and waits end at the same deadline, with an error that explains the failure better than
   // `last_error_`.
   if ((state_ == State::finishing || state_ == State::pausing) && too_late(now))
-    return fail(is_try() ? ErrorCode::too_slow : last_error_, out);
+    return fail(last_error_, out);
   if (state_ == State::pausing && passed(retry_at_, now)) return wait_for(next_missing(), false, out);
   if (state_ != State::collecting) return;
   if (passed(idle_until_, now)) return retreat(next_missing(), true, out);

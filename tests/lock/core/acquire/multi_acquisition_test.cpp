@@ -207,7 +207,7 @@ TEST_F(MultiAcquisitionTest, TheDeadlineEndsEveryState) {  // L2
   actions.clear();
   ASSERT_EQ(call.deadline(at(1ms)), at(10ms));
   call.on_wake(at(10ms), actions);
-  EXPECT_EQ(take(), Lines{"fail contended"});
+  EXPECT_EQ(take(), Lines{"fail too_slow"}) << "no lock was refused";
 
   begin({.names = 2, .give_up_at = at(10ms), .jitter = 20000});
   call.on_granted(0, at(1ms), actions);
@@ -253,7 +253,7 @@ TEST_F(MultiAcquisitionTest, ASetbackEndsACallThatCannotWait) {
     EXPECT_EQ(take(), Lines{"fail no_quorum"});
     finish(setup);
     call.on_wake(at(9s), actions);
-    EXPECT_EQ(take(), Lines{once ? "fail too_slow" : "fail contended"});
+    EXPECT_EQ(take(), Lines{"fail too_slow"});
   }
   finish({.names = 1});
   call.on_unfinished(ErrorCode::denied, at(1s), actions);
