@@ -7,6 +7,7 @@
 #   LABELS label...       `redis`, `postgresql`, `mariadb`: scripts/servers also runs it with other servers of that kind;
 #                         `threads`: ThreadSanitizer runs it
 #                         `computes`: it keeps a core busy and has no deadline, so it runs at a low priority
+#                         `extra`: it is left out without REDLOCK_ALL_TESTS, to keep a user's first run short
 #   ENVIRONMENT x=y...
 #   SECONDS n             about how long it takes, if that is long: such tests start first and get a longer timeout
 #
@@ -17,7 +18,7 @@ find_package(GTest REQUIRED)
 find_program(REDLOCK_DEBIAN_PYTHON python3 HINTS /usr/bin)
 mark_as_advanced(REDLOCK_DEBIAN_PYTHON)
 
-foreach(group quick basic main search mutants seeds fuzz outside tools packages soak files deploy windows managers dotnet redis postgresql mariadb threads computes)
+foreach(group quick basic main search mutants seeds fuzz outside tools packages soak files deploy windows managers dotnet redis postgresql mariadb threads computes extra)
   add_custom_target(tests_${group})
 endforeach()
 
@@ -61,7 +62,7 @@ endmacro()
 # Lets ctest call `function` of RedlockEntries.cmake. So the entries follow from the tests as they are when ctest runs.
 # It reads the variables of _redlock_parse_test().
 function(_redlock_entries function)
-  if(NOT REDLOCK_ALL_TESTS AND NOT ARG_GROUP MATCHES "^(quick|basic)$")
+  if(NOT REDLOCK_ALL_TESTS AND ("extra" IN_LIST ARG_LABELS OR NOT ARG_GROUP MATCHES "^(quick|basic)$"))
     return()
   elseif(NOT redlock_tests_have_servers AND ARG_LABELS MATCHES "basic|redis")
     return()

@@ -1,5 +1,5 @@
 # Tests of the agent. Those in commands/ start real agents and servers, and talk to them like a Redis client.
-redlock_test(keeper_test GROUP quick FOLDERS keeper keeper/commands keeper/deferred keeper/jobs keeper/locks
+redlock_test(keeper_test GROUP quick LABELS extra FOLDERS keeper keeper/commands keeper/deferred keeper/jobs keeper/locks
   ../storage LINK redlock_keeper redlock_sim_world)
 if(redlock_with_agent)
   redlock_test(agent_test GROUP quick FOLDERS server session LINK redlock_agent redlock_sim_world)

@@ -2,7 +2,8 @@
 
 # Without optimization, these exhaustive tests would take longer than all other default tests together.
 if(NOT REDLOCK_ALL_TESTS)
-  string(JOIN : redlock_excluded_tests CutConnection.TenThousandCycles* FencingOrder.TokensGrowForAll* FencedAcquire.EveryVector*)
+  string(JOIN : redlock_excluded_tests CutConnection.TenThousandCycles* FencingOrder.TokensGrowForAll* FencedAcquire.EveryVector*
+    NodeUrl.AnyWrongByte* Attempt.DecidesAsEarly*)
 endif()
 
 # ---- without a server
@@ -14,7 +15,7 @@ redlock_test(threads_test GROUP quick LABELS threads FOLDERS os net api/blocking
 redlock_test(unit_test GROUP quick FOLDERS config redis LINK redlock::redlock redlock_external::hiredis)
 redlock_test(no_databases_test GROUP quick FOLDERS config/no_databases LINK redlock::lock)
 # It replaces operator new to count allocations.
-redlock_test(memory_test GROUP main OPTIMISED LABELS computes FOLDERS redis/memory LINK redlock_redis)
+redlock_test(memory_test GROUP quick OPTIMISED LABELS computes extra FOLDERS redis/memory LINK redlock_redis)
 
 # ---- with real and scripted Redis servers
 

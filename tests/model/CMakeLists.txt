@@ -4,7 +4,7 @@ redlock_test(scenarios_test GROUP quick FOLDERS scenarios LINK redlock_client)
 target_compile_definitions(scenarios_test PRIVATE REDLOCK_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}/scenarios")
 
 # The checkers of recorded histories.
-redlock_test(verify_test GROUP quick LABELS computes FOLDERS verify LINK redlock_verify)
+redlock_test(verify_test GROUP quick LABELS computes extra FOLDERS verify LINK redlock_verify)
 
 # The simulator.
 file(GLOB_RECURSE world_sources CONFIGURE_DEPENDS sim/*.cpp)

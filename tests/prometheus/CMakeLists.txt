@@ -7,4 +7,4 @@ redlock_test(prometheus_test GROUP quick LABELS threads FOLDERS . WITHOUT /sampl
 # Another implementation of the format reads what this program prints.
 add_executable(prometheus_sample sample.cpp)
 target_link_libraries(prometheus_sample PRIVATE redlock::prometheus redlock_flags)
-redlock_python_test(prometheus_text GROUP main FILE test_text.py NEEDS prometheus_sample ARGUMENTS $<TARGET_FILE:prometheus_sample>)
+redlock_python_test(prometheus_text GROUP quick LABELS extra FILE test_text.py NEEDS prometheus_sample ARGUMENTS $<TARGET_FILE:prometheus_sample>)

@@ -13,7 +13,8 @@ if(TARGET redlock_program) # one source of the CLI, so that the others need not 
   list(APPEND target_sources "${PROJECT_SOURCE_DIR}/src/cli/password/password_output.cpp")
 endif()
 
-redlock_test(fuzz_replay_test GROUP main SOURCES replay_test.cpp ${target_sources} LINK redlock_config redlock_record redlock_redis redlock_sql)
+redlock_test(fuzz_replay_test GROUP quick LABELS extra SOURCES replay_test.cpp ${target_sources}
+  LINK redlock_config redlock_record redlock_redis redlock_sql)
 target_compile_definitions(fuzz_replay_test PRIVATE REDLOCK_FUZZ_CORPUS="${CMAKE_CURRENT_SOURCE_DIR}/corpus")
 if(redlock_with_agent)
   target_link_libraries(fuzz_replay_test PRIVATE redlock_agent)
