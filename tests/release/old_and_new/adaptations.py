@@ -28,7 +28,7 @@ HANDED_OVER = tuple(f'{first}; i < 5; ++i) EXPECT_TRUE(eventually([&] {{ return 
 COMPLETED = ("test_completion.py", '--try --wait " not in seen', r'--try --wait" not in seen.replace("\a", "")')
 # host:port is now short for redis://host:port.
 BARE = ("node_url_test.cpp", '{"host:6379", ', '{"host:port", ')
-# An adoption lock is left to expire, which the tests of all versions would count as a key that was left behind.
+# An adoption lock is left to expire, which the tests before 0.5.0 would count as a key that was left behind.
 ADOPTED = (
     "redis_server.cpp",
     "if (server->running()) keys += server->key_count();",
@@ -180,10 +180,14 @@ ADAPTATIONS = {
         ),
     ],
 }
+# The tests of these versions need none of the changes above.
+UP_TO_DATE = ("c5f1f9e9",)
 
 
 def adapted(version: str, file: Path, text: str) -> str:
     """Returns the text of a released file with its changes."""
+    if version in UP_TO_DATE:
+        return text
     for name, old, new in (ADOPTED, *ADAPTATIONS.get(version, [])):
         if file.match(name):
             if old not in text:
