@@ -11,6 +11,8 @@ constexpr int kQueueTimesPerTtl = 16;
 constexpr core::Micros kMaxQueueTime{1000000};
 // The releases of earlier grants join the queue too, so its latency fluctuates.
 constexpr int kQueueTimesPerCall = 3;
+// A longer wait changes nothing, but one of years would overflow.
+constexpr core::Micros kAmpleTime = std::chrono::hours(1);
 
 }  // namespace
 
@@ -101,7 +103,8 @@ int SendWindow::size(std::optional<core::Micros> time_left) const {
   if (!sample) return static_cast<int>(largest);
 
   core::Micros queue_time = std::min(core::Micros{shortest_ttl_} / kQueueTimesPerTtl, kMaxQueueTime);
-  if (time_left) queue_time = std::min(queue_time, (*time_left - round_trip) / kQueueTimesPerCall);
+  const core::Micros left = std::min(time_left.value_or(kAmpleTime), kAmpleTime);
+  queue_time = std::min(queue_time, (left - round_trip) / kQueueTimesPerCall);
 
   // By Little's law, the latency of saturated nodes is proportional to the requests in flight. Below
   // saturation, that would let the window of distant nodes grow only slowly, so the queueing time decides.
@@ -111,8 +114,7 @@ int SendWindow::size(std::optional<core::Micros> time_left) const {
 
   // The network or other clients may cause the latency. So a light load is reduced only if it nearly misses
   // its deadlines.
-  const std::int64_t in_time =
-      time_left ? sample->requests * (*time_left * 2 / 3) / (round_trip + queued) : kLight;
+  const std::int64_t in_time = sample->requests * (left * 2 / 3) / (round_trip + queued);
   const auto smallest = std::clamp<std::int64_t>(in_time, 1, kLight);
   const auto size = static_cast<int>(std::clamp(std::max(when_saturated, by_queueing), smallest, largest));
   // Many clients may have backed off at once, and would otherwise all return at once.
