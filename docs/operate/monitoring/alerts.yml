@@ -212,6 +212,18 @@ groups:
             New connections fail once the certificate has expired. Run `redlock doctor` to find the affected nodes. Renew
             the certificate and restart the nodes one at a time, because Redis does not reload certificates automatically.
 
+      # All nodes store the same locks, so they tend to fill up together. Nodes without maxmemory have no ratio.
+      - alert: RedlockNodeMemory
+        expr: redlock_deployment_node_memory_usage_ratio > 0.8
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node }} uses more than 80% of its maxmemory.
+          description: >-
+            A full node grants no locks. Raise its maxmemory or delete other data. Fencing counters of clients older than 0.6.0
+            stay for an hour, so upgrade those clients.
+
       # The ratio is estimated from a sample, so it is averaged.
       - alert: RedlockManyLongLocks
         expr: avg_over_time(redlock_deployment_long_lock_usage_ratio[10m]) > 0.6

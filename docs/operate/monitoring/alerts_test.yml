@@ -347,6 +347,29 @@ tests:
     alert_rule_test:
       - {alertname: RedlockNodeDown, eval_time: 30m, exp_alerts: []}
 
+  - name: A node is nearly full
+    interval: 1m
+    input_series:
+      - series: redlock_deployment_node_memory_usage_ratio{node="redis1:6379"}
+        values: 0.85x20
+    alert_rule_test:
+      - alertname: RedlockNodeMemory
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: "redis1:6379"}
+            exp_annotations:
+              summary: Node redis1:6379 uses more than 80% of its maxmemory.
+              description: >-
+                A full node grants no locks. Raise its maxmemory or delete other data. Fencing counters of clients older than 0.6.0
+                stay for an hour, so upgrade those clients.
+  - name: A node has a quarter of its memory left
+    interval: 1m
+    input_series:
+      - series: redlock_deployment_node_memory_usage_ratio{node="redis1:6379"}
+        values: 0.75x20
+    alert_rule_test:
+      - {alertname: RedlockNodeMemory, eval_time: 3m, exp_alerts: []}
+
   - name: Markers fill the room for long locks
     interval: 1m
     input_series:

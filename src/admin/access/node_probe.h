@@ -43,7 +43,8 @@ struct NodeProbe {
   std::string master;  // for a slot of a cluster: the address of its owner, if known
   // The full text of these INFO sections of a Redis server.
   std::string server, replication;
-  WriteError write_error;  // lack of memory, or what check_writes() has found
+  std::optional<double> memory_usage;  // as a part of maxmemory, if that is set
+  WriteError write_error;              // lack of memory, or what check_writes() has found
   std::optional<std::chrono::sys_seconds> certificate_expiry;  // only for Redis with TLS
   GuardState state = GuardState::unreachable;  // how a client with the same options treats the node
   bool database = false;                       // the node is a database, not a Redis server

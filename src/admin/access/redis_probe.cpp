@@ -14,18 +14,20 @@ namespace {
 
 using redis::info_field;
 
-// Returns why the node has no memory for a new lock; empty if it has enough. Counts memory as the server does
-// when it refuses a write: without the buffers for replicas and for the append-only file.
-WriteError memory_shortage(std::string_view info) {
+// Counts memory as the server does when it refuses a write: without the buffers for replicas and for the
+// append-only file.
+void read_memory(std::string_view info, NodeProbe& probe) {
   const auto bytes = [&](std::string_view name) {
     return redis::parse_number<std::int64_t>(info_field(info, name)).value_or(0);
   };
   const std::int64_t limit = bytes("maxmemory");
   const std::int64_t used = bytes("used_memory") - bytes("mem_not_counted_for_evict");
-  if (limit == 0 || used <= limit || info_field(info, "maxmemory_policy") != "noeviction") return {};
-  return {Cause::out_of_memory, "the node is out of memory and cannot grant locks (maxmemory " +
-                                    std::to_string(limit >> 10U) + " KiB, used " +
-                                    std::to_string(used >> 10U) + " KiB)"};
+  if (limit == 0) return;
+  probe.memory_usage = static_cast<double>(used) / static_cast<double>(limit);
+  if (used <= limit || info_field(info, "maxmemory_policy") != "noeviction") return;
+  probe.write_error = {Cause::out_of_memory, "the node is out of memory and cannot grant locks (maxmemory " +
+                                                 std::to_string(limit >> 10U) + " KiB, used " +
+                                                 std::to_string(used >> 10U) + " KiB)"};
 }
 
 void read(const net::RawAnswer& answer, redis::Verifier& verifier, bool guarded, NodeProbe& probe) {
@@ -53,7 +55,7 @@ void read(const net::RawAnswer& answer, redis::Verifier& verifier, bool guarded,
   if (const auto seconds = redis::parse_number<std::int64_t>(info_field(probe.server, "uptime_in_seconds")))
     probe.uptime = std::chrono::seconds{*seconds};
   probe.product = read_product(probe.server);
-  probe.write_error = memory_shortage(values[redis::kCheckReplies + 1].text);
+  read_memory(values[redis::kCheckReplies + 1].text, probe);
   if (!probe.missing.has(core::InfoLine::role))
     probe.role = probe.found.reading.master ? "master" : "replica";
 }

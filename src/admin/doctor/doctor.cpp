@@ -51,9 +51,10 @@ std::vector<Finding> run_checks(const ClientOptions& options, const std::vector<
   out.majority_votes = std::ranges::count_if(nodes, votes) > std::ssize(nodes) / 2;
   check_options(out);
   for (const NodeFacts& node : nodes)
-    for (const auto check : {check_state, check_eviction, check_hidden_replication, check_replicas,
-                             check_backlog, check_persistence, check_distance, check_connections,
-                             check_certificate, check_access, check_keys, check_version, check_unknown})
+    for (const auto check :
+         {check_state, check_eviction, check_memory_usage, check_hidden_replication, check_replicas,
+          check_backlog, check_persistence, check_distance, check_connections, check_certificate,
+          check_access, check_keys, check_version, check_unknown})
       check(node, out);
   for (const NodeFacts& node : nodes) check_long_locks(node, out);
   check_clocks(nodes, out);

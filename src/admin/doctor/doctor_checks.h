@@ -59,6 +59,7 @@ class Findings {
 // In doctor_memory.cpp: does the node vote, and can it lose locks in a restart or a failover?
 void check_state(const NodeFacts& node, Findings& out);
 void check_eviction(const NodeFacts& node, Findings& out);
+void check_memory_usage(const NodeFacts& node, Findings& out);
 void check_hidden_replication(const NodeFacts& node, Findings& out);
 void check_backlog(const NodeFacts& node, Findings& out);
 void check_persistence(const NodeFacts& node, Findings& out);

@@ -32,7 +32,8 @@ std::string remedy_of_refusal(const NodeProbe& probe, bool guarded) {
 const char* remedy_of_write_error(Cause cause) {
   switch (cause) {
     case Cause::out_of_memory:
-      return "raise maxmemory, or delete other data on this node";
+      return "raise maxmemory, or delete other data on this node; if it has many keys redlock:fence:*, "
+             "upgrade clients older than 0.6.0, which keep these fencing counters for an hour";
     case Cause::misconfigured:
       return "for MISCONF, check the node's disk and log; for NOREPLICAS, restore its replicas";
     case Cause::permission:
@@ -191,6 +192,16 @@ void check_eviction(const NodeFacts& node, Findings& out) {
   if (found.eviction == core::Eviction::counted)
     what += "; an eviction goes undetected if the server's statistics are reset before a client reads them";
   out.add(Severity::warning, "may-evict", node, what, "set maxmemory-policy noeviction");
+}
+
+void check_memory_usage(const NodeFacts& node, Findings& out) {
+  constexpr double kWarningRatio = 0.8;  // as in the alert RedlockNodeMemory
+  const double usage = node.probe.memory_usage.value_or(0);
+  if (usage < kWarningRatio || node.probe.write_error.cause == Cause::out_of_memory) return;
+  out.add(Severity::warning, "low-memory", node,
+          "the node uses " + std::to_string(static_cast<int>(100 * usage)) +
+              "% of its maxmemory; once it is full, it refuses or evicts locks",
+          remedy_of_write_error(Cause::out_of_memory));
 }
 
 void check_hidden_replication(const NodeFacts& node, Findings& out) {

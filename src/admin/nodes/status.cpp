@@ -7,6 +7,7 @@
 #include "admin/access/node_probe.h"
 #include "admin/access/scan.h"
 #include "admin/locks/long_locks.h"
+#include "admin/nodes/full_status.h"
 #include "lock/config/node_url_list.h"
 #include "lock/core/guard/eviction_advice.h"
 #include "redlock/guard_admin.h"
@@ -71,8 +72,12 @@ expected<Status, Error> status(const ClientOptions& options, const StatusOptions
   return std::move(found->status);
 }
 
-expected<StatusWithMasters, Error> status_with_masters(const ClientOptions& given,
+expected<StatusWithMasters, Error> status_with_masters(const ClientOptions& options,
                                                        const StatusOptions& call) {
+  return full_status(options, call);
+}
+
+expected<FullStatus, Error> full_status(const ClientOptions& given, const StatusOptions& call) {
   const ClientOptions options = options::with_split_nodes(given);
   auto shot = OneShot::open_read_only(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
@@ -82,13 +87,14 @@ expected<StatusWithMasters, Error> status_with_masters(const ClientOptions& give
   check_writes(*shot, core::NodeSet::first(static_cast<int>(probes.size())), probes);
   const auto missing =
       call.count_locks ? count_missing_copies(*shot, probes, options.max_ttl) : MissingCopies{};
-  StatusWithMasters found;
+  FullStatus found;
   found.long_locks = sample_long_locks(*shot, probes, options.prefix);
   Status& result = found.status;
   for (std::size_t i = 0; i < probes.size(); ++i) {
     NodeStatus& node = result.nodes.emplace_back(status_of(probes[i], options));
     found.masters.push_back(probes[i].master);
     found.certificate_expiries.push_back(probes[i].certificate_expiry);
+    found.memory_usage.push_back(probes[i].memory_usage);
     if (clocks[i]) {
       node.clock_offset = clocks[i]->offset;
       node.clock_uncertainty = clocks[i]->uncertainty;

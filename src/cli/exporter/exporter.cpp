@@ -85,6 +85,13 @@ void add_certificates(const admin::StatusWithMasters& found, std::vector<MetricF
       expiries.set(expiry->time_since_epoch(), {{"node", found.status.nodes[i].node}});
 }
 
+void add_memory(const admin::FullStatus& found, std::vector<MetricFamily>& families) {
+  Gauge ratios(families, "redlock_deployment_node_memory_usage_ratio",
+               "Share of the node's maxmemory that is in use.");
+  for (std::size_t i = 0; i < found.memory_usage.size(); ++i)
+    if (const auto usage = found.memory_usage[i]) ratios.set(*usage, {{"node", found.status.nodes[i].node}});
+}
+
 void add_kinds(const std::map<std::string, KindSurvey>& kinds, std::vector<MetricFamily>& families) {
   Gauge held(families, "redlock_deployment_locks_held", "Locks currently held.");
   Gauge waiting(families, "redlock_deployment_clients_waiting", "Clients waiting for a lock.");
@@ -107,6 +114,7 @@ std::vector<MetricFamily> deployment_metrics(const Survey& survey) {
   if (survey.status) {
     add_nodes(survey.status->status, families);
     add_certificates(*survey.status, families);
+    add_memory(*survey.status, families);
     if (const auto& usage = survey.status->long_locks)
       Gauge(families, "redlock_deployment_long_lock_usage_ratio",
             "Estimated share of the limit for long locks that is in use.")

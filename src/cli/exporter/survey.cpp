@@ -78,7 +78,7 @@ void Surveyor::run(const std::stop_token& stop) {
 void Surveyor::look(const std::stop_token& stop) {
   // Ask for the nodes and the locks at the same time: each may have to wait for a silent node.
   const std::jthread nodes([this] {
-    auto status = admin::status_with_masters(client_, {.count_locks = false});
+    auto status = admin::full_status(client_, {.count_locks = false});
     const std::lock_guard lock(mutex_);
     survey_.status = status ? std::optional(std::move(*status)) : std::nullopt;
   });

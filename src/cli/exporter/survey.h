@@ -14,10 +14,10 @@
 #include <string>
 #include <thread>
 
+#include "admin/nodes/full_status.h"
 #include "redlock/admin.h"
 #include "redlock/guard_admin.h"
 #include "redlock/options.h"
-#include "redlock/slots.h"
 
 namespace redlock::cli {
 
@@ -30,9 +30,9 @@ struct KindSurvey {
 };
 
 struct Survey {
-  std::optional<admin::StatusWithMasters> status;  // empty before the first survey, and if it failed
-  std::map<std::string, KindSurvey> kinds;         // keeps the kinds of earlier surveys, even without locks
-  bool complete = false;                           // the latest count saw every lock
+  std::optional<admin::FullStatus> status;  // empty before the first survey, and if it failed
+  std::map<std::string, KindSurvey> kinds;  // keeps the kinds of earlier surveys, even without locks
+  bool complete = false;                    // the latest count saw every lock
   std::chrono::duration<double> took{0};
   std::optional<std::chrono::steady_clock::time_point> counted;  // the end of the latest count
 };

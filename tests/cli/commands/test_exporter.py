@@ -194,6 +194,18 @@ class Exporter(ProgramTest):
         usage = self.scrape(self.serve()[1]).value(PREFIX + "long_lock_usage_ratio")
         self.assertAlmostEqual(usage, 62 * 1024 / 100_000)
 
+    def test_a_nearly_full_node_shows_here_and_in_doctor(self) -> None:
+        node = self.cluster.nodes[-1]
+        self.addCleanup(node.command, "DEL", "ballast")
+        self.addCleanup(node.command, "CONFIG", "SET", "maxmemory", "0")
+        node.command("SETRANGE", "ballast", "30000000", "x")
+        used = int(node.command("INFO", "memory").split()[2].split(":")[1])
+        for ratio, warns in ((0.75, False), (0.85, True)):
+            node.command("CONFIG", "SET", "maxmemory", str(int(used / ratio)))
+            self.assertEqual("low-memory" in self.redlock("--json", "doctor").stdout, warns)
+        usage = self.scrape(self.serve()[1]).value(PREFIX + "node_memory_usage_ratio", node=f"127.0.0.1:{node.port}")
+        self.assertAlmostEqual(usage, 0.85, delta=0.03)
+
     def test_a_taken_port(self) -> None:
         with socket.create_server(("127.0.0.1", 0)) as other:
             address = f"127.0.0.1:{other.getsockname()[1]}"
