@@ -120,18 +120,31 @@ TEST_F(KeeperPolling, AKeptLockIsGivenOutOnceAndLastsFourSeconds) {
   EXPECT_TRUE(is_free());
 }
 
-TEST_F(KeeperPolling, AKeptLockIsNotExtendedButRequestedAgain) {
+TEST_F(KeeperPolling, ALockIsKeptOnlyAroundTheExpectedTry) {  // L12
   refuse(1);
-  for (int i = 0; i < 4; ++i) {
-    pass(1s);
+  pass(2s);
+  for (const auto& [interval, keep_time] : {std::pair(2000ms, 200ms), {2200ms, 225ms}, {2400ms, 250ms}}) {
     refuse(1);
+    Millis kept_for{0};
+    for (Millis time{1}; time <= interval + 200ms; ++time) {
+      pass(1ms);
+      if (!is_free()) ++kept_for;
+      EXPECT_FALSE(time == interval && is_free());
+    }
+    EXPECT_EQ(kept_for, keep_time);
   }
-  pass(1100ms);
-  EXPECT_TRUE(is_free());
-  library_acquires(50ms);
+}
+
+TEST_F(KeeperPolling, ALockIsKeptForHalfAsLongAsTheAgentHasQueued) {
+  library_acquires(6500ms);
+  for (int i = 0; i < 3; ++i) {
+    refuse(1);
+    pass(2s);
+  }
   refuse(1);
-  EXPECT_EQ(kept(), Token{});
-  pass(500ms);
+  pass(550ms);
+  EXPECT_FALSE(is_free());
+  pass(2s);
   EXPECT_EQ(keys_of(kept()), 3);
 }
 
@@ -181,11 +194,14 @@ TEST_F(KeeperPolling, ACallThatCannotStartOrFailsIsRepeatedWithTheNextTry) {
 }
 
 TEST_F(KeeperPolling, ALockThatIsLostInTheEventOfTheNextTryIsNotGivenOut) {
-  refuse(2);
-  for (int i = 0; i < 79; ++i) {
-    pass(50ms);
+  library_acquires(20s);
+  for (int i = 0; i < 23; ++i) {
     refuse(1);
+    pass(1s);
   }
+  refuse(1);
+  pass(950ms);
+  ASSERT_FALSE(is_free());
   std::optional<Token> token;
   Nodes::Alarm next_try(first.keeper->nodes);
   run(first, [&] { next_try.set(first.host.now() + 60ms, [&] { token = polling.take("n"); }); });

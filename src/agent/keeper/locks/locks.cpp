@@ -96,7 +96,22 @@ void Locks::make(const Change& change, Made done) {
     done(std::move(outcome));
   };
   if (change.kind != Change::Kind::take) return add_change(change, false, ended);
-  start<AcquireJob>(change.name, change, polling_.take(change.name), ended);
+  take(change, ended);
+}
+
+// The commands for a lock run in order. So if the agent knows it, its holder could be waiting for this take.
+void Locks::take(const Change& change, Made done) {
+  const Token kept = polling_.take(change.name);
+  if (kept != Token{} || locks_.contains(change.name))
+    return start<AcquireJob>(change.name, change, kept, std::move(done));
+
+  Made ended = [this, done = std::move(done)](expected<Outcome, std::string> outcome) {
+    takes_.on_ended(!outcome);
+    done(std::move(outcome));
+  };
+  if (takes_.admit()) return start<AcquireJob>(change.name, change, kept, std::move(ended));
+  takes_.wait(
+      [this, change, ended = std::move(ended)] { start<AcquireJob>(change.name, change, Token{}, ended); });
 }
 
 // The lock is read before and after the nodes count. Otherwise it could pass to another holder in between,

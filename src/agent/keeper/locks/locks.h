@@ -18,6 +18,7 @@
 #include "agent/keeper/locks/losses.h"
 #include "agent/keeper/locks/overdue_search.h"
 #include "agent/keeper/locks/polling.h"
+#include "agent/keeper/locks/take_window.h"
 #include "agent/keeper/locks/tentative.h"
 
 namespace redlock::keeper {
@@ -63,6 +64,7 @@ class Locks final : public Store {
     lock.add(std::make_shared<SomeJob>(lock, std::forward<Parameters>(parameters)...));
   }
   [[nodiscard]] bool adds_long_lock(const Change& change) const;
+  void take(const Change& change, Made done);
   void change_counter(const Change& change, Made done);
   void add_change(const Change& change, bool is_lease, Made done);
   void repair(RepairJob::Aim aim, const std::string& name, Token token, RepairBatch::Done done);
@@ -71,6 +73,7 @@ class Locks final : public Store {
   LockContext context_;
   Nodes& nodes_;
   Tentative tentative_{nodes_};
+  TakeWindow takes_{nodes_};
   Polling polling_;
   Losses losses_;
   Audit audit_;

@@ -2,12 +2,16 @@
 
 #include <algorithm>
 #include <memory>
+#include <utility>
 
 namespace redlock::keeper {
 namespace {
 
 constexpr Micros kMinPollTimeout{100'000};
 constexpr Micros kMaxPollTimeout{3'000'000};  // the longest wait for a client's next try
+// How long a lock is kept for the next try. The time grows, so that clients with irregular pauses get it too.
+constexpr Micros kKeepTime{200'000};
+constexpr Micros kKeepTimePerMiss{25'000};
 constexpr Millis kKeptTtl{4000};
 constexpr std::size_t kMaxPollers = 20'000;
 
@@ -28,12 +32,15 @@ void Polling::on_refusal(const std::string& name, bool contested) {
   const Instant now = nodes_.now();
   if (!is_first) poller.interval = std::max(core::elapsed(poller.last_try, now), poller.interval / 2);
   poller.last_try = now;
+  if (std::exchange(poller.had_turn, false)) ++poller.missed_turns;
   poller.alarm.set(now + (is_first ? kMaxPollTimeout : timeout_for(poller.interval)),
                    [this, name] { forget(name); });
   if (!is_first && !poller.call) wait(name, poller);
 }
 
 void Polling::wait(const std::string& name, Poller& poller) {
+  poller.turn.clear();
+  poller.queued_at = nodes_.now();
   AcquireOptions options;
   options.ttl = std::min(kKeptTtl, nodes_.config().max_ttl);
   options.watchdog = false;
@@ -48,17 +55,38 @@ void Polling::wait(const std::string& name, Poller& poller) {
       ours->kept = {};
     }
   };
-  const auto granted = [this, call, find, ended](const expected<client::Granted, Error>& lease) {
+  const auto granted = [this, name, call, find, ended](const expected<client::Granted, Error>& lease) {
     if (!lease) return ended(lease.error());
     Poller* const ours = find();
     if (ours == nullptr) return nodes_.client().release(lease->call, nullptr);
     ours->kept = lease->token;
     ours->call = *call = lease->call;
+    on_turn(name, *ours);
   };
   const auto begun = nodes_.client().acquire({*LockName::make(name), options}, granted, {{}, ended});
   if (!begun) return;
   nodes_.client().set_token_prefix(*begun, core::kPollerMark);
   poller.call = *call = *begun;
+}
+
+// Where turns are rare, the other clients are used to long waits, and a missed turn is costly.
+void Polling::on_turn(const std::string& name, Poller& poller) {
+  poller.had_turn = true;
+  const Instant now = nodes_.now();
+  const Micros waited = core::elapsed(poller.queued_at, now);
+  const Micros keep_time = std::max(kKeepTime, waited / 2) + poller.missed_turns * kKeepTimePerMiss;
+  const Micros until_try = core::remaining(poller.last_try + poller.interval, now);
+  if (until_try <= keep_time * 3 / 4)
+    return poller.turn.set(now + keep_time, [this, &poller] { leave(poller); });
+
+  leave(poller);
+  poller.turn.set(now + (until_try - keep_time / 2 - waited), [this, name, &poller] { wait(name, poller); });
+}
+
+void Polling::leave(Poller& poller) {
+  const bool has_lock = std::exchange(poller.kept, {}) != Token{};
+  if (const auto call = std::exchange(poller.call, std::nullopt))
+    has_lock ? nodes_.client().release(*call, nullptr) : nodes_.client().cancel(*call);
 }
 
 Token Polling::take(const std::string& name) {
@@ -72,8 +100,7 @@ Token Polling::take(const std::string& name) {
 void Polling::forget(const std::string& name) {
   const auto found = pollers_.find(name);
   if (found == pollers_.end()) return;
-  if (const auto call = found->second.call)
-    found->second.kept != Token{} ? nodes_.client().release(*call, nullptr) : nodes_.client().cancel(*call);
+  leave(found->second);
   pollers_.erase(found);
 }
 

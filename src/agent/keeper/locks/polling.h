@@ -1,7 +1,8 @@
 // Waits for locks on behalf of clients that poll. A Redis client that was refused asks again and again.
 // Programs that use the library wait in the nodes' queue instead, and would always get the lock first. So the
 // agent joins that queue for its client, as long as the client polls and such programs want the lock. When
-// the agent gets the lock, it keeps it for the client's next try.
+// the agent gets the lock, it keeps it for the client's next try, but only briefly, because others wait (rule
+// L12). If that try is not due yet, the agent passes its turn on, and queues again in time for it.
 #pragma once
 
 #include <optional>
@@ -27,15 +28,21 @@ class Polling {
 
  private:
   struct Poller {
-    explicit Poller(Nodes& nodes) : alarm(nodes) {}
+    explicit Poller(Nodes& nodes) : alarm(nodes), turn(nodes) {}
     Nodes::Alarm alarm;
+    Nodes::Alarm turn;  // when to release what was kept, or to queue again
     Instant last_try{};
     Micros interval{0};                    // between the last two tries
     std::optional<client::CallId> call{};  // waits in the queue, or has the lock
     Token kept{};
+    Instant queued_at{};
+    bool had_turn = false;  // since the last try
+    int missed_turns = 0;
   };
 
   void wait(const std::string& name, Poller& poller);
+  void on_turn(const std::string& name, Poller& poller);
+  void leave(Poller& poller);
 
   Nodes& nodes_;
   std::unordered_map<std::string, Poller> pollers_;

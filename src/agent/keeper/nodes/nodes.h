@@ -26,6 +26,7 @@ class Nodes final : public client::Guest {
   explicit Nodes(client::Client& client) : client_(client), hosting_(client.admit(*this)) {}
 
   [[nodiscard]] client::Client& client() { return client_; }
+  [[nodiscard]] client::Host& host() const { return hosting_.host; }
   [[nodiscard]] const client::ClientConfig& config() const { return hosting_.config; }
   [[nodiscard]] NodeSet all() const { return NodeSet::first(static_cast<int>(config().node_labels.size())); }
   [[nodiscard]] Instant now() const { return hosting_.host.now(); }

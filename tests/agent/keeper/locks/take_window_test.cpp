@@ -1,0 +1,56 @@
+// Tests that a flood of takes waits in the agent, and delays no holder (rule L14).
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "tests/agent/keeper/keeper_driver.h"
+
+namespace redlock::keeper {
+namespace {
+
+class KeeperTakeWindow : public KeeperDriver {
+ protected:
+  // Returns how many requests each node gets before it answers any.
+  std::size_t send(const std::function<void()>& work) {
+    if (first.host.sent.empty()) pass(1ms);  // a new agent first looks for long locks
+    const std::size_t before = first.host.sent.size();
+    first.keeper->nodes.later(work);
+    first.host.finish_iteration();
+    return (first.host.sent.size() - before) / kNodes;
+  }
+  void start_take(const std::string& name) {
+    first.locks().make({Change::Kind::take, name, "v", 10s},
+                       [this](const auto& outcome) { ++(outcome ? answered : failed); });
+  }
+  std::size_t flood() {
+    return send([this] {
+      for (int i = 0; i < 600; ++i) start_take(std::to_string(i));
+    });
+  }
+
+  int answered = 0;
+  int failed = 0;
+};
+
+TEST_F(KeeperTakeWindow, TheExcessWaitsAndIsServed) {
+  EXPECT_EQ(flood(), 256U);
+  pass(5ms);
+  EXPECT_EQ(answered, 600);
+}
+
+TEST_F(KeeperTakeWindow, ATakeOfAHeldLockDoesNotWait) {
+  ASSERT_TRUE(take(first, "a").made);
+  flood();
+  EXPECT_EQ(send([this] { start_take("n"); }), 1U);
+  EXPECT_EQ(send([this] { start_take("other"); }), 0U);
+}
+
+TEST_F(KeeperTakeWindow, WaitingTakesFailDuringAnOutage) {
+  first.unreachable = NodeSet::first(kNodes);
+  flood();
+  pass(5ms);
+  EXPECT_EQ(failed, 600);
+}
+
+}  // namespace
+}  // namespace redlock::keeper
