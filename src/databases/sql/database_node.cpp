@@ -199,7 +199,30 @@ void DatabaseNode::start(const std::shared_ptr<Request>& request) {
   request->started = true;
   const auto answered = [this, request](const LockReply& answer) { finish(*request, answer); };
   if (sessions_) return sessions_->execute(request->request, request->key, answered);
-  table_.execute(*link_.connection(), request->request, request->key, answered);
+  LockTable::TakeFollowers take;
+  if (LockTable::may_share_write(request->request))
+    take = [this, request](auto& followers) { take_followers(*request, followers); };
+  table_.execute(*link_.connection(), request->request, request->key, answered, std::move(take));
+}
+
+bool DatabaseNode::is_first(const Request& request) const {
+  const auto queue = requests_.find(request.key);
+  return queue != requests_.end() && queue->second.front().get() == &request;
+}
+
+void DatabaseNode::take_followers(const Request& first, std::vector<LockTable::Follower>& followers) {
+  constexpr std::size_t kMaxFollowers = 256;
+  if (!is_first(first)) return;
+  const Queue& queue = requests_.at(first.key);
+  while (followers.size() < std::min(queue.size() - 1, kMaxFollowers)) {
+    const std::shared_ptr<Request>& next = queue[followers.size() + 1];
+    if (!LockTable::may_share_write(next->request)) return;
+    next->started = true;
+    // The answer to an earlier request may have ended the connection.
+    followers.push_back({next->request, [this, next](const LockReply& answer) {
+                           if (is_first(*next)) finish(*next, answer);
+                         }});
+  }
 }
 
 void DatabaseNode::finish(const Request& request, const LockReply& answer) {
@@ -227,6 +250,7 @@ void DatabaseNode::finish(const Request& request, const LockReply& answer) {
   // On a slow connection, attempts that have timed out would make each later one time out, too.
   for (; !queue->second.empty(); queue->second.pop_front(), --pending_) {
     const Request& next = *queue->second.front();
+    if (next.started) return;  // a follower, whose answer comes next
     if (!next.timed_out || !asks_for_lock(next.request)) break;
     core::Reply skipped = net::unknown(Cause::backlog);
     skipped.nothing_sent = true;

@@ -86,6 +86,8 @@ class DatabaseNode final : public net::NodeLink {
   [[nodiscard]] std::string timeout_hint() const;
   void add(Request request);
   void start(const std::shared_ptr<Request>& request);
+  [[nodiscard]] bool is_first(const Request& request) const;
+  void take_followers(const Request& first, std::vector<LockTable::Follower>& followers);
   void finish(const Request& request, const LockReply& answer);
   void answer(const client::RequestTag& tag, const core::Reply& reply, std::string text);
   void answer(const Request& request, const core::Reply& reply, std::string text) {

@@ -57,6 +57,23 @@ void Worker::begin_job() {
   if (!call) database_.fail("progress", call.error().message());
 }
 
+// Other callers of this process try to share the lock, so that their requests share a write.
+void Worker::try_beside() {
+  const auto done = [this, job = job_](const expected<client::Granted, Error>& granted) {
+    if (!granted) return;
+    const std::string token = granted->token.to_string();
+    workload_.history.granted(now(), name_, job.name, token, loop_.clock.when(granted->valid_until.boot));
+    workload_.history.shared(token, static_cast<std::uint16_t>(job.sharing));
+    loop_.post(now() + job.hold, [this, token, call = granted->call] {
+      workload_.history.ended(now(), token, verify::Ending::released);
+      host_->client().release(call, nullptr);
+    });
+  };
+  const AcquireOptions tries{.ttl = job_.options.ttl, .wait = core::Millis{0}, .watchdog = false};
+  if (!host_->client().acquire({*LockName::make(job_.name), tries, job_.sharing}, done, {}))
+    database_.fail("progress", "a try was refused");
+}
+
 void Worker::on_granted(const client::Granted& granted) {
   token_ = granted.token;
   const std::string token = token_.to_string();
@@ -64,6 +81,7 @@ void Worker::on_granted(const client::Granted& granted) {
   workload_.history.fenced(token, static_cast<std::uint64_t>(granted.fencing));
   workload_.history.shared(token, static_cast<std::uint16_t>(job_.sharing));
   check_stored(granted.valid_until);
+  for (int i = 0; i < 3 && job_.sharing != core::Sharing::exclusive; ++i) try_beside();
   loop_.post(now() + job_.hold, [this, call = granted.call] {
     workload_.history.ended(now(), token_.to_string(), verify::Ending::released);
     host_->client().release(call, [this](Released, const client::Reports&) { end_job(); });

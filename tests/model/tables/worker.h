@@ -45,6 +45,7 @@ class Worker {
 
  private:
   void begin_job();
+  void try_beside();
   void on_granted(const client::Granted& granted);
   void check_stored(core::Instant valid_until);
   void end_job();

@@ -13,6 +13,7 @@
 #include "databases/sql/table/row.h"
 #include "databases/sql/table/row_update.h"
 #include "databases/sql/table/value_call.h"
+#include "lock/core/base/assert.h"
 #include "lock/core/base/hex.h"
 #include "lock/os/clocks.h"
 #include "storage/core/value_request.h"
@@ -72,13 +73,15 @@ bool has_lock(const record::LockRecord& record, const core::HandOverMessage& mes
 // One request, from the first statement to the answer.
 class LockTable::Call : public std::enable_shared_from_this<Call> {
  public:
-  Call(LockTable& table, Connection& connection, const core::Request& request, std::string key, Answered done)
+  Call(LockTable& table, Connection& connection, const core::Request& request, std::string key, Answered done,
+       TakeFollowers take_followers)
       : table_(table),
         connection_(connection),
         dialect_(table.dialect_),
         request_(request),
         key_(std::move(key)),
-        done_(std::move(done)) {}
+        done_(std::move(done)),
+        take_followers_(std::move(take_followers)) {}
 
   // Begins a request for a lock that has a queue. Only a release may be computed from the snapshot: a lease
   // must count from a time after its request was made.
@@ -114,7 +117,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     connection_.execute(statement, std::move(parameters), [self = shared_from_this(), next](Outcome outcome) {
       if (outcome.end == End::done) return (*self.*next)(outcome);
       if (outcome.end == End::conflict && ++self->tries_ < kMaxTries) return self->read();
-      self->done_(failure(outcome));
+      self->end(failure(outcome));
     });
   }
 
@@ -128,18 +131,18 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
 
   void on_quick(const Outcome& outcome) {
     if (std::holds_alternative<core::RemoveRequest>(request_))
-      return outcome.changed == 1 ? done_({{ReplyKind::granted}}) : read();
+      return outcome.changed == 1 ? end({{ReplyKind::granted}}) : read();
     if (outcome.rows.empty()) return read();
     const Row& row = outcome.rows.front();
     LockReply answer{{ReplyKind::granted}};
     answer.facts = read_facts(row, sent_, os::read_clocks());
-    if (!answer.facts) return done_(strange());
+    if (!answer.facts) return end(strange());
     const auto* acquire = std::get_if<core::AcquireRequest>(&request_);
     if (acquire != nullptr && acquire->proposal != core::kNoFencing)
       answer.reply.fencing = (row.size() > kFacts ? number(row[kFacts]) : std::nullopt).value_or(0);
     if (const auto* extend = std::get_if<core::ExtendRequest>(&request_))
       update_snapshot(*extend, answer.facts->reading.node_time);
-    done_(std::move(answer));
+    end(answer);
   }
 
   // Applies an extension to the snapshot, if there is one, so that the release can still skip its read. The
@@ -154,16 +157,20 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     table_.remember(key_, std::move(result_));
   }
 
-  void read() { execute(dialect_.read, {Bytes{key_}}, &Call::on_read); }
+  // Followers join before the read, so that their TTL counts from a time after they were made (rule S2).
+  void read() {
+    if (take_followers_) take_followers_(followers_);
+    execute(dialect_.read, {Bytes{key_}}, &Call::on_read);
+  }
 
   void on_read(const Outcome& outcome) {
     answer_.facts = facts_of(outcome, sent_, os::read_clocks());
-    if (!answer_.facts) return done_(strange());
+    if (!answer_.facts) return end(strange());
     if (table_.server_ && answer_.facts->server != *table_.server_)
-      return done_({{ReplyKind::failed, Cause::unverified}, {}, answer_.facts});
+      return end({{ReplyKind::failed, Cause::unverified}, {}, answer_.facts});
     const core::Reading& reading = answer_.facts->reading;
     auto row = read_row(outcome.rows.front(), std::chrono::floor<core::Millis>(reading.node_time));
-    if (!row) return done_(wrong_row());
+    if (!row) return end(wrong_row());
     auto update = apply({std::move(*row), reading});
     if (!update) return finish();
     // Give up storing the queue entry. The next heartbeat stores it, at the same position in the queue.
@@ -183,13 +190,14 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     record::Scripts scripts{.later = 0, .reserves = false};
     if (snapshot.reading.settling) scripts.barred = record::Scripts::Barred::guarded_and_polling;
     HandOverList messages;
-    answer_.reply = record::execute(
-        after, request_, clock,
-        [&](core::Waiter waiter, const core::HandOverMessage& message, bool /*with_check*/) {
-          messages.add(waiter, key_, message);
-          return true;
-        },
-        scripts);
+    const record::Publish publish = [&](core::Waiter waiter, const core::HandOverMessage& message,
+                                        bool /*with_check*/) {
+      messages.add(waiter, key_, message);
+      return true;
+    };
+    answer_.reply = record::execute(after, request_, clock, publish, scripts);
+    for (Follower& follower : followers_)
+      follower.reply = record::execute(after, follower.request, clock, publish, scripts);
     record::remove_expired(after, clock);
     auto* const enter = std::get_if<core::EnterRequest>(&request_);
     only_waits_ = enter != nullptr && answer_.reply.kind == ReplyKind::held && after.key == before.key;
@@ -198,6 +206,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
       return std::nullopt;
     // If others change the row as well, its real version is higher, and `write` fails as it must.
     if (result_.row.version) ++*result_.row.version;
+    if (!followers_.empty()) return plan_rewrite(table_.driver_, key_, snapshot.row, after, messages.json());
     return plan_update(table_.driver_, key_, snapshot.row, after, messages.json());
   }
 
@@ -205,12 +214,20 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     if (answer_.reply.kind == ReplyKind::granted && !core::is_cleanup(request_))
       table_.remember(key_, std::move(result_));
     done_(answer_);
+    for (const Follower& follower : followers_) follower.done({follower.reply, {}, answer_.facts});
+  }
+
+  // Only a failure can come after followers have joined.
+  void end(const LockReply& answer) {
+    REDLOCK_ASSERT(followers_.empty() || answer.reply.kind != ReplyKind::granted);
+    done_(answer);
+    for (const Follower& follower : followers_) follower.done(answer);
   }
 
   void on_written(const Outcome& outcome) {
     if (outcome.changed == 1) return finish();
     if (++tries_ < kMaxTries) return read();
-    done_({{ReplyKind::failed, Cause::other}, "too many concurrent changes to this lock"});
+    end({{ReplyKind::failed, Cause::other}, "too many concurrent changes to this lock"});
   }
 
   static LockReply strange() {
@@ -227,6 +244,8 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
   core::Request request_;
   const std::string key_;
   const Answered done_;
+  const TakeFollowers take_followers_;
+  std::vector<Follower> followers_;
   core::Instant sent_;  // when the latest statement was sent
   const core::Instant began_ = os::read_clocks();
   int tries_ = 0;
@@ -252,12 +271,20 @@ void LockTable::remember(const std::string& key, Snapshot snapshot) {
   snapshots_.insert_or_assign(key, std::move(snapshot));
 }
 
+bool LockTable::may_share_write(const core::Request& request) {
+  if (const auto* extend = std::get_if<core::ExtendRequest>(&request))
+    return extend->share != core::Share::whole;
+  return std::holds_alternative<core::JoinRequest>(request) ||
+         std::holds_alternative<core::RemoveRequest>(request);
+}
+
 void LockTable::execute(Connection& connection, const core::Request& request, const std::string& key,
-                        Answered done) {
+                        Answered done, TakeFollowers take_followers) {
   const auto snapshot = snapshots_.extract(key);
   const auto value = core::value_request(request);
   if (value) return execute_value(connection, driver_, *value, key, std::move(done));
-  const auto call = std::make_shared<Call>(*this, connection, request, key, std::move(done));
+  const auto call =
+      std::make_shared<Call>(*this, connection, request, key, std::move(done), std::move(take_followers));
   snapshot ? call->begin(snapshot.mapped()) : call->begin();
 }
 

@@ -11,9 +11,11 @@
 // which the row was read, and that is later than T0, from which the client counts its lease.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <unordered_map>
+#include <vector>
 
 #include "databases/sql/access/lock_reply.h"
 #include "databases/sql/driver/driver.h"
@@ -31,8 +33,20 @@ class LockTable {
   // written.
   void expect_server(core::ServerId server);
 
-  // Calls `done` exactly once, never from inside the call. The connection must last until then.
-  void execute(Connection& connection, const core::Request& request, const std::string& key, Answered done);
+  // Each share rewrites its lock's row, and only one of the clients that do so at a time succeeds. So a write
+  // also stores the client's next requests for that lock, its *followers*.
+  struct Follower {
+    core::Request request;
+    Answered done;
+    core::Reply reply{};
+  };
+  using TakeFollowers = std::function<void(std::vector<Follower>&)>;  // appends those that have arrived
+  [[nodiscard]] static bool may_share_write(const core::Request& request);
+
+  // Calls `done` exactly once, never from inside the call, and then that of each follower. The connection
+  // must last until then.
+  void execute(Connection& connection, const core::Request& request, const std::string& key, Answered done,
+               TakeFollowers take_followers = {});
   // Checks a hand-over message. The answer is `granted` if the message's token has the lock.
   void read_hand_over(Connection& connection, const std::string& key, const core::HandOverMessage& message,
                       Answered done);
