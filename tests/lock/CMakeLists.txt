@@ -32,7 +32,8 @@ if(NOT REDLOCK_GENERIC_POSIX)
 endif()
 
 # The scripts on the nodes, and the simulator's model of them alongside a real server.
-redlock_test(scripts_test GROUP main SECONDS 40 LABELS redis FOLDERS redis/scripts NEEDS clock_shim LINK redlock_fixtures redlock_sim_world)
+redlock_test(scripts_test GROUP main SECONDS 40 LABELS redis FOLDERS redis/scripts redis/scripts/load NEEDS clock_shim
+  LINK redlock_fixtures redlock_sim_world)
 target_compile_definitions(scripts_test PRIVATE REDLOCK_TRANSCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/redis/scripts/transcripts"
   REDLOCK_CLOCK_SHIM="$<TARGET_FILE:clock_shim>")
 redlock_command_test(model_and_server_long GROUP seeds LABELS computes SECONDS 60 NEEDS scripts_test

@@ -33,9 +33,13 @@ std::vector<std::string> RedisServers::urls() const {
 
 std::int64_t RedisServers::key_count() const {
   std::int64_t keys = 0;
-  for (const auto& server : servers_)
-    if (server->running())  // an adoption lock outlasts its lease (S15)
-      keys += server->key_count() - std::ranges::count(server->command({"KEYS", "redlock:adoption:*"}), '\n');
+  for (const auto& server : servers_) {
+    if (!server->running()) continue;
+    keys += server->key_count();
+    // An adoption lock outlasts its lease (S15), and the floor for fencing tokens belongs to no lock.
+    for (const char* pattern : {"redlock:adoption:*", "redlock:fence:redlock:*"})
+      keys -= std::ranges::count(server->command({"KEYS", pattern}), '\n');
+  }
   return keys;
 }
 

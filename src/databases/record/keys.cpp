@@ -12,12 +12,6 @@ namespace redlock::record {
 using core::Millis;
 using core::ReplyKind;
 
-namespace {
-
-constexpr Millis kCounterTtl = std::chrono::hours(24);
-
-}  // namespace
-
 core::Reply execute(LockRecord& record, const core::Request& request, core::Micros now,
                     const Publish& publish, Scripts scripts) {
   Execution execution(record, now, publish, scripts);
@@ -25,6 +19,11 @@ core::Reply execute(LockRecord& record, const core::Request& request, core::Micr
   const core::Reply reply = std::visit([&](const auto& one) { return execution.answer(one); }, request);
   execution.part_queue();
   return reply;
+}
+
+core::Fencing largest_token(core::Micros now, Millis max_ttl, core::Fencing floor) {
+  const core::Fencing slack = core::Micros{max_ttl}.count() / 2;
+  return (floor > now.count() + slack ? floor : now.count()) + slack;
 }
 
 void trim(LockRecord& record, core::Micros now, Millis longest) {
@@ -98,7 +97,7 @@ core::Reply Execution::answer(const core::RaiseRequest& request) {
 core::Fencing& Execution::counter() {
   Counter& counter = record_.counter;
   if (now_ > counter.expires) counter.value = core::kNoFencing;
-  counter.expires = now_ + kCounterTtl;
+  counter.expires = now_ + Counter::kTtl;
   return counter.value;
 }
 
@@ -109,6 +108,10 @@ core::Reply Execution::count(Proposal proposal, core::Fencing step) {
   const core::Fencing time = clock_.count();
   const core::Fencing slack = core::Micros{proposal.max_ttl}.count() / 4;
   core::Fencing& value = counter();
+  if (value < scripts_.floor) {
+    value = *scripts_.floor;
+    step = std::max<core::Fencing>(step, 1);
+  }
   if (step > 1 && value + step > time + slack) step = 1;
   const core::Fencing next = std::max(value + step, std::clamp(proposal.value, time - slack, time + slack));
   core::Reply granted{ReplyKind::granted};
@@ -121,7 +124,7 @@ core::Reply Execution::count(Proposal proposal, core::Fencing step) {
 }
 
 core::Fencing Execution::raise(Proposal wanted) {
-  const core::Fencing most = clock_.count() + core::Micros{wanted.max_ttl}.count() / 2;
+  const core::Fencing most = largest_token(clock_, wanted.max_ttl, scripts_.floor.value_or(core::kNoFencing));
   core::Fencing& value = counter();
   if (value < wanted.value && wanted.value <= most) value = wanted.value;
   return value;

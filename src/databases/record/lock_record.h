@@ -6,6 +6,7 @@
 // All times are those of the node's clock: a record is only meaningful on the node that stores it.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -44,8 +45,10 @@ struct Entry {
 };
 
 // The lock's fencing counter. In a database, it expires a day after its last use; Redis keeps it for less
-// (fencing.lua).
+// (fencing_floor.lua).
 struct Counter {
+  static constexpr core::Millis kTtl = std::chrono::hours(24);
+
   core::Fencing value = core::kNoFencing;
   core::Millis expires{0};
   friend bool operator==(const Counter&, const Counter&) = default;
@@ -125,11 +128,16 @@ struct Scripts {
   // false: like the scripts of versions that neither reserve nor exchange permits. Those versions reject a
   // database's row that has a permit twice
   bool reserves = true;
+  // New counter values exceed this (fencing_floor.lua). Empty: like the scripts of versions without a floor
+  std::optional<core::Fencing> floor = core::kNoFencing;
 };
 
 // Executes the request at the time `now` of the node's clock. Returns the node's reply.
 core::Reply execute(LockRecord& record, const core::Request& request, core::Micros now,
                     const Publish& publish = {}, Scripts scripts = {});
+
+// The largest fencing token to which a node raises a counter.
+core::Fencing largest_token(core::Micros now, core::Millis max_ttl, core::Fencing floor);
 
 // Shortens the TTL of the lock's key to `longest` if it is longer. That happens if the clock was set back.
 void trim(LockRecord& record, core::Micros now, core::Millis longest);

@@ -170,7 +170,7 @@ void Client::on_iteration_end() {
   scheduler_.begin_calls();
   // This comes after begin_calls(), which may release locks. So a node gets a release and the next request in
   // one write.
-  admission_.review_queues();
+  sessions_.start_together([this] { admission_.review_queues(); });
   guard_.end_rest();
   scheduler_.finish_event();
 }

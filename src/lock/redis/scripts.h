@@ -6,12 +6,12 @@
 //   - There is no `#!lua` header. With one, Redis refuses a script when its memory is full, even a release.
 //   - There is one write, and it comes last. So an error reply means that nothing was done.
 //   - Replies are integers. They are cheap, and cannot be mistaken for another command's reply. Only `count`,
-//     `enter`, `look`, `voters` and those for shares of a lock return more.
+//     `enter`, `look`, `voters`, batches and those for shares of a lock return more.
 //   - If a key has the wrong type, GET fails before anything is written.
 //
 // Some scripts write more than once:
-//   - `extend_fenced` writes the counter after the key's TTL. A server that accepts the first write accepts
-//     the second.
+//   - `extend_fenced` writes the counter after the key's TTL, and ignores errors there.
+//   - Writing a counter may first raise the node's ceiling for counters, which is harmless.
 //   - `release` may change the wait queue first, and ignores errors there.
 //   - `enter` may fail half way and leave an entry or a key. So its sender removes both, whatever the reply.
 //   - Scripts for shares of a lock write the fencing counter last, and ignore errors there.
@@ -44,10 +44,11 @@ class Script {
 };
 
 // Exclusive locks, and their fencing counters.
-extern const Script &kExtendScript, &kReleaseScript, &kReleaseBatchScript, &kRemoveScript, &kKeepScript;
+extern const Script &kExtendScript, &kReleaseScript, &kRemoveScript, &kKeepScript;
 extern const Script &kCountScript, &kRaiseScript, &kExtendFencedScript;
+extern const Script &kAcquireBatchScript, &kExtendBatchScript, &kReleaseBatchScript, &kRemoveBatchScript;
 // The wait queue, and shared locks.
-extern const Script &kEnterScript, &kLookScript, &kJoinScript, &kExtendShareScript;
+extern const Script &kEnterScript, &kLookScript, &kJoinScript, &kExtendShareScript, &kReleaseShareScript;
 // The guard.
 extern const Script &kOrderScript, &kTrimScript, &kVotersScript, &kOtherDatabasesScript, &kErrorListScript;
 

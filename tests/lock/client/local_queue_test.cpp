@@ -1,6 +1,6 @@
 // The containers of the local queues (docs/internals/waiting.md, "The local queue"; rule L5 in
 // docs/internals/protocol.md).
-#include "lock/client/calls/local_queue.h"
+#include "lock/client/calls/local_queues.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "lock/core/vote/fencing.h"
+#include "lock/redis/batch.h"
 #include "lock/redis/codec.h"
-#include "lock/redis/release_batch.h"
 #include "tests/model/fuzz/check.h"
 #include "tests/model/fuzz/targets.h"
 
@@ -37,8 +37,11 @@ std::size_t check_shape(const Value& value, int depth) {
   FUZZ_CHECK(value.type != Value::Type::push || depth == 1);
   FUZZ_CHECK(value.type == Value::Type::integer || value.integer == 0);
   FUZZ_CHECK(value.text.size() <= 100);
-  if (const auto results = read_release_batch(value, core::kMaxBatch))
-    for (const auto& result : *results) FUZZ_CHECK(!result || (*result >= -1 && *result <= 1));
+  for (const core::Request& first :
+       {core::Request{core::RemoveRequest{}}, core::Request{core::AcquireRequest{.proposal = 1}}})
+    if (auto batch = BatchReply::read(value, first, core::kMaxBatch))
+      for (std::size_t i = 0; i < core::kMaxBatch; ++i)
+        if (const Interpreted* answer = batch->next()) FUZZ_CHECK(!answer->protocol_error);
   std::size_t items = value.items.size();
   for (const auto& item : value.items) items += check_shape(item, depth + depth_of(item));
   return items;

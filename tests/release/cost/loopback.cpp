@@ -123,6 +123,13 @@ void Loopback::send(core::Node node, client::RequestTag tag, const core::Request
                     std::string_view key, core::Micros timeout_cap) {
   Peer& peer = peers_[static_cast<std::size_t>(core::index(node))];
   peer.pipeline->push(tag, request, key, timeout_cap);
+  // Consecutive extensions share one reply, which lists no exception.
+  if (peer.answers.empty()) peer.extensions = 0;
+  peer.extensions =
+      std::holds_alternative<core::ExtendRequest>(request) ? peer.extensions % core::kMaxBatch + 1 : 0;
+  if (peer.extensions == 2) peer.answers.replace(peer.answers.size() - 4, 2, "*0");
+  if (peer.extensions >= 2) return;
+
   const auto* acquire = std::get_if<core::AcquireRequest>(&request);
   const bool joins = std::holds_alternative<core::JoinRequest>(request);
   peer.answers += acquire != nullptr ? "+OK\r\n" : joins ? "*3\r\n:1\r\n:0\r\n:65535\r\n" : ":1\r\n";

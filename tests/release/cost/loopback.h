@@ -43,6 +43,7 @@ class Loopback final : public test::NodeHost {
     std::unique_ptr<net::Pipeline> pipeline;
     redis::Decoder decoder;
     std::string answers;
+    std::size_t extensions = 0;  // in the current batch
     bool asked_for_votes = false;
     std::string mark, info;  // the replies to the commands of a check, except TIME
   };

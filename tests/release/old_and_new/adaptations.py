@@ -37,6 +37,11 @@ ADOPTED = (
       for (const char c : server->command({"KEYS", "redlock:adoption:*"})) keys -= c == '\\n' ? 1 : 0;
     }""",
 )
+# The floor for fencing tokens belongs to no lock, and stays for an hour.
+FLOOR = (
+    'server->command({"KEYS", "redlock:adoption:*"})',
+    'server->command({"KEYS", "redlock:adoption:*"}) + server->command({"KEYS", "redlock:fence:redlock:*"})',
+)
 # Assertions on the wording of a message are tolerated (programs.py, released_tests.py). That is not enough where a test
 # waits for a message, counts it or branches on it, so these are translated in all versions.
 REWORDED = {
@@ -187,7 +192,7 @@ UP_TO_DATE = ("c5f1f9e9",)
 def adapted(version: str, file: Path, text: str) -> str:
     """Returns the text of a released file with its changes."""
     if version in UP_TO_DATE:
-        return text
+        return text.replace(*FLOOR)
     for name, old, new in (ADOPTED, *ADAPTATIONS.get(version, [])):
         if file.match(name):
             if old not in text:
@@ -195,4 +200,4 @@ def adapted(version: str, file: Path, text: str) -> str:
             text = text.replace(old, new)
     for old, new in (REWORDED | RESTATED if file.suffix == ".py" else REWORDED).items():
         text = text.replace(old, new)
-    return text
+    return text.replace(*FLOOR)

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "lock/api/blocking/block_pool.h"
 #include "lock/api/blocking/manager_core.h"
 #include "lock/os/system.h"
 #include "redlock/lock_manager.h"
@@ -56,13 +57,13 @@ expected<void, Error> submit_acquire(const std::shared_ptr<detail::ManagerCore>&
   if (!manager || !manager->in_own_process()) return unexpected<Error>(detail::closed_error());
   auto request = core::make_request(names, std::move(options), mode, manager->options());
   if (!request) return unexpected<Error>(std::move(request.error()));
-  const auto call = std::make_shared<PendingCall>(detail::Command::Kind::acquire);
+  const auto call = detail::make_pooled<PendingCall>(detail::Command::Kind::acquire);
   call->request = &call->own_request.emplace(std::move(*request));
   call->done = [done = std::move(done), make](detail::Call& answered) {
     if (answered.error) return done(unexpected<Error>(std::move(*answered.error)));
     done(make(answered));
   };
-  return submit(call, std::make_shared<detail::LeaseState>(manager, call->request->name));
+  return submit(call, detail::make_pooled<detail::LeaseState>(manager, call->request->name));
 }
 
 }  // namespace
@@ -102,7 +103,7 @@ expected<void, Error> Lease::release_async(std::function<void(Released)> done) {
     *this = Lease();
     return unexpected<Error>(detail::closed_error());
   }
-  const auto call = std::make_shared<PendingCall>(detail::Command::Kind::release);
+  const auto call = detail::make_pooled<PendingCall>(detail::Command::Kind::release);
   call->done = [done = std::move(done)](const detail::Call& answered) {
     if (done) done(answered.released);
   };

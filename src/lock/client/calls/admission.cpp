@@ -185,10 +185,13 @@ void Admission::schedule(LocalQueue& queue) {
   scheduler_.wake_at_iteration_end();
 }
 
+// A large window is filled over several loop iterations, so that the nodes work while the client does.
 void Admission::review_queues() {
-  while (true) {
+  constexpr int kMaxStarts = 256;
+  for (int starts = 0;; ++starts) {
     while (!changed_.empty()) changed_.work_off([this](LocalQueue* queue) { review(*queue); });
-    LocalQueue* const next = throttled_.next();
+    if (starts == kMaxStarts) on_room();
+    LocalQueue* const next = starts < kMaxStarts ? throttled_.next() : nullptr;
     if (next == nullptr) break;
     next->is_scheduled = true;
     review(*next);
@@ -341,6 +344,14 @@ bool asks_again(const core::Session& waiter) {
   return waiter.waits_in_queue() && (!unclear.empty() || votes.tally().verdict() != core::Verdict::lost);
 }
 
+// Whether the call has only waited for earlier ones to get their shares.
+bool had_free_share(const Call& call, const Scheduler& clock) {
+  const auto& unhindered = call.queue->history.unhindered;
+  return call.setup.sharing != core::Sharing::exclusive && unhindered &&
+         unhindered->sharing == call.setup.sharing &&
+         core::passed(unhindered->since + call.deadline.timeout() / 2, clock.now());
+}
+
 bool is_joining(const Call& call) {
   return call.queue != nullptr && call.queue->is_joiner(call);
 }
@@ -370,6 +381,7 @@ void Admission::on_waiting(SessionEntry& entry, core::Instant now) {
   if (entry.value.call->queue == nullptr) return;
   LocalQueue& queue = *entry.value.call->queue;
   queue.history.obstacle = obstacle;
+  if (obstacle->code == ErrorCode::contended) queue.history.unhindered.reset();
   if (obstacle->code == ErrorCode::contended) queue.history.contended_at = now;
   answer_tries(queue);
 }
@@ -385,6 +397,9 @@ void Admission::on_granted(SessionEntry& entry, core::Instant now) {
   if (queue == nullptr) return;
   queue->history.obstacle = core::Obstacle{ErrorCode::contended};
   queue->history.contended_at = now;
+  if (const auto sharing = slot.session.setup().sharing;
+      !queue->history.unhindered || queue->history.unhindered->sharing != sharing)
+    queue->history.unhindered = {sharing, now};
   answer_tries(*queue);
   if (slot.session.setup().sharing == core::Sharing::readers) gather_readers(*queue, slot);
   if (core::has_permits(slot.session.setup().sharing)) gather_permits(*queue, slot);
@@ -398,6 +413,8 @@ void Admission::on_failed(SessionEntry& entry, ErrorCode why) {
   LocalQueue* const queue = call.queue;
   if (is_joining(call)) {  // it waits on, like the calls after it
     queue->group.last_order = 0;
+    queue->history.unhindered.reset();
+    if (core::has_permits(call.setup.sharing)) queue->history.max_joiners = queue->joiners() / 2;
     queue->remove_joiner();
     call.session = nullptr;
     slot.call = nullptr;
@@ -431,10 +448,10 @@ void Admission::on_ended(SessionEntry& entry) {
 // ---- calls that give up ----------------------------------------------------------------------------------
 
 void Admission::expire(Call& call) {
-  if (call.queue != nullptr && call.queue->is(QueueState::throttled))
-    sessions_.log().overload(scheduler_.now());
+  const core::Instant now = scheduler_.now();
+  if (call.queue != nullptr && call.queue->is(QueueState::throttled)) sessions_.log().overload(now);
   Error why = why_waiting(call);
-  if (!call.deadline.ends_call(why.code != ErrorCode::contended, scheduler_.now())) return set_timer(call);
+  if (!call.deadline.ends_call(why.code != ErrorCode::contended, now)) return set_timer(call);
   const core::Session* const request = call.session != nullptr ? &call.session->value.session : nullptr;
   if (request != nullptr && why.code == ErrorCode::too_slow && !request->obstacle())
     context_.silent.on_unanswered(request->votes(), [&] { return why; });
@@ -463,6 +480,7 @@ Error Admission::why_waiting(const Call& call) const {
                     history.contended_at && !core::passed(*history.contended_at + memory, scheduler_.now())};
   }
   const ErrorCode why = core::timeout_cause(evidence);
+  if (why == ErrorCode::contended && had_free_share(call, scheduler_)) return never_sent();
   if (why == ErrorCode::contended && call.session == nullptr) return held_locally();
   return sessions_.error_of(call.session != nullptr ? call.session : request, why);
 }
@@ -516,13 +534,6 @@ void Admission::answer(Call& call, expected<Granted, Error> result) {
 //   - Calls for permits ask together, as long as permits are free.
 //   - The guest's callers take turns with tokens of their own.
 
-namespace {
-
-// Each joiner makes the nodes rewrite the list of all, which must not delay other locks for long.
-constexpr int kMaxJoining = 64;
-
-}  // namespace
-
 // A call for several locks joins no cohort. It needs a token that no other lease has, and decides by itself
 // when it yields a lock.
 void Admission::form_cohort(SessionSlot& slot, core::Instant now) {
@@ -561,7 +572,10 @@ void Admission::gather_readers(LocalQueue& queue, const SessionSlot& first) {
 void Admission::gather_permits(LocalQueue& queue, const SessionSlot& first) {
   const bool has_waited = first.session.queued() && !first.session.queue_was_empty();
   if (has_waited || queue.waiting.empty()) return;
-  if (first.queue != nullptr) queue.group = {first.session.setup().sharing, orders_};
+  if (first.queue != nullptr) {
+    queue.group = {first.session.setup().sharing, orders_};
+    queue.history.max_joiners = std::min(queue.history.max_joiners + 1, LocalQueue::kMaxJoiners);
+  }
   scheduler_.begin_later([this, id = queue.id] { admit_joiners(id); });
 }
 
@@ -570,11 +584,14 @@ void Admission::admit_joiners(CallId id) {
   LocalQueue* const queue = queues_.find(id);
   if (queue == nullptr || !queue->may_admit() || sessions_.is_closed()) return;
   const LocalQueue::Group& group = queue->group;
-  const int limit = std::min(kMaxJoining, static_cast<int>(group.sharing) - 1);  // the first has one permit
-  for (Call* call = queue->waiting.first(); call != nullptr; call = call->following) {
-    if (call->order > group.last_order || call->setup.sharing != group.sharing) return;
-    if (queue->joiners() == limit) return;
+  const int other_permits = static_cast<int>(group.sharing) - 1;
+  const int limit = core::has_permits(group.sharing) ? std::min(queue->history.max_joiners, other_permits)
+                                                     : LocalQueue::kMaxJoiners;
+  const core::Instant now = scheduler_.now();
+  Call* call = first_joiner(*queue, context_.window.time_needed(), now);
+  for (; call != nullptr && group.has(*call) && queue->joiners() < limit; call = call->following) {
     if (call->session != nullptr) continue;
+    if (queue->joiners() >= SendWindow::kLight && !throttled_.has_room(*call, now)) return;
     queue->add_joiner();
     // Without cohorts, a reader overtakes no writer that came before it.
     const bool has_position =

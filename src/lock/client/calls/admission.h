@@ -11,7 +11,7 @@
 #include <string_view>
 
 #include "lock/client/calls/contended.h"
-#include "lock/client/calls/local_queue.h"
+#include "lock/client/calls/local_queues.h"
 #include "lock/client/calls/next_call.h"
 #include "lock/client/calls/sessions.h"
 #include "lock/client/calls/throttled_queues.h"

@@ -2,16 +2,14 @@
 
 namespace redlock::client {
 
-void LocalQueue::throttle(std::uint64_t order) {
+void LocalQueue::throttle() {
   REDLOCK_ASSERT(state_ == State::idle);
   state_ = State::throttled;
-  throttled_order_ = order;
 }
 
-std::uint64_t LocalQueue::unthrottle() {
+void LocalQueue::unthrottle() {
   REDLOCK_ASSERT(state_ == State::throttled);
   state_ = State::idle;
-  return throttled_order_;
 }
 
 void LocalQueue::ask(SessionEntry& entry) {

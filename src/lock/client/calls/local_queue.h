@@ -19,10 +19,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
-#include <unordered_map>
 #include <utility>
-#include <vector>
 
 #include "lock/client/calls/call.h"
 #include "lock/client/calls/session_slot.h"
@@ -63,6 +60,9 @@ class LocalQueue {
  public:
   enum class State : std::uint8_t { idle, throttled, asking, held, held_for_guest, admitting };
 
+  // A joiner may make the nodes rewrite the list of all, which must not delay other locks for long.
+  static constexpr int kMaxJoiners = 64;
+
   // What the queue's earlier requests have found out.
   struct History {
     // Why the calls wait, as last seen, and when that was last another holder.
@@ -70,6 +70,14 @@ class LocalQueue {
     std::optional<core::Instant> contended_at;
     // Set if the latest request was withdrawn because it suited no caller: its position in the nodes' queues.
     std::optional<core::Arrival> withdrawn;
+    // Since when each request has got a share of this kind without waiting.
+    struct Unhindered {
+      core::Sharing sharing;
+      core::Instant since;
+    };
+    std::optional<Unhindered> unhindered;
+    // How many may ask for permits at once. Attempts of many clients for the last permits split the votes.
+    int max_joiners = kMaxJoiners;
     bool was_held = false;  // the latest session had the lock, so no other client can be holding it
   };
   // The calls that were waiting when one of them got its share.
@@ -77,10 +85,14 @@ class LocalQueue {
     core::Sharing sharing = core::Sharing::readers;
     std::uint64_t last_order = 0;
     core::Arrival arrival = core::kNoArrival;  // only for readers: the position at which that share was won
+
+    [[nodiscard]] bool has(const Call& call) const {
+      return call.order <= last_order && call.setup.sharing == sharing;
+    }
   };
 
-  void throttle(std::uint64_t order);
-  [[nodiscard]] std::uint64_t unthrottle();  // returns that order
+  void throttle();
+  void unthrottle();
   void ask(SessionEntry& entry);
   void hold();
   void leave();
@@ -109,6 +121,7 @@ class LocalQueue {
 
   CallId id;
   std::string name;
+  std::uint32_t hash = 0;  // of the name
   CallList waiting;
   CallList tries;  // the calls that do not wait for other holders
   History history;
@@ -118,54 +131,8 @@ class LocalQueue {
  private:
   State state_ = State::idle;
   SessionEntry* session_ = nullptr;
-  std::uint64_t throttled_order_ = 0;
   int joiners_ = 0;
   std::optional<core::Cohort> guest_cohort_;
-};
-
-// Most names have only one caller at a time. So a queue's memory is reused for other names.
-class LocalQueues {
- public:
-  // Creates the queue if there is none.
-  LocalQueue& of(std::string_view name) {
-    if (LocalQueue* queue = find(name)) return *queue;
-    auto& entry = slots_.add();
-    LocalQueue& queue = entry.value;
-    queue.id = {entry.slot, entry.generation};
-    queue.name = name;
-    if (spare_.empty()) return *by_name_.emplace(queue.name, &queue).first->second;
-    spare_.back().key() = queue.name;
-    spare_.back().mapped() = &queue;
-    by_name_.insert(std::move(spare_.back()));
-    spare_.pop_back();
-    return queue;
-  }
-  [[nodiscard]] LocalQueue* find(std::string_view name) const {
-    const auto found = by_name_.find(name);
-    return found != by_name_.end() ? found->second : nullptr;
-  }
-  [[nodiscard]] LocalQueue* find(CallId id) {
-    auto* entry = slots_.find(id.slot, id.generation);
-    return entry != nullptr ? &entry->value : nullptr;
-  }
-  [[nodiscard]] LocalQueue& at(std::uint32_t slot) { return slots_.at(slot).value; }
-  void erase(LocalQueue& queue) {
-    auto node = by_name_.extract(queue.name);
-    if (spare_.size() < kSpare) spare_.push_back(std::move(node));
-    slots_.remove(slots_.at(queue.id.slot));
-  }
-  void check_invariants() {
-    REDLOCK_ASSERT(by_name_.size() == slots_.size());
-    slots_.each([](const auto& entry) { entry.value.check_invariants(); });
-  }
-
- private:
-  static constexpr std::size_t kSpare = 256;  // one loop iteration rarely needs more
-  using ByName = std::unordered_map<std::string_view, LocalQueue*>;
-
-  Slots<LocalQueue> slots_;
-  ByName by_name_;
-  std::vector<ByName::node_type> spare_;
 };
 
 }  // namespace redlock::client

@@ -68,6 +68,17 @@ Call* call_for_new_request(const LocalQueue& queue, const ReadTiming& timing) {
   return tries != nullptr && (waiter == nullptr || tries->order < waiter->order) ? tries : waiter;
 }
 
+// If more wait than can ask at once, the oldest are always about to time out.
+Call* first_joiner(const LocalQueue& queue, core::Micros time_needed, core::Instant now) {
+  const core::Micros needed = std::max(kMinTimeLeft, time_needed);
+  Call* call = queue.waiting.first();
+  for (std::size_t left = queue.waiting.size(); left > LocalQueue::kMaxJoiners;
+       --left, call = call->following)
+    if (!queue.group.has(*call) || call->deadline.leaves(std::min(needed, call->deadline.timeout() / 2), now))
+      break;
+  return call;
+}
+
 // A call that would need another request is passed over if it has no time for one.
 Reassignment call_for_current_request(const LocalQueue& queue, const ReadTiming& timing) {
   const SessionSlot& request = queue.session()->value;

@@ -295,7 +295,7 @@ void Sessions::attempt(Entry& entry) {
   if (const std::uint64_t prefix = entry.value.token_prefix)
     event.token.high = prefix << 32U | (random.token.high & UINT32_MAX);
   event.jitter = random.jitter;
-  if (entry.value.session.setup().fenced) event.wall = context_.host.wall();
+  if (entry.value.session.setup().fenced) event.wall = wall_for_attempt();
   event.nodes = context_.subscriptions.nodes();
   if (entry.value.session.queued()) {
     event.arrival = node_clocks_.now(context_.nodes, scheduler_.now());
@@ -303,6 +303,12 @@ void Sessions::attempt(Entry& entry) {
   }
   entry.value.messages.clear();
   step(entry, event);
+}
+
+core::Micros Sessions::wall_for_attempt() {
+  if (!is_together_) return context_.host.wall();
+  if (!common_wall_) common_wall_ = context_.host.wall();
+  return *common_wall_;
 }
 
 void Sessions::run(Entry& entry, core::Instant now) {

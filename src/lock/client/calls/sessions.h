@@ -50,6 +50,14 @@ class Sessions {
   void serve(SessionEntry& entry, Call& call);
   // May end the session, so do not use `entry` afterwards.
   void step(SessionEntry& entry, const core::Event& event);
+  // The attempts that `fn` starts propose the same fencing token, so that they can be sent as a batch.
+  template <class Fn>
+  void start_together(Fn&& fn) {
+    is_together_ = true;
+    fn();
+    is_together_ = false;
+    common_wall_.reset();
+  }
   // Makes the session's call the holder, and returns its answer.
   [[nodiscard]] Granted grant(SessionEntry& entry, core::Instant now);
   // The same after core::Session::pass_on(). Also answers the former holder.
@@ -132,6 +140,7 @@ class Sessions {
   }
 
   void attempt(Entry& entry);
+  [[nodiscard]] core::Micros wall_for_attempt();
   // Carry out what the session's last step decided: either all of actions_, or the single `action`. `now` is
   // the time of that step.
   void run(Entry& entry, core::Instant now);
@@ -153,7 +162,9 @@ class Sessions {
   std::map<Token, std::uint32_t>
       in_queue_;  // the slots of the sessions whose tokens have entered the nodes' queues
   core::ArrivalClock node_clocks_;
-  core::Actions actions_;  // the actions of the current step
+  core::Actions actions_;                    // the actions of the current step
+  std::optional<core::Micros> common_wall_;  // see start_together()
+  bool is_together_ = false;
   bool closed_ = false;
 };
 

@@ -17,33 +17,49 @@ bool ThrottledQueues::admit(LocalQueue& queue, const Call& call) {
   const bool has_begun = call.part.is_set() && (call.order == admitted_ || call.stage == Stage::collecting);
   if (has_begun) return true;
 
-  if (&queue == chosen_ ||
-      (empty() && (context_.window.is_light() || has_room(queue, context_.host.now())))) {
-    admitted_ = call.order;
+  if (&queue == std::exchange(chosen_, nullptr) ||
+      (empty() && (context_.window.is_light() || has_room(newest_call(queue), context_.host.now())))) {
+    admitted_ = call.part.is_set() ? call.order : 0;
     return true;
   }
-  queue.throttle(call.order);
-  ++size_;
-  lane_of(call).fresh.emplace(Position{call.order, queue.id.slot}, &queue);
+  add(queue, call);
   return false;
 }
 
+void ThrottledQueues::add(LocalQueue& queue, const Call& call) {
+  queue.throttle();
+  ++size_;
+  places_.resize(std::max<std::size_t>(places_.size(), queue.id.slot + 1));
+  Place& place = places_[queue.id.slot];
+  place.lane = lane_of(call);
+  auto& [queues, is_stale] = lanes_.at(place.lane);
+
+  // By its oldest call, a lock that keeps being requested would never be the newest.
+  const Position position{is_stale ? newest_call(queue).order : call.order, queue.id.slot};
+  if (place.spare) {
+    place.spare.key() = position;
+    place.entry = queues.insert(queues.end(), std::move(place.spare));
+  } else {
+    place.entry = queues.emplace_hint(queues.end(), position, &queue);
+  }
+  REDLOCK_ASSERT(place.entry->second == &queue);
+}
+
 void ThrottledQueues::remove(LocalQueue& queue) {
-  const Position position{queue.unthrottle(), queue.id.slot};
-  std::size_t removed = 0;
-  for (Lane& lane : lanes_) removed += lane.fresh.erase(position) + lane.stale.erase(position);
-  REDLOCK_ASSERT(removed == 1);
+  queue.unthrottle();
   --size_;
+  Place& place = places_.at(queue.id.slot);
+  place.spare = lanes_.at(place.lane).queues.extract(place.entry);
 }
 
 // Each lane has waits that are four times as long as those of the one before.
-ThrottledQueues::Lane& ThrottledQueues::lane_of(const Call& call) {
+std::size_t ThrottledQueues::lane_of(const Call& call) {
   const bool is_try = call.setup.mode == core::CallMode::try_lock;
-  if (!is_try && !call.deadline.at()) return lanes_.back();
+  if (!is_try && !call.deadline.at()) return kLanes - 1;
   const core::Micros wait = is_try ? call.try_timeout : call.deadline.timeout();
   std::size_t lane = 0;
   for (core::Millis limit{64}; limit < wait && lane + 1 < kLanes; limit *= 4) ++lane;
-  return lanes_.at(lane);
+  return lane;
 }
 
 LocalQueue* ThrottledQueues::next() {
@@ -59,38 +75,27 @@ LocalQueue* ThrottledQueues::find_next() {
   for (std::size_t tried = 0; tried < kLanes; ++tried) {
     turn_ = (turn_ + 1) % kLanes;
     LocalQueue* const first = first_in(lanes_.at(turn_), now);
-    if (first != nullptr && has_room(*first, now)) return first;
+    if (first != nullptr && has_room(newest_call(*first), now)) return first;
   }
   return nullptr;
 }
 
 LocalQueue* ThrottledQueues::first_in(Lane& lane, core::Instant now) const {
-  while (!lane.fresh.empty()) {
-    LocalQueue* const oldest = lane.fresh.begin()->second;
-    const core::Deadline& deadline = newest_call(*oldest).deadline;
-    const core::Micros needed = std::max(deadline.timeout() / 2, context_.window.time_needed());
-    if (deadline.leaves(needed, now)) return oldest;
-
-    // By its oldest call, a lock that keeps being requested would never be the newest.
-    auto entry = lane.fresh.extract(lane.fresh.begin());
-    entry.key().first = std::max(oldest->unthrottle(), newest_call(*oldest).order);
-    oldest->throttle(entry.key().first);
-    lane.stale.insert(std::move(entry));
-  }
-  return lane.stale.empty() ? nullptr : lane.stale.rbegin()->second;
+  if (lane.queues.empty()) return nullptr;
+  LocalQueue* const oldest = lane.queues.begin()->second;
+  const core::Deadline& deadline = newest_call(*oldest).deadline;
+  lane.is_stale = !deadline.leaves(std::max(deadline.timeout() / 2, context_.window.time_needed()), now);
+  return lane.is_stale ? lane.queues.rbegin()->second : oldest;
 }
 
 LocalQueue* ThrottledQueues::find_remaining_part() const {
-  const Lane& lane = lanes_.at(turn_);
-  for (const Queues* queues : {&lane.fresh, &lane.stale}) {
-    const auto found = queues->lower_bound({admitted_, 0});
-    if (found != queues->end() && found->first.first == admitted_) return found->second;
-  }
-  return nullptr;
+  if (admitted_ == 0) return nullptr;
+  const Queues& queues = lanes_.at(turn_).queues;
+  const auto found = queues.lower_bound({admitted_, 0});
+  return found != queues.end() && found->first.first == admitted_ ? found->second : nullptr;
 }
 
-bool ThrottledQueues::has_room(const LocalQueue& queue, core::Instant now) const {
-  const Call& call = newest_call(queue);
+bool ThrottledQueues::has_room(const Call& call, core::Instant now) const {
   if (!call.deadline.at()) return context_.window.has_room(std::nullopt);
   // Several locks need a second round to agree on their fencing token.
   const int rounds = call.part.is_set() && call.setup.fenced ? 2 : 1;

@@ -2,8 +2,8 @@
 //
 // Calls with similar waits share a *lane*. The lanes take turns, so that a batch job does not block urgent
 // calls. Within a lane, queues start in the order of their calls. But under lasting overload, the oldest call
-// is always about to time out. So a queue becomes *stale* when half of the wait has passed, or sooner on slow
-// nodes. Stale queues start last, and the newest first.
+// is always about to time out. So the newest queue starts first while the oldest is *stale*: half of its wait
+// has passed, or less on slow nodes.
 #pragma once
 
 #include <array>
@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <utility>
+#include <vector>
 
 #include "lock/client/calls/local_queue.h"
 #include "lock/client/nodes/context.h"
@@ -27,29 +28,38 @@ class ThrottledQueues {
   void remove(LocalQueue& queue);
   // Returns the queue whose turn has come, or null. admit() then accepts its call.
   [[nodiscard]] LocalQueue* next();
+  // Whether the window is large enough for a request that must be answered before this call's deadline.
+  [[nodiscard]] bool has_room(const Call& call, core::Instant now) const;
   [[nodiscard]] bool empty() const { return size_ == 0; }
 
  private:
   using Position = std::pair<std::uint64_t, std::uint32_t>;  // the call's order, and the queue's slot
   using Queues = std::map<Position, LocalQueue*>;
   struct Lane {
-    Queues fresh;
-    Queues stale;
+    Queues queues;
+    bool is_stale = false;  // its oldest queue, when the lane last had its turn
   };
   static constexpr std::size_t kLanes = 6;
 
-  [[nodiscard]] Lane& lane_of(const Call& call);
+  [[nodiscard]] static std::size_t lane_of(const Call& call);
+  void add(LocalQueue& queue, const Call& call);
   [[nodiscard]] LocalQueue* find_next();
   [[nodiscard]] LocalQueue* first_in(Lane& lane, core::Instant now) const;
   [[nodiscard]] LocalQueue* find_remaining_part() const;
-  [[nodiscard]] bool has_room(const LocalQueue& queue, core::Instant now) const;
 
   const Context& context_;
   std::array<Lane, kLanes> lanes_;
+  // By the slots of the queues. Under overload, searching for them and allocating would cost much of the CPU.
+  struct Place {
+    std::size_t lane = 0;
+    Queues::iterator entry;
+    Queues::node_type spare;
+  };
+  std::vector<Place> places_;
   std::size_t turn_ = 0;  // the lane that was served last
   std::size_t size_ = 0;
   const LocalQueue* chosen_ = nullptr;  // by the latest next()
-  // The order of the latest call that was admitted. If it is for several locks, all its parts may follow.
+  // The order of the latest call that was admitted, if it is for several locks. All its parts may follow.
   std::uint64_t admitted_ = 0;
 };
 

@@ -22,6 +22,7 @@ Release::Release(int nodes, Token token, HandOver hand_over, Millis ttl, const W
                  Instant now, Actions& out, Instant keep_until, Share share)
     : token_(token),
       hand_over_(hand_over),
+      has_share_(share != Share::whole),
       ttl_(ttl),
       votes_(nodes, Round{1}, now),
       write_set_(write_set),
@@ -40,7 +41,7 @@ Release::Release(int nodes, Token token, HandOver hand_over, Millis ttl, const W
   // certainly ours alone. A lease that is known only by its token may have ended long ago, and a shared lock
   // has other holders. A key may then be free because another holder lost it in a restart of the node. That
   // holder will set it again.
-  if (!decided_ && (touched_.empty() || share != Share::whole)) hand_over_ = HandOver::ours;
+  if (!decided_ && (touched_.empty() || has_share_)) hand_over_ = HandOver::ours;
   send(decided_ ? touched_ : all(), now, out);
 }
 
@@ -51,7 +52,7 @@ void Release::send(NodeSet nodes, Instant now, Actions& out) {
   if (nodes.empty()) return;
   nodes.each([&](Node node) { at(node).state = State::in_flight; });
   if (passed(until_, now)) last_ = last_ | nodes;
-  Request request = RemoveRequest{token_, hand_over_};
+  Request request = RemoveRequest{.token = token_, .hand_over = hand_over_, .has_share = has_share_};
   if (keep_until_ != Instant{} && !passed(keep_until_, now))
     request = KeepRequest{token_, std::chrono::ceil<Millis>(remaining(keep_until_, now))};
   out.push_back(send_action(nodes, votes_.round(), request, ttl_));

@@ -99,6 +99,7 @@ class Release {
 
   Token token_;
   HandOver hand_over_ = HandOver::ours_or_free;
+  bool has_share_ = false;
   Millis ttl_{0};
   Votes votes_;
   WriteSet write_set_;

@@ -1,5 +1,5 @@
 // Decides which requests to a node are sent as one command. It is specified in docs/internals/protocol.md,
-// "Release".
+// "Batches".
 //
 // A batch consists of consecutive requests of one write, so nothing is delayed or reordered. The node
 // executes it as if the requests had arrived one by one, all with the fencing proposal of the first.
@@ -15,13 +15,33 @@ namespace redlock::core {
 // Limits how long one script can block the node.
 inline constexpr std::size_t kMaxBatch = 64;
 
-// Returns the request if it releases an exclusive lease of this client, otherwise null. Such requests differ
-// only in key, token and proposal, and usually find nobody waiting.
-inline const RemoveRequest* batchable(const Request& request) {
-  const auto* release = std::get_if<RemoveRequest>(&request);
-  const bool ends_own_lease =
-      release != nullptr && release->hand_over == HandOver::ours_or_free && release->waiter != kNobody;
-  return ends_own_lease ? release : nullptr;
+inline bool is_batchable(const Request& request) {
+  // Without fencing, an attempt needs no script.
+  if (const auto* acquire = std::get_if<AcquireRequest>(&request))
+    return acquire->proposal != kNoFencing && !acquire->want_time_left;
+  if (const auto* extend = std::get_if<ExtendRequest>(&request)) return extend->share == Share::whole;
+  // A release that may hand the lock to this client can have a message in its reply.
+  const auto* remove = std::get_if<RemoveRequest>(&request);
+  return remove != nullptr && (remove->waiter != kNobody || remove->hand_over == HandOver::not_queued);
+}
+
+// Whether `next` can join the batch that begins with `first`. It may differ in its key and its tokens.
+inline bool continues_batch(const Request& first, const Request& next) {
+  if (first.index() != next.index()) return false;
+  if (const auto* acquire = std::get_if<AcquireRequest>(&first)) {
+    AcquireRequest other = std::get<AcquireRequest>(next);
+    other.token = acquire->token;
+    return other == *acquire;
+  }
+  if (const auto* extend = std::get_if<ExtendRequest>(&first)) {
+    ExtendRequest other = std::get<ExtendRequest>(next);
+    other.token = extend->token;
+    if (other.fencing != kNoFencing && extend->fencing != kNoFencing) other.fencing = extend->fencing;
+    return other == *extend;
+  }
+  const auto& remove = std::get<RemoveRequest>(first);
+  const auto& other = std::get<RemoveRequest>(next);
+  return other.hand_over == remove.hand_over && other.waiter == remove.waiter;
 }
 
 }  // namespace redlock::core

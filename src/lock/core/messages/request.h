@@ -149,6 +149,7 @@ struct RemoveRequest {
   Waiter waiter = kNobody;        // this client, so that the node does not hand the lock back to it
   Fencing proposal = kNoFencing;  // the proposed fencing token for the client that gets the lock
   Millis max_ttl{0};
+  bool has_share = false;  // the token probably has one; the result is the same either way
 
   friend constexpr bool operator==(const RemoveRequest&, const RemoveRequest&) = default;
 };

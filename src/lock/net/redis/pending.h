@@ -2,6 +2,7 @@
 // It reuses its slots and the memory of their keys, so that a busy connection allocates nothing.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -65,11 +66,13 @@ class PendingRing {
   // is reused. Overwrite all of them.
   Pending& push_back() {
     if (size_ == slots_.size()) grow();
+    peak_ = std::max(peak_, size_ + 1);
     return (*this)[size_++];
   }
   void pop_front() {
     head_ = (head_ + 1) & (slots_.size() - 1);
-    if (--size_ == 0 && slots_.size() > kKept) clear();
+    if (--size_ > 0) return;
+    if (std::exchange(peak_, 0) <= kFirstSlots && slots_.size() > kKept) clear();
   }
   // Removes all requests, and frees the memory.
   void clear() {
@@ -79,8 +82,8 @@ class PendingRing {
 
  private:
   static constexpr std::size_t kFirstSlots = 16;  // a power of two, since a bit mask computes positions
-  // When the ring becomes empty, it keeps its memory for at most this many slots. A larger ring has grown in
-  // a burst of requests, and its memory is freed.
+  // A ring with more slots has grown in a burst of requests. Its memory is freed once it becomes empty after
+  // only a few.
   static constexpr std::size_t kKept = 512;
 
   void grow() {
@@ -93,6 +96,7 @@ class PendingRing {
   std::vector<Pending> slots_;
   std::size_t head_ = 0;
   std::size_t size_ = 0;
+  std::size_t peak_ = 0;  // since the ring was last empty
 };
 
 }  // namespace redlock::net

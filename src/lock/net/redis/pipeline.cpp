@@ -22,6 +22,8 @@ using core::Micros;
 namespace {
 
 constexpr core::Reply kTimedOut{core::ReplyKind::unknown, Cause::timed_out, core::kNoTimeLeft};
+// A refused batch costs a round trip, and a proxy or a migrating slot may refuse them all.
+constexpr int kUnbatchedAfterRefusal = 4096;
 
 }  // namespace
 
@@ -45,8 +47,7 @@ Pending& Pipeline::add_pending() {
 
 void Pipeline::push(const client::RequestTag& tag, const core::Request& request, std::string_view key,
                     Micros timeout_cap) {
-  const core::RemoveRequest* release = core::batchable(request);
-  if (release == nullptr || batch_.size() == core::kMaxBatch) end_batch();
+  if (batch_.size() > 0 && !batch_.takes(request)) end_batch();
   Pending& pending = add_pending();
   pending.kind = Pending::Kind::request;
   pending.timed_out = false;
@@ -59,8 +60,17 @@ void Pipeline::push(const client::RequestTag& tag, const core::Request& request,
   ++unsent_;
   if (core::is_vote(request)) note_vote(timeout_cap);
   if (redis::script_of(request) != nullptr) pending.key.assign(key);
-  if (release != nullptr) return batch_.add(*release, key, tag_);
+  if (batch_.size() > 0 || may_batch(request)) return batch_.add(request, key, tag_);
   encode(pending, key);
+}
+
+// Before the first write, withdraw() must be able to cut out single votes.
+bool Pipeline::may_batch(const core::Request& request) {
+  if (!core::is_batchable(request)) return false;
+  if (core::is_cleanup(request)) return true;
+  if (unbatched_votes_ == 0) return has_sent_;
+  --unbatched_votes_;
+  return false;
 }
 
 // The first request that uses a script on this connection sends its full text, and the server caches it.
@@ -81,14 +91,15 @@ void Pipeline::end_batch() {
   if (first.batch == 1) {
     encode(first, first.key);
   } else {
-    first.full_script = !note_script(&redis::kReleaseBatchScript);
+    first.full_script = !note_script(&batch_.script());
+    first.replies = 1;
     batch_.append(first.full_script, out_, tag_);
   }
   batch_.clear();
 }
 
 void Pipeline::withdraw(const NodeLink::RequestFilter& remove) {
-  if (awaits_answers()) return;
+  if (has_sent_) return;
   end_batch();
   std::string kept;
   std::size_t from = 0;
@@ -99,7 +110,7 @@ void Pipeline::withdraw(const NodeLink::RequestFilter& remove) {
       pending_.push_back() = std::move(pending);
       continue;
     }
-    REDLOCK_ASSERT(core::batchable(pending.request) == nullptr);
+    REDLOCK_ASSERT(!core::is_batchable(pending.request) || core::is_vote(pending.request));
     kept.append(out_, from, pending.begin - from);
     from = pending.end;
     if (pending.full_script) std::erase(known_, redis::script_of(pending.request));
@@ -204,6 +215,7 @@ void Pipeline::sent(Micros now) {
     next_deadline_ = std::min(next_deadline_.value_or(pending.deadline()), pending.deadline());
   }
   unsent_ = 0;
+  has_sent_ = true;
 }
 
 // A request must not be sent again if its token was released in the meantime: it would be executed after the
@@ -228,9 +240,6 @@ bool Pipeline::note_script(const redis::Script* script) {
 
 // Sends the oldest request again, after all others, because the server did not know its script or refused its
 // batch. Its timeout does not change.
-//
-// An acquire consists of a SET and the script for the fencing counter. The server has executed the SET, so
-// only the script is sent again.
 void Pipeline::send_again(bool full_script) {
   end_batch();
   Pending again;
@@ -239,10 +248,7 @@ void Pipeline::send_again(bool full_script) {
   again.full_script = full_script;
   again.batch = 1;
   if (core::is_vote(again.request)) note_vote(again.timeout);
-  if (const auto* acquire = std::get_if<core::AcquireRequest>(&again.request)) {
-    again.request = redis::count_alone(*acquire);
-    again.replies = redis::replies_expected(again.request);
-  }
+  again.replies = redis::replies_expected(again.request);
   Pending& back = pending_.push_back();
   std::swap(back, again);
   ++unsent_;
@@ -333,7 +339,8 @@ void Pipeline::clear() {
   vote_cap_.reset();
   ask_by(redis::Sections::apart);
   unsent_ = timed_out_ = have_ = 0;
-  is_lone_ = barrier_works_ = false;
+  is_lone_ = barrier_works_ = has_sent_ = false;
+  unbatched_votes_ = 0;
   subscriber_ = core::kNobody;
   known_.clear();
   out_ = {};
@@ -399,8 +406,18 @@ void Pipeline::finish_request(Micros now) {
     problem_ = answer.text.empty() ? "unexpected reply type" : answer.text;
     return;
   }
-  if (answer.no_script && !front.full_script && !is_released_later(0)) return send_again(true);
+  if (answer.no_script && !front.full_script && !is_released_later(0)) {
+    // The server has executed the SET of an acquire, so only its script is sent again.
+    if (const auto* acquire = std::get_if<core::AcquireRequest>(&front.request))
+      front.request = redis::count_alone(*acquire);
+    return send_again(true);
+  }
   sample(front, now);
+  answer_oldest(answer);
+}
+
+void Pipeline::answer_oldest(const redis::Interpreted& answer) {
+  const Pending& front = pending_.front();
   const client::RequestTag tag = front.tag;
   // A redirected extension may still renew a vote (C8).
   const bool may_count =
@@ -423,23 +440,26 @@ void Pipeline::finish_request_with_message(Micros now) {
 
 void Pipeline::finish_batch(Micros now) {
   const std::size_t size = pending_.front().batch;
-  const auto results = redis::read_release_batch(values_.front(), size);
+  auto results = redis::BatchReply::read(values_.front(), pending_.front().request, size);
   if (!results) {
-    problem_ = "unexpected reply to a batch of release requests";
+    problem_ = "unexpected reply to a batch of requests";
     return;
   }
-  if (values_.front().text.starts_with("NOSCRIPT")) known_.clear();
+  if (values_.front().text.starts_with("NOSCRIPT")) {
+    known_.clear();
+  } else if (values_.front().type == redis::Value::Type::error) {
+    unbatched_votes_ = kUnbatchedAfterRefusal;
+  }
   sample(pending_.front(), now);
+
   // A callback may end the connection, which answers the remaining requests.
   for (std::size_t i = 0; i < size && awaits_answers(); ++i) {
-    if (const auto result = (*results)[i]) {
-      const redis::Value value{redis::Value::Type::integer, *result, {}, {}};
-      const core::Reply reply = redis::interpret(pending_.front().request, &value).reply;
-      const client::RequestTag tag = pending_.front().tag;
-      pop();
-      on_reply_(tag, reply, {});
+    if (const redis::Interpreted* answer = results->next()) {
+      answer_oldest(*answer);
+    } else if (is_released_later(0)) {
+      answer_oldest({{core::ReplyKind::failed, Cause::other}, {}});
     } else {
-      send_again(!note_script(&redis::kReleaseScript));
+      send_again(!note_script(redis::script_of(pending_.front().request)));
     }
   }
 }

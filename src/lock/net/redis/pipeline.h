@@ -29,8 +29,8 @@
 #include "lock/net/link/node_link.h"
 #include "lock/net/link/raw_answer.h"
 #include "lock/net/redis/pending.h"
+#include "lock/redis/batch.h"
 #include "lock/redis/codec.h"
-#include "lock/redis/release_batch.h"
 #include "lock/redis/verifier.h"
 
 namespace redlock::net {
@@ -157,7 +157,9 @@ class Pipeline {
   void note_vote(core::Micros timeout_cap);
   void encode(Pending& pending, std::string_view key);
   [[nodiscard]] bool needs_verification(core::Instant now);
+  [[nodiscard]] bool may_batch(const core::Request& request);
   void end_batch();
+  void answer_oldest(const redis::Interpreted& answer);
   void push_check();
   void push_barrier(Pending::Kind kind, core::Micros timeout = {});
   void follow_votes();
@@ -192,7 +194,7 @@ class Pipeline {
   std::size_t unsent_ = 0;     // number of requests not sent yet, the last ones in pending_
   std::size_t timed_out_ = 0;  // number of timed-out requests at the start of pending_, which expire() skips
   std::string out_;
-  redis::ReleaseBatch batch_;                // the last requests of pending_, which are not in out_ yet
+  redis::Batch batch_;                       // the last requests of pending_, which are not in out_ yet
   std::vector<const redis::Script*> known_;  // scripts that the server has cached
   redis::Sections sections_ = redis::Sections::apart;
   std::string check_commands_;  // encoded for the first check on this connection
@@ -206,6 +208,8 @@ class Pipeline {
   bool is_lone_ = false;        // the oldest request is a lone vote
   bool barrier_works_ = false;  // the server has executed the latest one
   bool closed_ = false;
+  bool has_sent_ = false;
+  int unbatched_votes_ = 0;  // how many more are sent alone, because the server has refused a batch
   std::size_t have_ = 0;
   std::string problem_;
   std::optional<core::Micros> next_deadline_;

@@ -4,7 +4,6 @@
 #include <variant>
 
 #include "lock/core/base/assert.h"
-#include "lock/core/guard/guard_facts.h"
 #include "lock/redis/codec.h"
 #include "lock/redis/requests/guest_codec.h"
 #include "lock/redis/requests/target.h"
@@ -41,7 +40,7 @@ void append(const core::AcquireRequest& request, const Target& to) {
 void append(const core::ExtendRequest& request, const Target& to) {
   const TokenDigits token(request.token);
   const Digits ttl(request.ttl);
-  const Digits ttl_limit(request.trims_ttl ? core::max_key_lifetime(request.max_ttl) : core::Millis{0});
+  const Digits ttl_limit = ttl_limit_of(request);
   if (request.share != core::Share::whole) {
     append_script(to, kExtendShareScript, token, ttl, flag(request.heal), ttl_limit, Digits(request.share),
                   Digits(request.fencing), Digits(request.max_ttl));
@@ -71,25 +70,15 @@ void append(const core::EnterRequest& request, const Target& to) {
   append_with(Digits(request.permit));
 }
 
-// Returns the argument HAND_OVER of release.lua: when the script hands over the lock.
-std::string_view digit_of(HandOver hand_over) {
-  switch (hand_over) {
-    case HandOver::ours_or_free:
-      return "1";
-    case HandOver::ours:
-      return "2";
-    case HandOver::nobody:
-      return "0";
-    case HandOver::not_queued:
-      break;
-  }
-  core::assertion_failed("a hand-over without a digit", __FILE__, __LINE__);
+const Script& removal_script(const core::RemoveRequest& request) {
+  if (request.hand_over == HandOver::not_queued) return kRemoveScript;
+  return request.has_share ? kReleaseShareScript : kReleaseScript;
 }
 
 void append(const core::RemoveRequest& request, const Target& to) {
   const TokenDigits token(request.token);
   if (request.hand_over == HandOver::not_queued) return append_script(to, kRemoveScript, token);
-  append_script(to, kReleaseScript, token, to.excluded(request.waiter), Digits(request.proposal),
+  append_script(to, removal_script(request), token, to.excluded(request.waiter), Digits(request.proposal),
                 Digits(request.max_ttl), digit_of(request.hand_over));
 }
 
@@ -134,9 +123,7 @@ const Script* script_of(const core::Request& request) {
                        },
                        [](const core::RaiseRequest&) { return &kRaiseScript; },
                        [](const core::EnterRequest&) { return &kEnterScript; },
-                       [](const core::RemoveRequest& one) {
-                         return one.hand_over == HandOver::not_queued ? &kRemoveScript : &kReleaseScript;
-                       },
+                       [](const core::RemoveRequest& one) { return &removal_script(one); },
                        [](const core::KeepRequest&) { return &kKeepScript; },
                        [](const core::JoinRequest&) { return &kJoinScript; },
                        [](const core::LookRequest&) { return &kLookScript; },

@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "lock/core/base/assert.h"
+#include "lock/core/guard/guard_facts.h"
 #include "lock/redis/hand_over_message.h"
 #include "lock/redis/resp.h"
 #include "lock/redis/scripts.h"
@@ -43,6 +45,26 @@ struct Target {
     return full_script ? script.for_node(tag).text() : script.for_node(tag).sha1();
   }
 };
+
+// Returns the argument HAND_OVER of release.lua: when the script hands over the lock.
+inline std::string_view digit_of(core::HandOver hand_over) {
+  switch (hand_over) {
+    case core::HandOver::ours_or_free:
+      return "1";
+    case core::HandOver::ours:
+      return "2";
+    case core::HandOver::nobody:
+      return "0";
+    case core::HandOver::not_queued:
+      break;
+  }
+  core::assertion_failed("a hand-over without a digit", __FILE__, __LINE__);
+}
+
+// Returns the argument TTL_LIMIT of extend.lua.
+inline Digits ttl_limit_of(const core::ExtendRequest& request) {
+  return Digits(request.trims_ttl ? core::max_key_lifetime(request.max_ttl) : core::Millis{0});
+}
 
 // Appends EVAL or EVALSHA with the target's key and then `arguments`.
 template <class... Arguments>

@@ -108,7 +108,7 @@ if owner == TOKEN or mine then
   -- An exchanged permit needs a new token, since its previous holder may have stored the present one.
   local step = was_handed and not exchanges and 0 or 1
   local counter, skipped = 0, nil
-  if FENCED == '1' then counter, skipped = advance_counter(now_us, PROPOSAL, MAX_TTL, step) end
+  if FENCED == '1' then counter, skipped = advance_counter(read_floor(now_us, MAX_TTL), FENCE_KEY, PROPOSAL, step) end
   if at then cut_entry(queue, at) elseif #stored >= HALF_FULL_SIZE then leave_later(queue, TOKEN) end
   -- All nodes must have the same arrival in the first record. If each used its own clock, two clients that share the votes
   -- could each seem to have arrived first.

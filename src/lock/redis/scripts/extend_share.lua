@@ -15,14 +15,16 @@ local TTL_LIMIT = ARGV[4]  -- 0: none
 local SHARE = ARGV[5]  -- READER, ANY_SHARE or the number of a permit
 local FENCING_TOKEN = ARGV[6]  -- 0: none
 local MAX_TTL = ARGV[7]
---include lock/redis/scripts/parts/shared_lock.lua
+--include lock/redis/scripts/parts/share_ranges.lua
 
-local owner = redis.call('GET', LOCK_KEY)
-local ttl, limit, wanted, now = tonumber(TTL), tonumber(TTL_LIMIT), tonumber(SHARE), 0
+local ttl, limit, wanted, now_us = tonumber(TTL), tonumber(TTL_LIMIT), tonumber(SHARE), 0
+local used = long_list(TOKEN)
+local owner = not used and redis.call('GET', LOCK_KEY)
 if owner ~= TOKEN or wanted ~= ANY_SHARE or FENCING_TOKEN ~= '0' then
   local time = redis.call('TIME')
-  now = time[1] * 1000 + math.floor(time[2] / 1000)
+  now_us = time[1] * 1000000 + time[2]
 end
+local now = math.floor(now_us / 1000)
 
 local function extended(expiry)
   if expiry < now + ttl then return now + ttl end
@@ -31,15 +33,37 @@ end
 
 local function raise_counter()
   if FENCING_TOKEN == '0' then return end
-  local key, now_us = FENCE_KEY, now * 1000
-  local stored = redis.pcall('GET', key) or '0'
-  if type(stored) ~= 'string' or #stored > MAX_COUNTER_DIGITS or not string.find(stored, DIGITS) then return end
   --include lock/redis/scripts/parts/fencing.lua
-  if tonumber(stored) >= tonumber(FENCING_TOKEN) then
-    redis.pcall('PEXPIRE', key, counter_ttl(stored, now_us, MAX_TTL))
-  elseif tonumber(FENCING_TOKEN) <= now_us + MAX_TTL * TOKEN_SLACK then
-    redis.pcall('SET', key, FENCING_TOKEN, 'PX', counter_ttl(FENCING_TOKEN, now_us, MAX_TTL))
+  renew_counter(read_floor(now_us, MAX_TTL), FENCE_KEY, FENCING_TOKEN)
+end
+
+-- The shortcut for many holders. It also restores a reader, since all of them need that after a node has restarted.
+if used or has_many_shares(owner, now_us) then
+  local offset, record
+  if used then
+    offset, record = find_record(TOKEN)
+  else
+    local at = string.find(owner, TOKEN, SHARES_FROM, true)
+    if at then offset, record = at - 1, string.sub(owner, at, at + SHARE_SIZE - 1) end
   end
+  if not record and RESTORE == '1' and wanted == READER then
+    local first = used and read_range(SHARED_HEADER_SIZE, SHARE_SIZE) or string.sub(owner, SHARES_FROM, MANY_SHARES_SIZE)
+    if share_at(first, 1) == READER then offset, record = used or #owner, add_share('', TOKEN, now, READER) end
+  end
+  local share, expiry = record and share_at(record, 1), record and expiry_at(record, 1)
+  if record and (wanted == share or wanted == ANY_SHARE) and expiry >= now and expiry <= now + ttl then
+    local key_ttl = ttl_at_least(ttl)
+    redis.call('PEXPIRE', LOCK_KEY, key_ttl)  -- first, as in store_shares()
+    record = add_share('', TOKEN, now + ttl, share)
+    if used then
+      write_record(offset, record, now)
+    else
+      redis.call('SET', LOCK_KEY, string.sub(owner, 1, offset) .. record .. string.sub(owner, offset + SHARE_SIZE + 1), 'PX', key_ttl)
+    end
+    raise_counter()
+    return {DONE, share}
+  end
+  owner = redis.call('GET', LOCK_KEY)
 end
 
 local shares = read_shares(owner, now) or ''

@@ -13,16 +13,13 @@ local is_shared = owner and string.sub(owner, 1, SHARED_HEADER_SIZE) == SHARED_H
 if owner ~= TOKEN and not (is_shared and string.find(owner, TOKEN, SHARES_FROM, true)) then
   return owner and HELD or MISSING
 end
-local stored = redis.call('GET', COUNTER_KEY) or '0'
-if #stored > MAX_COUNTER_DIGITS or not string.find(stored, DIGITS) then
-  return redis.error_reply('ERR the fencing counter holds something else')
-end
+--include lock/redis/scripts/parts/fencing.lua
+local stored, failure = read_counter(COUNTER_KEY)
+if not stored then return failure end
 local time = redis.call('TIME')
-local now_us = time[1] * 1000000 + time[2]
-local value, wanted = tonumber(stored), tonumber(FENCING_TOKEN)
-if value < wanted and wanted <= now_us + MAX_TTL * TOKEN_SLACK then
-  --include lock/redis/scripts/parts/fencing.lua
-  redis.call('SET', COUNTER_KEY, FENCING_TOKEN, 'PX', counter_ttl(wanted, now_us, MAX_TTL))
+local node, wanted = read_floor(time[1] * 1000000 + time[2], MAX_TTL), tonumber(FENCING_TOKEN)
+if stored < wanted and wanted <= node.limit then
+  redis.call('SET', COUNTER_KEY, FENCING_TOKEN, 'PX', counter_ttl(node, wanted))
   return wanted
 end
-return math.max(value, 1)
+return math.max(stored, 1)

@@ -154,6 +154,33 @@ TEST_F(SharedGrants, EachReaderThatEntersIsACauseForTheWriterBehind) {
   EXPECT_EQ(error_of(writer), ErrorCode::contended);
 }
 
+TEST_F(SharedGrants, IfTooManyReadersWaitThoseWithTimeLeftAskFirst) {  // L13, L14
+  read();
+  std::vector<const Caller*> waiting;
+  for (int i = 0; i < 200; ++i) waiting.push_back(&read({.wait = i < 130 ? 100ms : 10s}));
+  answer_round();
+  nodes->advance(90ms);
+  answer_round();
+  nodes->advance(10ms);
+  EXPECT_EQ(error_of(*waiting[100]), ErrorCode::too_slow);
+  EXPECT_EQ(requests_for('x').find("remove"), std::string::npos);
+  serve();
+  EXPECT_TRUE(waiting.back()->lease);
+}
+
+TEST_F(SharedGrants, AfterARefusalPermitsAreRequestedInSmallGroupsThatGrow) {  // L12
+  for (int i = 0; i < 20; ++i) call({}, core::permits(100));
+  answer_round();
+  taken = {'x'};
+  answer_round();
+  taken.clear();
+  answer_round();
+  EXPECT_EQ(nodes->outstanding(core::node_at(0)), 1U);
+  for (int i = 0; i < 3; ++i) call({}, core::permits(100));
+  for (int i = 0; i < 19; ++i) answer_round();
+  EXPECT_EQ(nodes->outstanding(core::node_at(0)), 2U);
+}
+
 TEST_F(SharedGrants, NoReaderEntersOnceTheClientCloses) {
   read().then = [this] { nodes->client->close(); };
   read();

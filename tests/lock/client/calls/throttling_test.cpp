@@ -68,6 +68,16 @@ TEST_F(Throttling, CallsPastHalfTheirWaitGoLastAndTheNewestFirst) {
   EXPECT_EQ(asked(), "cdba");
 }
 
+TEST_F(Throttling, OnlyAFewReadersJoinWhileTheWindowIsFull) {
+  for (int i = 0; i < 40; ++i) read();
+  fill_window();
+  nodes->sent.clear();
+  core::Reply share = kGranted;
+  share.share = core::Share::reader;
+  each(share);
+  EXPECT_EQ(sent<core::JoinRequest>().size(), 16U);
+}
+
 TEST_F(Throttling, CallsWithDifferentWaitsTakeTurns) {
   fill_window();
   for (const char* name : {"a", "b", "c"}) start(name);

@@ -153,6 +153,11 @@ TEST(Acl, TheRuleInTheManualSufficesAndGrantsNothingSuperfluous) {
     ASSERT_TRUE(both) << both.error().message();
     EXPECT_EQ(both->release(), Released::released);
 
+    std::vector<Lease> readers;  // enough for a long list
+    while (readers.size() < 50)
+      readers.push_back(made->acquire_shared("e", {.ttl = 2s, .wait = 30s}).value());
+    for (; !readers.empty(); readers.pop_back()) EXPECT_EQ(readers.back().release(), Released::released);
+
     auto broken_one = made->acquire("b", {.wait = 30s});
     ASSERT_TRUE(broken_one) << broken_one.error().message();
     const auto broken = admin::break_lock(options, *LockName::make("b"), {.now = true});
@@ -186,7 +191,7 @@ TEST(Acl, TheRuleInTheManualSufficesAndGrantsNothingSuperfluous) {
   for (const auto& command : commands) {
     if (command == "client|kill") {
       EXPECT_TRUE(locker.may({"CLIENT", "KILL", "ID", "999999"}));
-    } else {
+    } else if (!command.ends_with("range") || !server_is_before(7, 0)) {
       EXPECT_TRUE(was_called(called, command)) << command << " is not needed";
     }
   }

@@ -53,10 +53,10 @@ class ServerFencing : public testing::Test {
   }
   std::string stored() { return wire_.command({"GET", kFence}).text; }
   void store(const std::string& text) { wire_.command({"SET", kFence, text}); }
-  void expect_ttl_of_an_hour() {
+  void expect_max_ttl() {
     const auto left = wire_.command({"PTTL", kFence}).integer;
-    EXPECT_LE(left, kHourMs + kMaxTtl.count() + 1000);
-    EXPECT_GT(left, kHourMs + kMaxTtl.count() - 600000);
+    EXPECT_LE(left, kMaxTtl.count() + 1000);
+    EXPECT_GT(left, kMaxTtl.count() - 600000);
   }
   Fencing acquire(Fencing proposal, Token token = kOurs) {
     const auto got = wire_.ask(acquire_with(proposal, token), "k");
@@ -74,7 +74,7 @@ TEST_F(ServerFencing, AProposalNearTheNodesClockIsStored) {
   const Fencing proposal = clock() + 12345;
   EXPECT_EQ(acquire(proposal), proposal);
   EXPECT_EQ(stored(), std::to_string(proposal));
-  expect_ttl_of_an_hour();
+  expect_max_ttl();
 }
 
 TEST_F(ServerFencing, ACounterAheadOfTheClockStaysUntilTheClockHasPassedIt) {  // S5
@@ -184,11 +184,11 @@ TEST_F(ServerFencing, AnExtensionRestoresALostCounter) {
   extend.heal = true;
   EXPECT_EQ(wire_.ask(extend, "k").reply.kind, ReplyKind::granted);
   EXPECT_EQ(stored(), std::to_string(now));
-  expect_ttl_of_an_hour();
+  expect_max_ttl();
   store(std::to_string(now + 9));
   EXPECT_EQ(wire_.ask(extend, "k").reply.kind, ReplyKind::granted);
   EXPECT_EQ(stored(), std::to_string(now + 9));
-  expect_ttl_of_an_hour();
+  expect_max_ttl();
   wire_.command({"FLUSHALL"});
   acquire(1, kTheirs);
   const auto theirs = stored();

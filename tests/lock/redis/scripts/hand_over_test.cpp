@@ -237,7 +237,7 @@ TEST_F(ServerHandOver, TheReleaseProposesTheCounterAndItGrows) {
     }
     EXPECT_LE(value, clock() + core::Micros{kQueueMaxTtl}.count() / 4) << "as far as its clock lets it";
     EXPECT_EQ(stored(), std::to_string(value));
-    EXPECT_GT(wire_.command({"PTTL", fence_key()}).integer, kHourMs + kQueueMaxTtl.count() - 600000);
+    EXPECT_GT(wire_.command({"PTTL", fence_key()}).integer, kQueueMaxTtl.count() - 600000);
     // If the waiter misses the message, the node's reply to its next heartbeat has the same counter, which is
     // not raised again.
     const Reply reply = ask(fenced(kA));

@@ -11,10 +11,12 @@
 namespace redlock::redis {
 
 inline std::map<std::string, const Script*> named_scripts() {
-  return {{"count", &kCountScript},
+  return {{"acquire_batch", &kAcquireBatchScript},
+          {"count", &kCountScript},
           {"enter", &kEnterScript},
           {"error_list", &kErrorListScript},
           {"extend", &kExtendScript},
+          {"extend_batch", &kExtendBatchScript},
           {"extend_fenced", &kExtendFencedScript},
           {"extend_share", &kExtendShareScript},
           {"join", &kJoinScript},
@@ -24,7 +26,9 @@ inline std::map<std::string, const Script*> named_scripts() {
           {"raise", &kRaiseScript},
           {"release", &kReleaseScript},
           {"release_batch", &kReleaseBatchScript},
+          {"release_share", &kReleaseShareScript},
           {"remove", &kRemoveScript},
+          {"remove_batch", &kRemoveBatchScript},
           {"take_over", &kTakeOverScript},
           {"trim", &kTrimScript},
           {"value_index", &kValueIndexScript},

@@ -243,8 +243,11 @@ class ServerTranscripts : public testing::TestWithParam<Transcript> {
   Keys keys() {
     Keys found;
     const Value names = admin_.command({"KEYS", "*"});
+    const bool shows_floor = GetParam().name.starts_with("floor");
     for (const Value& key : names.items)
-      found[key.text] = {admin_.command({"GET", key.text}).text, admin_.command({"PTTL", key.text}).integer};
+      if (shows_floor || !key.text.starts_with("redlock:fence:redlock:"))
+        found[key.text] = {admin_.command({"GET", key.text}).text,
+                           admin_.command({"PTTL", key.text}).integer};
     return found;
   }
 

@@ -87,11 +87,13 @@ void Process::flush() {
       auto& o = link.outstanding[i];
       o.sent_yet = true;
       o.sent = world_.queue.now();
-      const bool is_batchable = !is_old_ && o.ask == Ask::request && core::batchable(o.request) != nullptr;
-      batched = is_batchable ? batched % core::kMaxBatch + 1 : 0;
-      if (batched > 1)
-        std::get<core::RemoveRequest>(o.request).proposal =
-            core::batchable(link.outstanding[i - 1].request)->proposal;
+      const bool is_batchable = !is_old_ && o.ask == Ask::request && core::is_batchable(o.request);
+      if (!is_batchable ||
+          (batched > 0 && !core::continues_batch(link.outstanding[i - 1].request, o.request)))
+        batched = 0;
+      if (is_batchable) batched = batched % core::kMaxBatch + 1;
+      if (auto* remove = std::get_if<core::RemoveRequest>(&o.request); remove != nullptr && batched > 1)
+        remove->proposal = std::get<core::RemoveRequest>(link.outstanding[i - 1].request).proposal;
       transmit(link, o, batched > 1);
     }
   }

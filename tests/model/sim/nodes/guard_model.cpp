@@ -109,6 +109,7 @@ RedisModel::Data RedisModel::translated(const RedisModel& other, core::Micros tr
   Data copy = other.data;
   const auto apart = now(truth) - other.now(truth);
   for (auto& [key, entry] : copy.keys) entry.expires += apart;
+  for (auto& [key, counter] : copy.counters) counter.expires += apart;
   for (auto& [key, queue] : copy.queues) {
     queue.expires += apart;
     for (auto* entries : {&queue.entries, &queue.later})

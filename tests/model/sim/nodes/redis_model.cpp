@@ -49,6 +49,14 @@ record::Scripts::Barred barred(const RedisModel& node, core::Micros truth) {
   return node.data.mark ? Barred::nobody : Barred::guarded;
 }
 
+Millis max_ttl_of(const core::Request& request) {
+  const auto of = [](const auto& one) {
+    if constexpr (requires { one.max_ttl; }) return one.max_ttl;
+    return Millis{0};
+  };
+  return std::visit(of, request);
+}
+
 void add_check(RedisModel::Message& message, const core::Verification& found) {
   message.reading = found.reading;
   message.receipted_spaces = found.receipted_spaces;
@@ -92,7 +100,10 @@ core::Reply RedisModel::execute(core::Micros truth, const core::Request& request
   };
   record::LockRecord record = take(key);
   if (scripts.shares) scripts.barred = barred(*this, truth);
+  const Millis max_ttl = max_ttl_of(request);
+  if (scripts.floor) scripts.floor = data.floor.read(clock.read(truth), max_ttl);
   const auto reply = record::execute(record, request, clock.read(truth), std::cref(publish_here), scripts);
+  if (scripts.floor) data.floor.cover(record.counter, clock.read(truth), max_ttl);
   put(key, std::move(record));
   return reply;
 }
@@ -145,7 +156,9 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
     return publish && publish(waiter, message);
   };
   scripts.barred = barred(*this, truth);
+  scripts.floor = data.floor.read(clock.read(truth), request.max_ttl);
   record::ValueResult result = record::execute(lock, beside, request, clock.read(truth), tell, scripts);
+  data.floor.cover(lock.counter, clock.read(truth), request.max_ttl);
   put(key, std::move(lock));
   if (result.stores_counter) data.counter_markers[std::string(key)] = at + beside.counter_ttl;
   if (result.stores) data.values.erase(request.token);

@@ -21,6 +21,7 @@
 #include "lock/core/messages/request.h"
 #include "storage/core/long_index.h"
 #include "storage/core/value_request.h"
+#include "tests/model/sim/nodes/fencing_floor.h"
 #include "tests/model/sim/world/clock.h"
 
 namespace redlock::sim {
@@ -61,8 +62,9 @@ class RedisModel {
     std::map<Token, LongLock> long_locks{};
     std::map<Token, Indexed> index{};
     std::map<std::string, core::Millis, std::less<>> counter_markers{};  // when each expires
-    // Ignores when counters and wait queues expire. No run takes as long as a counter lives, and the entries
-    // of a queue expire before the queue.
+    FencingFloor floor{};
+    // Ignores the floor, and when counters and wait queues expire. A counter expires only when it is
+    // redundant, and the entries of a queue expire before the queue.
     friend bool operator==(const Data& a, const Data& b);
   };
   // What the server reports in INFO.

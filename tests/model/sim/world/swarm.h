@@ -228,7 +228,7 @@ struct Swarm {
     return {.entries = queue_entries, .reserves = !some_never_reserve || process % 2 == 0};
   }
   [[nodiscard]] record::Scripts old_scripts() const {
-    return {.shares = false, .entries = queue_entries, .later = 0, .skips = false};
+    return {.shares = false, .entries = queue_entries, .later = 0, .skips = false, .floor = std::nullopt};
   }
 
   // ---- callers

@@ -74,7 +74,7 @@ local function hand_over(queue, owner, shares, sender, sender_waits, time, now_u
         local counter, skipped = 0, nil
         if fenced == '1' then
           local takes_range = share == WHOLE_LOCK and string.find(waiter, EVEN_DIGIT, WAITER_SIZE)
-          counter, skipped = advance_counter(now_us, proposal, max_ttl, takes_range and COHORT_STEP or 1)
+          counter, skipped = advance_counter(read_floor(now_us, max_ttl), FENCE_KEY, proposal, takes_range and COHORT_STEP or 1)
           if not takes_range then skipped = nil end
         end
         local listeners, reply = deliver(sender, waiter, token, heartbeat, message, counter, share, skipped, guard, time)

@@ -3,7 +3,8 @@
 
 -- For each lock. Its key has the holder's token, or the shares of several holders (shared_lock.lua).
 local LOCK_KEY = KEYS[1]
-local FENCE_KEY = TAG .. 'redlock:fence:' .. LOCK_NAME  -- fencing.lua
+local FENCE_PREFIX = TAG .. 'redlock:fence:'  -- fencing.lua
+local FENCE_KEY = FENCE_PREFIX .. LOCK_NAME
 local QUEUE_PREFIX = TAG .. 'redlock:line:'  -- queue.lua; with a client's id instead of a name, this is its channel
 local QUEUE_KEY = QUEUE_PREFIX .. LOCK_NAME
 local LATER_KEY = TAG .. 'redlock:queue2:' .. LOCK_NAME  -- later_waiters.lua
@@ -12,6 +13,7 @@ local LATER_KEY = TAG .. 'redlock:queue2:' .. LOCK_NAME  -- later_waiters.lua
 local TOKEN_SIZE = 32
 local LATER_ENTRY_PREFIX = TAG .. 'redlock:waiter2:'  -- later_waiters.lua
 local NOTE_PREFIX = TAG .. 'redlock:holder:'  -- lock/core/messages/holder_note.h
+local OFFSET_PREFIX = TAG .. 'redlock:share1:'  -- share_ranges.lua
 local AGENT_RECORD_PREFIX = TAG .. 'redlock:value1:'  -- only if the lock was taken through the agent
 local AGENT_BODY_FROM = 84  -- where the body of that record begins
 
@@ -19,6 +21,8 @@ local AGENT_BODY_FROM = 84  -- where the body of that record begins
 local GUARD_KEY = TAG .. 'redlock:guard'
 local SETTLING_KEY = TAG .. 'redlock:settling'
 local VOTERS_KEY = TAG .. 'redlock:voters'
+local FLOOR_KEY = TAG .. 'redlock:fence:redlock:floor'  -- fencing_floor.lua
+local FLOOR_TIME_KEY = TAG .. 'redlock:fence:redlock:time'
 
 -- What most scripts return.
 local DONE = 1

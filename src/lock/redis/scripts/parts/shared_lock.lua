@@ -9,7 +9,7 @@
 -- with another token, and wait for it as usual. A permit may have further records, its reservations (reservation.lua).
 --
 -- Below, `shares` is the text of all valid records, and `at` is the first byte of one of them. The functions read as few
--- fields as they can, since there may be hundreds of holders.
+-- fields as they can. With many holders, the usual requests avoid them (many_shares.lua).
 --include lock/redis/scripts/parts/keys.lua
 local SHARED_HEADER = 'shared1\n'
 local SHARED_HEADER_SIZE = 8
@@ -62,11 +62,14 @@ end
 -- Returns the `shares` in the key's value, or nil if that is no shared lock.
 local function read_shares(value, now)
   if not value or string.sub(value, 1, SHARED_HEADER_SIZE) ~= SHARED_HEADER then return nil end
-  local shares, now_text = string.sub(value, SHARES_FROM), string.format('%013.0f', now)
-  for at = #shares - SHARE_SIZE + 1, 1, -SHARE_SIZE do
-    if string.sub(shares, at + SHARE_EXPIRY_FROM, at + SHARE_EXPIRY_TO) < now_text then shares = cut_share(shares, at) end
+  local sub, now_text = string.sub, string.format('%013.0f', now)
+  local runs, from = {}, SHARES_FROM
+  for at = SHARES_FROM, #value, SHARE_SIZE do
+    if sub(value, at + SHARE_EXPIRY_FROM, at + SHARE_EXPIRY_TO) < now_text then
+      runs[#runs + 1], from = sub(value, from, at - 1), at + SHARE_SIZE
+    end
   end
-  return shares
+  return table.concat(runs) .. sub(value, from)
 end
 
 -- Returns the time until the first permit expires. But if the key outlasts max_ttl, returns its TTL: it has dead permits
@@ -80,9 +83,9 @@ end
 
 -- Returns the key's value and its TTL.
 local function shared_key(shares, now)
-  local last = ''
+  local sub, last = string.sub, ''
   for at = 1, #shares, SHARE_SIZE do
-    local expiry = string.sub(shares, at + SHARE_EXPIRY_FROM, at + SHARE_EXPIRY_TO)
+    local expiry = sub(shares, at + SHARE_EXPIRY_FROM, at + SHARE_EXPIRY_TO)
     if expiry > last then last = expiry end
   end
   return SHARED_HEADER .. shares, string.format('%.0f', math.max((tonumber(last) or 0) - now, 1))
@@ -100,11 +103,17 @@ end
 -- the token, so each client prefers the same permit on all nodes. If each node gave the lowest free permit, clients that ask
 -- at the same moment would get different permits on different nodes. Nobody would then have a majority for one permit.
 local PREFERENCE_FROM = TOKEN_SIZE - 7
+local QUICK_SEARCHES = 16  -- about as costly as reading each record
 local function free_share(shares, sharing, token)
   local has_readers = shares ~= '' and share_at(shares, 1) == READER
   if sharing == READER then return (shares == '' or has_readers) and READER or nil end
   if has_readers or #shares >= sharing * SHARE_SIZE then return nil end
-  local taken, free = {}, tonumber(string.sub(token, PREFERENCE_FROM), 16) % sharing + 1
+  local free = tonumber(string.sub(token, PREFERENCE_FROM), 16) % sharing + 1
+  for _ = 1, QUICK_SEARCHES do
+    if not string.find(shares, string.format(' %05d\n', free), 1, true) then return free end
+    free = free % sharing + 1
+  end
+  local taken = {}
   for at = 1, #shares, SHARE_SIZE do taken[share_at(shares, at)] = true end
   while taken[free] do free = free % sharing + 1 end
   return free
