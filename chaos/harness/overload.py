@@ -27,10 +27,10 @@ OVERLOADED = {
 }
 
 
-def calm_periods(history: History) -> list[tuple[str, int]]:
+def calm_periods(history: History, recovery_us: int = WAIT_US) -> list[tuple[str, int]]:
     """Returns a description and the start of each calm period."""
     marks = [event for event in history.harness if event["e"] == "scenario"]
-    after = [(f"after {mark['scenario']}", mark["t"] + WAIT_US) for mark in marks if mark["what"] == "end"]
+    after = [(f"after {mark['scenario']}", mark["t"] + recovery_us) for mark in marks if mark["what"] == "end"]
     return [("before the faults", marks[0]["t"] - CALM_US), *after]
 
 

@@ -23,6 +23,7 @@ from .operations.rollout import ROLLOUT_SCENARIOS
 from .operations.rotation import ROTATION_SCENARIOS
 from .operations.scenarios import ISOLATION_SCENARIOS
 from .operations.settling_agents import SETTLING_AGENT_SCENARIOS
+from .flood import FLOOD_PAUSE_S, FLOODED, MANY_READERS, THROTTLE, check_load
 from .overload import OVERLOADED, PAUSE_S, check_overload
 from .sentinels import SENTINEL_SCENARIOS
 from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS
@@ -108,7 +109,10 @@ class Series:
     # The index of the worker that competes with the cohorts. Only this one uses the old version, the adapter or agents.
     single_waiter: int | None = None
     overload: str = ""  # what the clients must do under overload: progress or collapse
+    load: str = ""  # many locks or holders: flood or readers
 
+
+LOAD_FAULTS = ["all-empty", "restart-empty-two", "partition-client", "client-killed"]
 
 ALL = [
     Series("guarded", "guarded and fenced, every fault", "clean"),
@@ -128,6 +132,10 @@ ALL = [
            overload="progress", **OVERLOADED),
     Series("broken-overload", "a client that gives up its place in the queue whenever a call times out", "clean", ["delay"],
            rounds=2, worker="chaos_worker_collapsing", overload="collapse", **OVERLOADED),
+    Series("flood", "more requests for many names than the connections carry, fenced, four faults", "clean",
+           LOAD_FAULTS, load="flood", **FLOODED),
+    Series("many-readers", "160 readers and an occasional writer, fenced, four faults", "clean",
+           LOAD_FAULTS, load="readers", **MANY_READERS),
     Series("sentinel", "guarded and fenced, every node a master behind Sentinels", "clean", list(SENTINEL_SCENARIOS),
            sentinels=True),
     Series("sites", "a master with three replicas on two sites, and min-replicas-to-write 2", "clean", list(SITE_SCENARIOS),
@@ -217,6 +225,9 @@ ALL = [
     Series("shared", "readers and permits, alongside a version that may know neither", "clean",
            ["two-down", "restart-empty-two", "flushall", "stop-long", "client-killed"], old=True, alike=False,
            workers=[(8, 10)] * 4, worker_options=["--wait-max", "60s"], new_options=["--share-percent", "70"]),
+    Series("flood-old", "the series flood, alongside another version", "clean", LOAD_FAULTS, old=True, load="flood", **FLOODED),
+    Series("many-readers-old", "the series many-readers, alongside another version", "clean", LOAD_FAULTS, old=True,
+           load="readers", **MANY_READERS),
     Series("agents-old-and-new", "strings, hashes and sorted sets through one agent of each version", "clean",
            ["two-down", "restart-empty-two", "flushall", "stop-long", *AGENT_SCENARIOS], adapter="redis-py",
            adapter_options="mixed", agents=2, old_agents=1, ttls=(0.5, 1), workers=THROUGH_AGENTS["workers"]),
@@ -259,7 +270,7 @@ class Runner:
         try:
             await c.ready()
             await self.wait_grants(directory)
-            await asyncio.sleep(PAUSE_S if series.overload else c.settings.before_s)
+            await self.pause(series, c.settings.before_s)
             await self.scenarios(series, only, until_us, directory)
         finally:
             c.use_nodes(nodes)
@@ -280,6 +291,8 @@ class Runner:
         if series.cohorts:
             waiter = None if series.single_waiter is None else f"w{series.single_waiter + 1}"
             verdict |= check_cohorts(directory, verdict, waiter)
+        elif series.load:
+            verdict |= check_load(directory, verdict, series.load)
         elif series.old:
             history = read_history(directory)
             checked = checks(history, verdict) if series.alike else judged(verdict)
@@ -292,6 +305,14 @@ class Runner:
         if series.gapless:
             verdict |= check_gaps(directory)
         return verdict
+
+    async def pause(self, series: Series, usual_s: float) -> None:
+        """Lets the workers run without a fault. Healing a fault also ends the throttle of a flood."""
+        if series.load == "flood":
+            for node in self.c.nodes:
+                await node.tell(THROTTLE)
+            usual_s = FLOOD_PAUSE_S
+        await asyncio.sleep(PAUSE_S if series.overload else usual_s)
 
     def names(self, series, only):
         if only:
@@ -327,7 +348,7 @@ class Runner:
                 await body(c)
                 await c.ready()
                 c.events.write("scenario", scenario=name, title=title, what="end")
-                await asyncio.sleep(PAUSE_S if series.overload else c.settings.after_s)
+                await self.pause(series, c.settings.after_s)
                 c.workers.look()
                 self.terminal.end(c.problems[before:])
             turn += 1
