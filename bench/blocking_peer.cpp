@@ -100,11 +100,18 @@ Samples offer(LockManager& manager, const Arguments& a, const std::vector<double
     samples.holds.push_back(hold);
     ++samples.done;
   };
+  int number = 0;
   for (const double arrived : arrivals) {
+    const std::string name = a.prefix.ends_with(':') ? a.prefix + std::to_string(++number) : a.prefix;
     std::this_thread::sleep_for(std::chrono::duration<double, std::micro>(arrived - micros_now()));
-    const auto call = manager.acquire_async(a.prefix, options, [&, arrived](expected<Lease, Error> lease) {
+    const auto call = manager.acquire_async(name, options, [&, arrived](expected<Lease, Error> lease) {
       const std::scoped_lock guard(mutex);
-      if (lease) {
+      if (lease && a.work_us == 0) {
+        const double granted = micros_now();
+        samples.acquire.push_back(granted - arrived);
+        samples.holds.push_back({granted, granted});
+        ++samples.done;
+      } else if (lease) {
         holders.emplace_back(work, std::move(*lease), arrived, micros_now());
       } else {
         lease.error().code == ErrorCode::contended ? ++samples.failed : ++samples.errors;

@@ -1,4 +1,4 @@
-"""Draws the published SVG charts: bars for the set `overview`, and curves for the set `overload`."""
+"""Draws the published SVG charts: bars for the set `overview`, and curves for the sets `overload` and `orders`."""
 
 import math
 from html import escape
@@ -84,23 +84,24 @@ def chart(alone: list[Row], loaded: list[Row], workers: int, hot: list[dict[str,
     return document("Throughput and latency of redlock and other locks", height, parts)
 
 
-def curves(points: list[dict[str, Any]], capacity: float, subtitle: str) -> str:
+def curves(points: list[dict[str, Any]], capacity: float, title: str, subtitle: str) -> str:
     """Draws useful throughput against offered load. All `points` have the same `members`, and their load increases."""
     left, right, top, bottom, label_height = 60, WIDTH - 245, 70, 370, 17
     loads = [point["offered_per_s"] for point in points]
     xs = [left + 20 + (right - left - 20) * math.log(load / loads[0], loads[-1] / loads[0]) for load in loads]
-    highest: int = 50 * math.ceil(max(1.1 * capacity, *(row["per_s"] for point in points for row in point["members"])) / 50)
+    step: int = 5 * 10 ** max(1, round(math.log10(capacity)) - 1)
+    highest: int = step * math.ceil(max(1.1 * capacity, *(row["per_s"] for point in points for row in point["members"])) / step)
 
     def y(per_s: float) -> float:
         return round(bottom - (bottom - top) * per_s / highest, 1)
 
     parts = [
-        text(16, 24, "One lock under overload", 'font-weight="bold" font-size="15"'),
+        text(16, 24, title, 'font-weight="bold" font-size="15"'),
         text(LEFT, 24, subtitle, MUTED),
         text(16, top - 16, "useful grants per second, higher is better", 'font-weight="bold"'),
         text(left, bottom + 62, "offered load in requests per second and as a multiple of the capacity (log scale)", MUTED),
     ]
-    for tick in range(0, highest + 1, 50):
+    for tick in range(0, highest + 1, step):
         parts.append(f'<path d="M{left} {y(tick)}H{right}" stroke="#e3e8ee"/>')
         parts.append(text(left - 8, y(tick) + 4, str(tick), 'text-anchor="end"'))
     for x, point in zip(xs, points):

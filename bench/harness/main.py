@@ -26,7 +26,7 @@ ROOT = Path(__file__).resolve().parents[2]
 PROGRAMS = {"bench_redlock": "bench/bench_redlock", "bench_delay_proxy": "bench/bench_delay_proxy",
             "bench_core": "bench/bench_core", "bench_latency": "bench/bench_latency", "redlock": "src/cli/redlock"}
 QUICK_ROUNDS = 4
-WITH_PEERS = {"overview", "latency", "throughput", "handover", "contention", "overload", "agent"}
+WITH_PEERS = {"overview", "latency", "throughput", "handover", "contention", "overload", "orders", "agent"}
 
 
 class Run:

@@ -36,13 +36,18 @@ def arrivals(per_s: float, phases: list[float], seed: int) -> list[float]:
 
 
 def useful(title: str, answers: list[Row], from_us: float, seconds: float) -> Row:
-    """Summarizes the grants of all processes in the measured interval. Fails if the lock ever had two holders."""
+    """Like in_time(), but fails if the lock ever had two holders."""
     if overlaps := figures.overlaps([hold for answer in answers for hold in answer["held_us"]]):
         raise Failed(f"{title} granted a lock that was still held, {overlaps} times")
+    return in_time(answers, from_us, seconds)
+
+
+def in_time(answers: list[Row], from_us: float, seconds: float) -> Row:
+    """Summarizes the grants of all processes in the measured interval."""
     grants = [grant for answer in answers for grant in zip(answer["held_us"], answer["acquire_us"])]
     waits = [wait for (began, _), wait in grants if 0 <= began - from_us < seconds * 1e6]
-    in_time = sum(wait <= (WAIT_MS + TOLERANCE_MS) * 1000 for wait in waits)
-    return {"per_s": in_time / seconds, "late_per_s": (len(waits) - in_time) / seconds, "acquire_us": figures.spread(waits)}
+    timely = sum(wait <= (WAIT_MS + TOLERANCE_MS) * 1000 for wait in waits)
+    return {"per_s": timely / seconds, "late_per_s": (len(waits) - timely) / seconds, "acquire_us": figures.spread(waits)}
 
 
 def offer(run: Any, client: Client, per_s: float, **options: object) -> Row:
@@ -97,6 +102,6 @@ def overload(run: Any) -> dict[str, Any]:
     subtitle = (
         f"{LOAD.processes} processes, {LOAD.work_us / 1000:g} ms of work, a {WAIT_MS} ms deadline, a {2 * DELAY_MS} ms round trip"
     )
-    (run.out / "overload.svg").write_text(curves(points, capacity, subtitle), encoding="utf-8")
+    (run.out / "overload.svg").write_text(curves(points, capacity, "One lock under overload", subtitle), encoding="utf-8")
     run.say(f"{run.out}/overload.svg")
     return {"capacity_per_s": capacity, "points": points, "left_out": run.npm.missing}

@@ -9,6 +9,7 @@ from .holding import holding
 from .idle import idle
 from .latency import latency
 from .names import names
+from .orders import orders
 from .overload import overload
 from .overview import overview
 from .promises import promises
@@ -25,6 +26,7 @@ SETS = {
     "handover": ("from a release to the next holder, 2 to 16 processes", handover, 8),
     "contention": ("one lock, processes and workers: waits, requests, shares", contention, 12),
     "overload": ("one lock, more requests than it can serve: this library, npm, .NET and etcd, with a chart", overload, 4),
+    "orders": ("a new lock for each request, up to overload: this library, npm and .NET, with a chart", orders, 4),
     "holding": ("10 000 leases under the watchdog: memory, CPU time, punctuality", holding, 1),
     "waiting": ("200 calls that wait for a lock that is held: CPU time, requests", waiting, 1),
     "idle": ("5 000 clients that have nothing to do, and the CPU time of the nodes", idle, 1),

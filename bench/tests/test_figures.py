@@ -137,7 +137,7 @@ class Overload(unittest.TestCase):
         points = [{"multiple": load / 100, "offered_per_s": load,
                    "members": [{"name": name, "title": "a < b", "ours": False, "per_s": per_s} for name in ("etcd", "redlocknet")]}
                   for load, per_s in ((10, 10), (100, 20), (1000, 0))]
-        svg = ElementTree.fromstring(curves(points, 100, ""))
+        svg = ElementTree.fromstring(curves(points, 100, "", ""))
         (x0, y0), (x1, y1), (x2, y2) = (map(float, dot.split(",")) for dot in svg.find("{*}polyline").get("points").split())
         self.assertEqual((x2 - x1, y2 - y1), (x1 - x0, 2 * (y2 - y0)))
         first, second = (float(label.get("y")) for label in svg.findall("{*}text") if label.text == "a < b: 0")

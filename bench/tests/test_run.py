@@ -84,6 +84,7 @@ class Run(unittest.TestCase):
         points = sets["overload"]["points"]
         self.assertEqual([(point["multiple"], point["members"][0]["name"]) for point in points], [(0.5, "blocking"), (2, "blocking")])
         self.assertGreater(sum(point["members"][0]["per_s"] for point in points), 0, points)
+        self.assertGreater(sets["orders"]["capacity_per_s"], 1)
         held = sets["holding"]["cases"][0]
         self.assertEqual((held["leases"], held["lost"]), (100, 0))
         self.assertGreater(held["extensions"], 100)

@@ -103,11 +103,11 @@ string Offer(double[] times)
 {
     var wait = TimeSpan.FromMilliseconds(double.Parse(options["wait"]));
     var grants = new ConcurrentQueue<(double Wait, double[] Held)>();
-    async Task RequestAsync(double arrived)
+    async Task RequestAsync(double arrived, string name)
     {
         // The library checks `wait` only after every third attempt, but the token ends any delay.
         using var deadline = new CancellationTokenSource(wait);
-        await using var taken = await factory!.CreateLockAsync(options["prefix"], ttl, wait, pause, deadline.Token);
+        await using var taken = await factory!.CreateLockAsync(name, ttl, wait, pause, deadline.Token);
         var granted = Now();
         if (taken.IsAcquired)
         {
@@ -121,7 +121,8 @@ string Offer(double[] times)
         if (i < times.Length - 1)
         {
             var arrived = times[i];
-            _ = Task.Run(() => RequestAsync(arrived));
+            var name = options["prefix"].EndsWith(':') ? options["prefix"] + i : options["prefix"];
+            _ = Task.Run(() => RequestAsync(arrived, name));
         }
     }
     var found = grants.ToArray();

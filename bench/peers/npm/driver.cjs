@@ -126,17 +126,17 @@ async function crowd(client, more) {
 // Starts a request at each time but the last, and then returns the grants so far.
 async function offer(client, times) {
   const found = { acquire_us: [], held_us: [] };
-  const request = async (arrived) => {
-    const lock = await client.acquire(options.prefix);
+  const request = async (arrived, number) => {
+    const lock = await client.acquire(options.prefix.endsWith(':') ? options.prefix + number : options.prefix);
     const granted = now();
-    await sleep(options.work / 1e3);
+    if (options.work > 0) await sleep(options.work / 1e3);
     found.acquire_us.push(granted - arrived);
     found.held_us.push([granted, now()]);
     await client.release(lock);
   };
   for (const [i, at] of times.entries()) {
     while (at > now()) await sleep((at - now()) / 1e3);
-    if (i < times.length - 1) request(at).catch(() => {}); // a refused request is not a grant
+    if (i < times.length - 1) request(at, i).catch(() => {}); // a refused request is not a grant
   }
   return found;
 }
