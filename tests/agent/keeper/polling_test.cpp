@@ -121,21 +121,23 @@ TEST_F(KeeperPolling, AKeptLockIsGivenOutOnceAndLastsFourSeconds) {
 }
 
 TEST_F(KeeperPolling, ALockIsKeptOnlyAroundTheExpectedTry) {  // L12
-  refuse(1);
-  pass(2s);
-  for (const auto& [interval, keep_time] : {std::pair(2000ms, 200ms), {2200ms, 225ms}, {2400ms, 250ms}}) {
+  const auto expect_kept = [&](Millis from, Millis to, Millis next_try) {
     refuse(1);
-    Millis kept_for{0};
-    for (Millis time{1}; time <= interval + 200ms; ++time) {
+    for (Millis time{1}; time <= next_try; ++time) {
       pass(1ms);
-      if (!is_free()) ++kept_for;
-      EXPECT_FALSE(time == interval && is_free());
+      ASSERT_EQ(is_free(), time < from || time >= to) << time.count() << " ms of " << next_try.count();
     }
-    EXPECT_EQ(kept_for, keep_time);
-  }
+  };
+  refuse(1);
+  pass(800ms);
+  expect_kept(700ms, 900ms, 1600ms);
+  expect_kept(3000ms, 3400ms, 8000ms);  // the client seems to double its pauses
+  expect_kept(22'900ms, 25'100ms, 4000ms);
+  expect_kept(3150ms, 4850ms, 8000ms);  // they are random after all
+  expect_kept(6500ms, 9500ms, 10s);
 }
 
-TEST_F(KeeperPolling, ALockIsKeptForHalfAsLongAsTheAgentHasQueued) {
+TEST_F(KeeperPolling, ALockIsKeptForAsLongAsTheAgentHasQueued) {
   library_acquires(6500ms);
   for (int i = 0; i < 3; ++i) {
     refuse(1);
@@ -193,21 +195,11 @@ TEST_F(KeeperPolling, ACallThatCannotStartOrFailsIsRepeatedWithTheNextTry) {
   EXPECT_EQ(keys_of(kept()), 3);
 }
 
-TEST_F(KeeperPolling, ALockThatIsLostInTheEventOfTheNextTryIsNotGivenOut) {
-  library_acquires(20s);
-  for (int i = 0; i < 23; ++i) {
-    refuse(1);
-    pass(1s);
-  }
-  refuse(1);
-  pass(950ms);
-  ASSERT_FALSE(is_free());
-  std::optional<Token> token;
-  Nodes::Alarm next_try(first.keeper->nodes);
-  run(first, [&] { next_try.set(first.host.now() + 60ms, [&] { token = polling.take("n"); }); });
-  first.host.stop(70ms, 70ms);
-  first.host.wake();
-  EXPECT_EQ(token, Token{});
+TEST_F(KeeperPolling, ALockThatIsLostBeforeTheNextTryIsNotGivenOut) {
+  refuse(2);
+  const Token owner = nodes[0].keys(now()).at(kKey).owner;
+  run(first, [&] { first.host.client->on_lost(core::node_at(0), kKey, owner, ""); });
+  EXPECT_EQ(kept(), Token{});
 }
 
 class KeeperPollingWithoutQueue : public KeeperPolling {

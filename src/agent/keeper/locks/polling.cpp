@@ -1,6 +1,7 @@
 #include "agent/keeper/locks/polling.h"
 
 #include <algorithm>
+#include <chrono>
 #include <memory>
 #include <utility>
 
@@ -9,9 +10,11 @@ namespace {
 
 constexpr Micros kMinPollTimeout{100'000};
 constexpr Micros kMaxPollTimeout{3'000'000};  // the longest wait for a client's next try
-// How long a lock is kept for the next try. The time grows, so that clients with irregular pauses get it too.
+// How long a lock is kept for the next try. Each missed turn adds a part of the client's pause, so that
+// clients with random pauses get it too.
 constexpr Micros kKeepTime{200'000};
-constexpr Micros kKeepTimePerMiss{25'000};
+constexpr int kMissesPerPause = 8;
+constexpr double kMaxBackoff = 3;
 constexpr Millis kKeptTtl{4000};
 constexpr std::size_t kMaxPollers = 20'000;
 
@@ -23,6 +26,15 @@ Micros timeout_for(Micros interval) {
 
 }  // namespace
 
+void Polling::Poller::on_pause(Micros pause) {
+  backs_off = backs_off && pause > interval;
+  const double growth =
+      backs_off && interval > Micros{0} ? std::min(pause / (1.0 * interval), kMaxBackoff) : 1;
+  interval = std::max(pause, interval / 2);
+  next_pause = std::chrono::round<Micros>(interval * growth);
+  if (std::exchange(had_turn, false)) ++missed_turns;
+}
+
 void Polling::on_refusal(const std::string& name, bool contested) {
   if (!contested) return forget(name);
   if (nodes_.config().waiter == core::kNobody || (pollers_.size() >= kMaxPollers && !pollers_.contains(name)))
@@ -30,11 +42,12 @@ void Polling::on_refusal(const std::string& name, bool contested) {
   const auto [found, is_first] = pollers_.try_emplace(name, nodes_);
   Poller& poller = found->second;
   const Instant now = nodes_.now();
-  if (!is_first) poller.interval = std::max(core::elapsed(poller.last_try, now), poller.interval / 2);
+  if (!is_first) poller.on_pause(core::elapsed(poller.last_try, now));
   poller.last_try = now;
-  if (std::exchange(poller.had_turn, false)) ++poller.missed_turns;
-  poller.alarm.set(now + (is_first ? kMaxPollTimeout : timeout_for(poller.interval)),
-                   [this, name] { forget(name); });
+  // A client that has missed a turn is remembered however far it backs off.
+  Micros timeout = is_first ? kMaxPollTimeout : timeout_for(poller.interval);
+  if (poller.missed_turns > 0) timeout = kMaxPollTimeout + 2 * poller.next_pause;
+  poller.alarm.set(now + timeout, [this, name] { forget(name); });
   if (!is_first && !poller.call) wait(name, poller);
 }
 
@@ -74,8 +87,9 @@ void Polling::on_turn(const std::string& name, Poller& poller) {
   poller.had_turn = true;
   const Instant now = nodes_.now();
   const Micros waited = core::elapsed(poller.queued_at, now);
-  const Micros keep_time = std::max(kKeepTime, waited / 2) + poller.missed_turns * kKeepTimePerMiss;
-  const Micros until_try = core::remaining(poller.last_try + poller.interval, now);
+  const Micros keep_time = std::min(
+      std::max(kKeepTime, waited) + poller.missed_turns * poller.interval / kMissesPerPause, kMaxPollTimeout);
+  const Micros until_try = core::remaining(poller.last_try + poller.next_pause, now);
   if (until_try <= keep_time * 3 / 4)
     return poller.turn.set(now + keep_time, [this, &poller] { leave(poller); });
 

@@ -29,10 +29,14 @@ class Polling {
  private:
   struct Poller {
     explicit Poller(Nodes& nodes) : alarm(nodes), turn(nodes) {}
+    void on_pause(Micros pause);
+
     Nodes::Alarm alarm;
     Nodes::Alarm turn;  // when to release what was kept, or to queue again
     Instant last_try{};
     Micros interval{0};                    // between the last two tries
+    Micros next_pause{0};                  // as expected
+    bool backs_off = true;                 // each pause was longer than the one before
     std::optional<client::CallId> call{};  // waits in the queue, or has the lock
     Token kept{};
     Instant queued_at{};

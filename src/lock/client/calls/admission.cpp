@@ -466,7 +466,6 @@ Error Admission::why_waiting(const Call& call) const {
     return sessions_.error_of(call.session, obstacle ? obstacle->code : ErrorCode::too_slow);
   }
   if (call.queue->is_held()) return held_locally();
-  if (call.queue->is(QueueState::throttled)) return never_sent();
 
   const LocalQueue::History& history = call.queue->history;
   const SessionEntry* const request = call.queue->session();
@@ -479,6 +478,7 @@ Error Admission::why_waiting(const Call& call) const {
                 .has_recent_holder =
                     history.contended_at && !core::passed(*history.contended_at + memory, scheduler_.now())};
   }
+  if (!evidence.has_recent_holder && call.queue->is(QueueState::throttled)) return never_sent();
   const ErrorCode why = core::timeout_cause(evidence);
   if (why == ErrorCode::contended && had_free_share(call, scheduler_)) return never_sent();
   if (why == ErrorCode::contended && call.session == nullptr) return held_locally();

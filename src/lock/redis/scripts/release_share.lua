@@ -5,7 +5,7 @@
 -- These return true if they have removed the share. Their first write also works if memory is full.
 local function leave_long_list(used, size, now_us)
   local offset, record = find_record(TOKEN)
-  redis.call('DEL', OFFSET_PREFIX .. TOKEN)
+  if type(redis.pcall('DEL', OFFSET_PREFIX .. TOKEN)) ~= 'number' then return false end  -- as in a migrating slot
   if not offset or expiry_at(record, 1) * 1000 <= now_us then return false end
   if not read_sample(used, now_us, offset) or not leaves_queue_alone(TOKEN, now_us) then return false end
   used = used - SHARE_SIZE

@@ -68,6 +68,18 @@ TEST_F(Throttling, CallsPastHalfTheirWaitGoLastAndTheNewestFirst) {
   EXPECT_EQ(asked(), "cdba");
 }
 
+TEST_F(Throttling, ACallThatHasMostlyWaitedForAHolderReportsThat) {
+  Caller& holder = get("a");
+  const Caller& early = start("a", {.wait = 100ms});
+  const Caller& late = start("a", {.wait = 200ms});
+  nodes->advance(90ms);
+  fill_window();
+  release(holder);
+  nodes->advance(110ms);
+  EXPECT_EQ(error_of(early), ErrorCode::contended);
+  EXPECT_EQ(error_of(late), ErrorCode::too_slow);
+}
+
 TEST_F(Throttling, OnlyAFewReadersJoinWhileTheWindowIsFull) {
   for (int i = 0; i < 40; ++i) read();
   fill_window();
