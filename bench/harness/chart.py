@@ -89,7 +89,7 @@ def curves(points: list[dict[str, Any]], capacity: float, title: str, subtitle: 
     left, right, top, bottom, label_height = 60, WIDTH - 245, 70, 370, 17
     loads = [point["offered_per_s"] for point in points]
     xs = [left + 20 + (right - left - 20) * math.log(load / loads[0], loads[-1] / loads[0]) for load in loads]
-    step: int = 5 * 10 ** max(1, round(math.log10(capacity)) - 1)
+    step: int = 5 * 10 ** max(1, int(math.log10(capacity)) - 1)
     highest: int = step * math.ceil(max(1.1 * capacity, *(row["per_s"] for point in points for row in point["members"])) / step)
 
     def y(per_s: float) -> float:
@@ -103,7 +103,7 @@ def curves(points: list[dict[str, Any]], capacity: float, title: str, subtitle: 
     ]
     for tick in range(0, highest + 1, step):
         parts.append(f'<path d="M{left} {y(tick)}H{right}" stroke="#e3e8ee"/>')
-        parts.append(text(left - 8, y(tick) + 4, str(tick), 'text-anchor="end"'))
+        parts.append(text(left - 8, y(tick) + 4, f"{tick:,}", 'text-anchor="end"'))
     for x, point in zip(xs, points):
         parts.append(text(x, bottom + 22, number(round(point["offered_per_s"])), 'text-anchor="middle"'))
         parts.append(text(x, bottom + 39, f"{point['multiple']:g}×", f'text-anchor="middle" {MUTED}'))
@@ -121,5 +121,5 @@ def curves(points: list[dict[str, Any]], capacity: float, title: str, subtitle: 
         parts += [f'<circle cx="{x}" cy="{height}" r="3.5" fill="{color}"/>' for x, height in dots]
         label_y = min(y(last["per_s"]) + 4, label_y - label_height)
         parts.append(f'<path d="M{right + 14} {label_y - 4:.0f}h26" {stroke}/>')
-        parts.append(text(right + 46, label_y, f"{last['title']}: {last['per_s']:.0f}", f'fill="{color}"'))
+        parts.append(text(right + 46, label_y, f"{last['title']}: {last['per_s']:,.0f}", f'fill="{color}"'))
     return document("Useful throughput of redlock and other locks against offered load", bottom + 76, parts)
