@@ -355,10 +355,12 @@ void Acquisition::fail_attempt(ErrorCode why, Instant now, Actions& out) {
   const bool may_win = may_win_anew(votes, votes.late(), now);
   obstacle_ = Obstacle{why, may_win || why == ErrorCode::too_slow};
   round_trip_ = elapsed(votes.t0(), now);
+  // The client may replace its slow connections one by one. Such rounds are long, so time limits them (L10).
+  const bool is_slow_try = is_try() && !votes.with(Cause::timed_out).empty();
   if (is_try() && setup_.queue && why == ErrorCode::contended && !claim_.write_set.touched().empty()) {
     try_limit_.on_split_votes(votes, now);
     may_have_misled_ = votes.may_win_with(votes.late());
-  } else if (has_tries_left() && may_win) {
+  } else if ((has_tries_left() || is_slow_try) && may_win) {
     try_limit_.end_by(votes.t0() + stall_timeout(setup_.ttl, setup_.min_validity), now);
   } else if (setup_.mode != CallMode::wait) {
     return fail(why, now, out);

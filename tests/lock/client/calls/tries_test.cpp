@@ -188,5 +188,18 @@ TEST_F(Tries, ATryForAShareNamesWhatStoppedItsOwnRequest) {
   EXPECT_EQ(error_of(reader), ErrorCode::no_quorum);
 }
 
+TEST_F(Tries, ATryGoesOnWhileSlowConnectionsAreReplaced) {  // L10
+  const Caller& caller = start("x", {.wait = 0s});
+  for (int round = 0; round < 6; ++round) {
+    const core::Reply replies[] = {kNotConnected, kTimedOut, {core::ReplyKind::unknown, Cause::disconnected}};
+    for (int node = 0; node < 3; ++node) nodes->answer(core::node_at(node), replies[node]);
+    serve();
+    ASSERT_EQ(caller.answers, 0) << round;
+    while (nodes->outstanding(core::node_at(1)) == 0 && caller.answers == 0) nodes->advance(1ms);
+  }
+  serve();
+  EXPECT_TRUE(caller.lease);
+}
+
 }  // namespace
 }  // namespace redlock::client::test
