@@ -65,10 +65,16 @@ def written_scenes(version: str) -> Iterator[Scene]:
         yield Scene(path.stem, text, count, options)
 
 
+def as_shell(line: str) -> str:
+    """Translates the lines of a crontab."""
+    return re.sub(r"^([\d*]+ ){5}", "", re.sub(r"^(\w+)=(--.*)", r'\1="\2"', line))
+
+
 def documented(name: str, blocks: list[str]) -> Scene:
     """Creates a scene, a script that calls the CLI, from the command lines of a page. It uses the test's masters,
     and dummies for the commands that run under a lock."""
-    lines = [line for block in blocks for line in block.splitlines() if not re.match(r"export REDLOCK_NODES=", line)]
+    blocks = [block for block in blocks if '"$0"' not in block]  # it would start the whole scene again
+    lines = [as_shell(line) for block in blocks for line in block.splitlines() if not re.match(r"(export )?(REDLOCK_NODES|PATH)=", line)]
     commands = SHARED + "for f in report job import move; do printf '#!/bin/sh\\necho report\\n' >$f.sh; chmod +x $f.sh; done\n"
     commands += "make() { :; }; prepare() { :; }; deploy() { :; }; export -f make\nquietly redlock init\n"
     text = commands + "\n".join(lines) + "\n"
