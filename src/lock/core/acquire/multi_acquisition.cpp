@@ -158,7 +158,7 @@ void MultiAcquisition::collect(Instant now, MultiActions& out) {
   idle_until_ = now + idle_timeout + Micros{static_cast<std::int64_t>(setup_.jitter % spread)};
   // Rotate the random bits, so that the next idle timeout gets other ones.
   setup_.jitter = (setup_.jitter >> 7U) | (setup_.jitter << 57U);
-  look_every_ = kFirstLook;
+  look_every_ = std::clamp(waited / 8, kFirstLook, kMaxLook);
   look_at_ = now + look_every_;
   for (int name = 0; name < setup_.names; ++name) {
     if (at(name) != Lock::none) continue;

@@ -171,7 +171,7 @@ TEST_F(MultiAcquisitionTest, WhileItHoldsIdleLocksItAsksEverLessOftenWhoWaits) {
   int looks = 0;
   for (Micros now = 400s; now < 410s; now += 1ms) call.on_wake(at(now), actions);
   for (const std::string& line : take()) looks += line == "look" ? 1 : 0;
-  EXPECT_EQ(looks, 44);  // after 5, 15, 35, 75, 155 and 315 ms, and then every 250 ms
+  EXPECT_EQ(looks, 39);  // one every 250 ms
 }
 
 TEST_F(MultiAcquisitionTest, ALostLockIsWaitedForAnew) {
