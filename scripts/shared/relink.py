@@ -6,6 +6,8 @@ from __future__ import annotations
 import re
 import shutil
 import subprocess
+import threading
+from functools import cache
 from pathlib import Path
 
 from .lua_embedding import DIRECTORIES, embed_command
@@ -13,6 +15,8 @@ from .lua_embedding import DIRECTORIES, embed_command
 FOLDERS = ("src", "include")
 INCLUDES = "-include random -include thread"  # so that a change may delay something by chance
 QUICKLY = "-Og -g0 -w"  # unlike -O0, it can use the precompiled headers of -O2
+SCRIPT_SOURCES = tuple(includer for _, includer in DIRECTORIES.values())
+ORIGINALS_LOCK = threading.Lock()
 
 
 class Failed(Exception):
@@ -35,10 +39,28 @@ def uses(compiler: str, source: Path, files: list[Path], build: Path) -> bool:
     return any(str(file) in named for file in files)
 
 
+def sources_of(unity: Path) -> list[str]:
+    return re.findall(r'^#include "(/.*\.cpp)"', unity.read_text(encoding="utf-8"), re.MULTILINE)
+
+
+def unity_of(sources: list[str]) -> str:
+    return "".join(f'#include "{source}"\n' for source in sources)
+
+
 def has_suite(source: Path, suite: str) -> bool:
     """Whether a source, or one that a unity file names, has tests of this GoogleTest suite."""
-    included = re.findall(r'^#include "(/.*\.cpp)"', source.read_text(encoding="utf-8"), re.MULTILINE)
-    return any(f"({suite}," in Path(file).read_text(encoding="utf-8") for file in (source, *included))
+    return any(f"({suite}," in Path(file).read_text(encoding="utf-8") for file in (source, *sources_of(source)))
+
+
+@cache
+def overridable_object(compiler: str, unit: Path, build: Path, directory: Path) -> str:
+    """Compiles an unchanged unity file once, so that each mutant only needs to compile its own source. The build's object
+    would not do, because its sources have inlined each other's functions. The Lua scripts are left out, because even this
+    compilation would inline those constants."""
+    source = directory / f"{unit.parts[-3]}-{unit.name}"
+    source.write_text(unity_of([file for file in sources_of(unit) if not file.endswith(SCRIPT_SOURCES)]), encoding="utf-8")
+    output(f"{compiler} -ffunction-sections -o {source}.o -c {source}", build)
+    return f"{source}.o"
 
 
 def patched_program(root: Path, build: Path, target: str, suite: str, texts: dict[str, str], work: Path) -> tuple[Path, Path]:
@@ -62,29 +84,34 @@ def patched_program(root: Path, build: Path, target: str, suite: str, texts: dic
 
     *steps, link = output(["ninja", "-t", "commands", target], build).splitlines()
     objects: list[str] = []
+    originals: list[str] = []
     for step in steps:
         found = re.fullmatch(r"(.*) -MD -MT \S+ -MF \S+ -o (\S+\.o) -c (\S+)", step)
         if not found or found[2].startswith("tests/") and not has_suite(build / found[3], suite):
             continue
         if not uses(found[1], build / found[3], changed, build):
             continue
-        source = Path(in_work(str(build / found[3])))
+        compiler, unit = "nice -n 19 " + re.sub(r" -O2 (-g1 )?", f" {QUICKLY} ", found[1]), build / found[3]
+        text = unit.read_text(encoding="utf-8")
+        if "Unity" in unit.parts and all(file.suffix == ".cpp" for file in changed):
+            text = unity_of([file for file in sources_of(unit) if Path(file) in changed or file.endswith(SCRIPT_SOURCES)])
+            with ORIGINALS_LOCK:
+                originals.append(overridable_object(compiler, unit, build, work.parent))
+        source = Path(in_work(str(unit)))
         if not source.is_relative_to(work):
-            text = in_work(source.read_text(encoding="utf-8"))
             source, beside = work / f"unit{len(objects)}.cpp", source.parent
-            source.write_text(text, encoding="utf-8")
+            source.write_text(in_work(text), encoding="utf-8")
         else:
             beside = source.parent
         objects.append(str(work / f"unit{len(objects)}.o"))
-        compiler = in_work(found[1]).replace(" -O2 ", f" {QUICKLY} ")
-        output(f"nice -n 19 {compiler} -iquote {beside} {INCLUDES} -o {objects[-1]} -c {source}", build)
+        output(f"{in_work(compiler)} -iquote {beside} {INCLUDES} -o {objects[-1]} -c {source}", build)
         link = link.replace(f" {found[2]} ", " ")
     if not objects:
         raise Failed(f"no unit of {target} contains {' or '.join(texts)}")
 
     before, name, libraries = re.split(r" -o (\S+) ", re.sub(r" -Wl,--dependency-file=\S+", "", link), maxsplit=1)
     copy = work / Path(name).name
-    # The linker keeps the first copy of an inline function, so the changed units must precede all other objects.
+    # The linker keeps the first copy of a function, so the changed units must precede all other objects.
     linker, *unchanged = re.split(r" (?=\S+\.o\b)", before, maxsplit=1)
-    output(f"{linker} {' '.join(objects + unchanged)} -o {copy} {libraries}", build)
+    output(f"{linker} -Wl,--allow-multiple-definition {' '.join(objects + originals + unchanged)} -o {copy} {libraries}", build)
     return build / name, copy
