@@ -19,7 +19,7 @@ public sealed class QuorumLockHandle : IDistributedSynchronizationHandle
     ~QuorumLockHandle() => this.lease?.Abandon();
 
     /// <summary>Is cancelled if the lock is lost, before anyone else can have it. Disposal does not cancel it. Its callbacks
-    /// run on a dedicated thread, and their exceptions are ignored.</summary>
+    /// run in turn on a dedicated thread, so one that blocks can delay a linked token. Their exceptions are ignored.</summary>
     public CancellationToken HandleLostToken
     {
         get
@@ -50,4 +50,6 @@ public sealed class QuorumLockHandle : IDistributedSynchronizationHandle
         GC.SuppressFinalize(this);
         return new(Interlocked.Exchange(ref this.lease, null)?.ReleaseAsync() ?? Task.CompletedTask);
     }
+
+    internal CancellationTokenSource BeginTerm() => this.lease!.BeginTerm();
 }

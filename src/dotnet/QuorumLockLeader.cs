@@ -13,7 +13,8 @@ public abstract class QuorumLockLeader(QuorumLockProvider locks, string name, IL
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>Does the leader's work. The lock is released only after this has ended. If it returns or throws before it was
-    /// cancelled, the service ends like any <see cref="BackgroundService"/>, and another instance takes over.</summary>
+    /// cancelled, the service ends like any <see cref="BackgroundService"/>, and another instance takes over. But a
+    /// <see cref="QuorumLockException"/> of an outage only ends its term.</summary>
     /// <param name="held">For its fencing token. Do not dispose it.</param>
     /// <param name="cancellationToken">Is cancelled if the lock is lost or the host stops.</param>
     protected abstract Task LeadAsync(QuorumLockHandle held, CancellationToken cancellationToken);
@@ -44,7 +45,8 @@ public abstract class QuorumLockLeader(QuorumLockProvider locks, string name, IL
         // The work must not run inside the host's start.
         var held = await locks.AcquireAsync(name, null, stopping).AsTask().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         await using var release = held.ConfigureAwait(false);
-        using var term = CancellationTokenSource.CreateLinkedTokenSource(held.HandleLostToken, stopping);
+        var term = held.BeginTerm();
+        using var link = stopping.Register(term.Cancel);
         bool IsOver() => term.IsCancellationRequested || held.RemainingValidity == TimeSpan.Zero;
         try
         {

@@ -19,7 +19,8 @@ public sealed class QuorumLockOptions
     public TimeSpan? TryTimeout { get; set; }
 
     /// <summary>For how long the host's start waits until the servers grant locks; by default not at all. New servers need
-    /// <see cref="MaxTtl"/>, so a minute is a good choice. After this time, the host logs an error and starts anyway.</summary>
+    /// <see cref="MaxTtl"/>, so a minute is a good choice. After this time, the host logs an error and starts anyway. If it is
+    /// stopped meanwhile, its start throws <see cref="OperationCanceledException"/>.</summary>
     public TimeSpan WaitAtStartup { get; set; }
 
     /// <summary>Whether handles have a <see cref="QuorumLockHandle.FencingToken"/>. That costs the servers more time.</summary>

@@ -68,7 +68,7 @@ public sealed class QuorumLockProvider :
         return new(this.owner ?? this, new HoldLimits(
             Milliseconds(ttl, NativeSettings.MinTtl, nameof(ttl)) ?? this.limits.Ttl,
             Milliseconds(minHold, TimeSpan.Zero, nameof(minHold)) ?? this.limits.MinHold,
-            Milliseconds(maxHold, NativeSettings.MinTtl, nameof(maxHold)) ?? this.limits.MaxHold));
+            maxHold == Timeout.InfiniteTimeSpan ? 0 : Milliseconds(maxHold, NativeSettings.MinTtl, nameof(maxHold)) ?? this.limits.MaxHold));
     }
 
     /// <summary>Waits for an exclusive lock.</summary>

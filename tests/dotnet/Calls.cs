@@ -47,6 +47,18 @@ public sealed class Calls
         Assert.True(lost.IsCancellationRequested);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void MinHoldMustNotExceedMaxHold(bool isReal)
+    {
+        using var locks = this.Create(isReal);
+        var wrong = locks.With(minHold: 2 * Second, maxHold: Second);
+        Assert.Equal(QuorumLockError.Invalid, Assert.Throws<QuorumLockException>(() => wrong.TryAcquireLock(this.name)).Error);
+        using var held = wrong.With(maxHold: Timeout.InfiniteTimeSpan).TryAcquireLock(this.name);
+        Assert.NotNull(held);
+    }
+
     [Fact]
     public async Task AShortLivedPasswordIsRenewedAndNeverLogged()
     {

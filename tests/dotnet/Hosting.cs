@@ -41,7 +41,7 @@ public sealed class Hosting
     [Fact]
     public async Task TheOptionsPatternTakesEffect()
     {
-        var json = Json("""{"Fencing": true, "Settings": {"prefix": "shop:", "strict_order": true}}""");
+        var json = Json("""{"Fencing": true, "Settings": {"Prefix": "shop:", "strict_order": true}}""");
         this.builder.Services.AddQuorumLock(RealNodes.Urls).Configure<QuorumLockOptions>(json);
         using var host = this.builder.Build();
         using var held = await host.Services.GetRequiredService<QuorumLockProvider>().AcquireAsync(this.name);
@@ -61,6 +61,20 @@ public sealed class Hosting
         using var host = this.builder.Build();
         await host.StartAsync();
         await this.lines.UntilAsync(fact);
+    }
+
+    [Theory]
+    [InlineData("""{"Prefix": ""}""", "'Prefix'")]
+    [InlineData("""{"Settings": {"tls": {"ca_file": "ca.pem"}}}""", "ErrorOnUnknownConfiguration")]
+    [InlineData("""{"Settings": {"prefx": ""}}""", "setting 1 ")]
+    [InlineData("""{"Nodes": "unix:///other"}""", "Nodes")]
+    [InlineData("""{"Nodes": [null]}""", "QuorumLockOptions.Nodes")]
+    public async Task AMisplacedSettingStopsTheStart(string json, string fact)
+    {
+        this.builder.Services.AddQuorumLock("unix:///nonexistent")
+            .Configure<QuorumLockOptions>(Json(json), binder => binder.ErrorOnUnknownConfiguration = true);
+        using var host = this.builder.Build();
+        Assert.Contains(fact, (await Assert.ThrowsAnyAsync<Exception>(() => host.StartAsync())).Message);
     }
 
     [Fact]
@@ -96,6 +110,19 @@ public sealed class Hosting
         Assert.NotNull(servers.CreateProvider().TryAcquireLock("outbox"));
     }
 
+    [Fact]
+    public async Task ABlockedCallbackOfItsHandleDoesNotKeepALeaderWorking()
+    {
+        var servers = new InMemoryLocks();
+        var cleanup = new TaskCompletionSource();
+        using var leader = new Leader(servers.CreateProvider(), this.lines) { OnLoss = () => cleanup.Task.Wait(Limit) };
+        await leader.StartAsync(default);
+        var term = await leader.NextTermAsync();
+        servers.Lose("outbox");
+        Assert.True(term.IsCancellationRequested);
+        cleanup.SetResult();
+    }
+
     private static IConfiguration Json(string text) =>
         new ConfigurationBuilder().AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(text))).Build();
 
@@ -103,10 +130,13 @@ public sealed class Hosting
     {
         private readonly Channel<CancellationToken> terms = Channel.CreateUnbounded<CancellationToken>();
 
+        public Action OnLoss { get; init; } = () => { };
+
         public Task<CancellationToken> NextTermAsync() => this.terms.Reader.ReadAsync().AsTask().WaitAsync(Limit);
 
         protected override Task LeadAsync(QuorumLockHandle held, CancellationToken cancellationToken)
         {
+            held.HandleLostToken.Register(this.OnLoss);
             this.terms.Writer.TryWrite(cancellationToken);
             return Task.Delay(Timeout.Infinite, cancellationToken);
         }

@@ -38,6 +38,33 @@ public sealed class Migration : IDisposable
     }
 
     [Fact]
+    public async Task WithoutTheQueueOldInstancesGetABusyLock()
+    {
+        QuorumLockProvider Instance() =>
+            new(new QuorumLockOptions { Nodes = { RealNodes.Urls }, Settings = { ["prefix"] = "", ["waiting_line"] = "false" } });
+        using QuorumLockProvider first = Instance(), second = Instance();
+        using var stop = new CancellationTokenSource();
+        async Task WorkAsync(QuorumLockProvider locks)
+        {
+            for (; !stop.IsCancellationRequested; await Task.Delay(50))
+            {
+                await using var held = await locks.AcquireAsync(this.name);
+                await Task.Delay(100);
+            }
+        }
+
+        var workers = Task.WhenAll(WorkAsync(first), WorkAsync(second));
+        var old = new RedisDistributedLock(this.name, this.servers.ConvertAll(server => server.GetDatabase()));
+        for (var turn = 0; turn < 3; turn++)
+        {
+            await Task.Delay(500);
+            await using var held = await old.AcquireAsync(3 * Limit);
+        }
+        await stop.CancelAsync();
+        await workers;
+    }
+
+    [Fact]
     public void RedLockNetNeedsAVersionThatTakesBothLocks()
     {
         Assert.Contains("RedLock.net", Assert.Throws<QuorumLockException>(() => this.WithPrefix("redlock:")).Message);

@@ -13,13 +13,14 @@ internal enum LossCause
 
 /// <summary>A call for a lock, and then its lease. Its backend refers to this object, but not to the handle, so that a forgotten
 /// handle can be collected. No code of the application runs on the thread that answers the call or reports a loss.</summary>
-[SuppressMessage("Design", "CA1001", Justification = "The token outlives the lease, and its source has no timer.")]
+[SuppressMessage("Design", "CA1001", Justification = "The tokens outlive the lease, and their sources have no timer.")]
 internal abstract class Lease(LockRequest request, Log log)
 {
     private readonly TaskCompletionSource answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool isGranted;
     private long grantedAt;
     private CancellationTokenSource? loss; // created when the application asks for it
+    private CancellationTokenSource? term; // a leader's
     private volatile bool isLost;
     private bool isReleased;
     private long endsAt; // on the Stopwatch, once the holder was told that the lease is about to end
@@ -51,6 +52,10 @@ internal abstract class Lease(LockRequest request, Log log)
         }
     }
 
+    /// <summary>Whether the lease is lost, but one of its tokens does not show that yet.</summary>
+    public bool IsSignalPending =>
+        this.isLost && (this.loss is { IsCancellationRequested: false } || this.term is { IsCancellationRequested: false });
+
     protected abstract TimeSpan Validity { get; }
 
     /// <summary>A loss is signalled this long before the lease ends, so that it arrives in time.</summary>
@@ -58,6 +63,20 @@ internal abstract class Lease(LockRequest request, Log log)
 
     public CancellationTokenRegistration CancelWith(CancellationToken token) =>
         token.UnsafeRegister(static lease => ((Lease)lease!).Cancel(), this);
+
+    /// <summary>Returns a second source that a loss cancels. A linked one would wait for the callbacks of the first.</summary>
+    public CancellationTokenSource BeginTerm()
+    {
+        lock (this.answer)
+        {
+            this.term = new();
+            if (this.LostToken.IsCancellationRequested)
+            {
+                this.term.Cancel();
+            }
+            return this.term;
+        }
+    }
 
     public void Grant(long? fencingToken)
     {
@@ -89,40 +108,36 @@ internal abstract class Lease(LockRequest request, Log log)
 
     public void CheckDeadline()
     {
-        var source = Volatile.Read(ref this.loss);
-        if (source is not null)
+        if (Volatile.Read(ref this.loss) is not null)
         {
             this.LoseIfAboutToEnd();
         }
 
         // An extension may still have succeeded. The lease ends as announced, or it would be extended for nobody.
         var isOver = Volatile.Read(ref this.endsAt) is > 0 and var end && end <= Stopwatch.GetTimestamp();
-        if (isOver && source is not { IsCancellationRequested: false })
+        if (isOver && !this.IsSignalPending)
         {
             Volatile.Write(ref this.endsAt, 0);
             _ = this.FreeAsync();
         }
     }
 
-    /// <summary>Returns the token that will be cancelled in a moment, if the application has one.</summary>
-    public CancellationToken? Lose(LossCause cause)
+    /// <summary>The tokens are cancelled a moment later.</summary>
+    public void Lose(LossCause cause)
     {
         lock (this.answer)
         {
-            if (this.isReleased)
+            if (this.isReleased || this.isLost)
             {
-                return null;
+                return;
             }
-            if (!this.isLost && this.loss is not null)
-            {
-                LossSignals.Cancel(this.loss);
-            }
-            if (!this.isLost && this.isGranted && !request.IsProbe)
+            this.isLost = true;
+            LossSignals.Cancel(this.term);
+            LossSignals.Cancel(this.loss);
+            if (this.isGranted && !request.IsProbe)
             {
                 log.Loss(request, cause);
             }
-            this.isLost = true;
-            return this.loss?.Token;
         }
     }
 
@@ -141,7 +156,7 @@ internal abstract class Lease(LockRequest request, Log log)
 
     public void Abandon()
     {
-        LossSignals.WaitFor([this.Lose(LossCause.Collected)]);
+        LossSignals.LoseAll([this], LossCause.Collected);
         _ = this.ReleaseAsync();
     }
 

@@ -40,6 +40,7 @@ internal sealed partial class Log(ILogger? logger)
                 LossCause.Collected => "was lost, because its handle was garbage-collected; keep it in a `using` variable",
                 LossCause.Closed => "was lost, because its provider was disposed",
                 LossCause.Shutdown => "is still in use at shutdown; it is kept until its handle is disposed or the process ends",
+                _ when request.Limits.MaxHold > 0 => "was lost, because it reached its maxHold or could not be extended",
                 _ => "was lost, because its lease could not be extended",
             });
         }

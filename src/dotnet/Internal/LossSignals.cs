@@ -16,8 +16,12 @@ internal static class LossSignals
 
     public static bool IsInCallback => isWorker;
 
-    public static void Cancel(CancellationTokenSource source)
+    public static void Cancel(CancellationTokenSource? source)
     {
+        if (source is null)
+        {
+            return;
+        }
         lock (Waiting)
         {
             Waiting.Enqueue(source);
@@ -26,9 +30,15 @@ internal static class LossSignals
         AddThreadIfNeeded(1);
     }
 
-    /// <summary>Returns when these tokens report their cancellation, which is before their callbacks run.</summary>
-    public static void WaitFor(List<CancellationToken?> tokens) =>
-        SpinWait.SpinUntil(() => tokens.TrueForAll(token => token is not { IsCancellationRequested: false }));
+    /// <summary>Returns when their tokens report their cancellation, which is before their callbacks run.</summary>
+    public static void LoseAll(IReadOnlyList<Lease> leases, LossCause cause)
+    {
+        foreach (var lease in leases)
+        {
+            lease.Lose(cause);
+        }
+        SpinWait.SpinUntil(() => !leases.Any(lease => lease.IsSignalPending));
+    }
 
     private static void AddThreadIfNeeded(int maxFree)
     {

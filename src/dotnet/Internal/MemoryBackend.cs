@@ -10,6 +10,10 @@ internal sealed class MemoryBackend(MemoryLocks locks) : IBackend
     public Lease Begin(LockRequest request, long waitMilliseconds)
     {
         ObjectDisposedException.ThrowIf(this.isDisposed, typeof(QuorumLockProvider));
+        if (request.Limits is { MaxHold: > 0 } limits && limits.MinHold > limits.MaxHold)
+        {
+            throw new QuorumLockException(QuorumLockError.Invalid, $"minHold is {limits.MinHold} ms; it must not exceed maxHold.");
+        }
         var lease = new MemoryLease(locks, this, request);
         locks.Add(lease);
         if (waitMilliseconds == 0)

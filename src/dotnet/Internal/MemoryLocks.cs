@@ -52,7 +52,7 @@ internal sealed class MemoryLocks
         {
             held = this.all.FindAll(lease => isChosen(lease) && lease.Answered.IsCompleted);
         }
-        LossSignals.WaitFor(held.ConvertAll(lease => lease.Lose(cause)));
+        LossSignals.LoseAll(held, cause);
         if (cause != LossCause.Shutdown)
         {
             held.ForEach(this.Remove);

@@ -104,7 +104,7 @@ internal sealed class NativeBackend : IBackend
         Interlocked.MemoryBarrier(); // Begin() either sees that, or has added its lease
         List<NativeLease> all = [.. this.leases.Values];
         all.FindAll(lease => !lease.Answered.IsCompleted).ForEach(lease => lease.Cancel());
-        LossSignals.WaitFor(all.ConvertAll(lease => lease.Lose(cause)));
+        LossSignals.LoseAll(all, cause);
         this.log.Flush();
     }
 

@@ -25,15 +25,23 @@ internal sealed class NativeSettings
 
     public NativeSettings(QuorumLockOptions options, ILogger? logger, Log log)
     {
-        if (options.Nodes.Count == 0 && !options.Settings.ContainsKey("nodes"))
+        // The keys of a configuration ignore case. These come first, because an error names a setting by its position.
+        var settings = options.Settings.Select(each => KeyValuePair.Create(each.Key.ToLowerInvariant(), each.Value)).ToList();
+        var given = settings.ToLookup(each => each.Key, each => each.Value);
+        if (options.Nodes.Count == 0 && !given.Contains("nodes"))
         {
             throw new QuorumLockException(
                 QuorumLockError.Invalid, "QuorumLock has no servers. Pass a connection string to AddQuorumLock(), or fill QuorumLockOptions.Nodes.");
         }
-        var settings = options.Nodes.Select(node => KeyValuePair.Create("nodes", WithEndpointFirst(node))).ToList();
+        if (options.Nodes.Any(node => node is null))
+        {
+            throw new QuorumLockException(QuorumLockError.Invalid, "An entry of QuorumLockOptions.Nodes is null; expected a connection string.");
+        }
+        var place = settings.TakeWhile(each => each.Key != "nodes").Count(); // Nodes precedes any further servers
+        settings.InsertRange(place, options.Nodes.Select(node => KeyValuePair.Create("nodes", WithEndpointFirst(node))));
         foreach (var (name, option, time) in new[] { ("default_ttl", "Ttl", options.Ttl), ("max_ttl", "MaxTtl", options.MaxTtl) })
         {
-            if (time < MinTtl || options.Settings.ContainsKey(name))
+            if (time < MinTtl || given.Contains(name))
             {
                 throw new QuorumLockException(QuorumLockError.Invalid, $"Set {name} through QuorumLockOptions.{option}, to at least 1 s.");
             }
@@ -42,7 +50,7 @@ internal sealed class NativeSettings
                 settings.Add(new(name, string.Create(CultureInfo.InvariantCulture, $"{(long)time.Value.TotalMilliseconds}ms")));
             }
         }
-        if (logger is not null)
+        if (logger is not null && !given.Contains("log_level"))
         {
             settings.Add(new("log_level", Array.Find(Levels, each => logger.IsEnabled(each.Level)).Name ?? "error"));
         }
@@ -50,9 +58,9 @@ internal sealed class NativeSettings
         {
             settings.Add(new("credentials", "true"));
         }
-        settings.AddRange(options.Settings);
         this.Pairs = [.. settings.SelectMany(each => new[] { each.Key, each.Value })];
-        this.HasPrefix = !options.Settings.TryGetValue("prefix", out var prefix) || prefix != string.Empty;
+        var prefix = given["prefix"].LastOrDefault();
+        this.HasPrefix = prefix != string.Empty;
         if (prefix?.StartsWith(LockNames.Reserved, StringComparison.Ordinal) == true)
         {
             throw new QuorumLockException(
