@@ -67,7 +67,7 @@ public sealed class Loss : IDisposable
         var tokens = handles.ConvertAll(held => held.HandleLostToken);
         handles.ForEach(held => held.HandleLostToken.Register(disposes ? held.Dispose : this.isOver.Wait));
         this.relays.Cut();
-        Thread.Sleep(((QuorumLockHandle)handles[0]).RemainingValidity - TimeSpan.FromSeconds(1));
+        Thread.Sleep(((QuorumLockHandle)handles[0]).RemainingValidity - TimeSpan.FromSeconds(3));
         for (var i = 0; i < 4 * Environment.ProcessorCount; i++)
         {
             new Thread(this.Compute).Start();

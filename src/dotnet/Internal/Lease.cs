@@ -106,9 +106,12 @@ internal abstract class Lease(LockRequest request, Log log)
         };
     }
 
-    public void CheckDeadline()
+    /// <summary>Returns whether its token may soon have to be cancelled.</summary>
+    public bool CheckDeadline()
     {
-        if (Volatile.Read(ref this.loss) is not null)
+        // That is at most half the TTL, and a healthy lease is extended earlier.
+        var isAtRisk = Volatile.Read(ref this.loss) is not null && !this.isLost && this.Validity <= 5 * this.Margin;
+        if (isAtRisk)
         {
             this.LoseIfAboutToEnd();
         }
@@ -120,6 +123,7 @@ internal abstract class Lease(LockRequest request, Log log)
             Volatile.Write(ref this.endsAt, 0);
             _ = this.FreeAsync();
         }
+        return isAtRisk && !this.isReleased;
     }
 
     /// <summary>The tokens are cancelled a moment later.</summary>

@@ -2,7 +2,7 @@ namespace QuorumLock.Internal;
 
 /// <summary>Cancels tokens on threads of its own, since the application's thread pool may starve. Cancelling runs the
 /// application's callbacks, which may block. So whenever tokens are waiting, one thread is free to take the next. In a busy
-/// process, a thread is slow to start, so each new one starts more while there is a backlog.</summary>
+/// process, a thread is slow to start, so they start as soon as leases are at risk, and each new one starts more.</summary>
 internal static class LossSignals
 {
     private const int MaxFreeThreads = 256;
@@ -10,6 +10,7 @@ internal static class LossSignals
     private static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(10);
     private static readonly Queue<CancellationTokenSource> Waiting = new();
     private static int freeThreads;
+    private static int leasesAtRisk;
 
     [ThreadStatic]
     private static bool isWorker;
@@ -30,6 +31,19 @@ internal static class LossSignals
         AddThreadIfNeeded(1);
     }
 
+    /// <summary>Adds to the number of leases that may soon be lost.</summary>
+    public static void Expect(int change)
+    {
+        lock (Waiting)
+        {
+            leasesAtRisk += change;
+        }
+        if (change > 0)
+        {
+            AddThreadIfNeeded(MaxFreeThreads);
+        }
+    }
+
     /// <summary>Returns when their tokens report their cancellation, which is before their callbacks run.</summary>
     public static void LoseAll(IReadOnlyList<Lease> leases, LossCause cause)
     {
@@ -44,7 +58,7 @@ internal static class LossSignals
     {
         lock (Waiting)
         {
-            if (freeThreads >= Math.Min(Waiting.Count, maxFree))
+            if (freeThreads >= Math.Min(Waiting.Count + leasesAtRisk, maxFree))
             {
                 return;
             }

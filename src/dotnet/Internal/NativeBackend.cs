@@ -147,6 +147,7 @@ internal sealed class NativeBackend : IBackend
         var next = new Native.Event { Size = (uint)Unsafe.SizeOf<Native.Event>() };
         var checkedAt = Stopwatch.GetTimestamp();
         var isIdle = true;
+        var atRisk = 0;
         int status;
         while ((status = Native.NextEvent(this.manager.Number, isIdle ? -1 : CheckEveryMs, ref next)) is not (Native.Closed or Native.BadHandle))
         {
@@ -158,12 +159,12 @@ internal sealed class NativeBackend : IBackend
             if (Stopwatch.GetElapsedTime(checkedAt).TotalMilliseconds >= CheckEveryMs / 2)
             {
                 checkedAt = Stopwatch.GetTimestamp();
-                foreach (var (_, lease) in this.leases)
-                {
-                    lease.CheckDeadline();
-                }
+                var before = atRisk;
+                atRisk = this.leases.Count(each => each.Value.CheckDeadline());
+                LossSignals.Expect(atRisk - before);
             }
         }
+        LossSignals.Expect(-atRisk);
         foreach (var (_, lease) in this.leases)
         {
             lease.Refuse(ErrorOf(Native.Closed));
