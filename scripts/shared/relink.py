@@ -56,10 +56,10 @@ def has_suite(source: Path, suite: str) -> bool:
 def overridable_object(compiler: str, unit: Path, build: Path, directory: Path) -> str:
     """Compiles an unchanged unity file once, so that each mutant only needs to compile its own source. The build's object
     would not do, because its sources have inlined each other's functions. The Lua scripts are left out, because even this
-    compilation would inline those constants."""
+    compilation may inline those constants."""
     source = directory / f"{unit.parts[-3]}-{unit.name}"
     source.write_text(unity_of([file for file in sources_of(unit) if not file.endswith(SCRIPT_SOURCES)]), encoding="utf-8")
-    output(f"{compiler} -ffunction-sections -o {source}.o -c {source}", build)
+    output(f"{compiler} -O0 -ffunction-sections -o {source}.o -c {source}", build)
     return f"{source}.o"
 
 

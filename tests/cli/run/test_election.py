@@ -5,6 +5,7 @@ import signal
 import socket
 import subprocess
 import time
+import unittest
 from pathlib import Path
 
 from health_support import becomes
@@ -65,6 +66,24 @@ class Campaign(ElectionTest):
         self.assertIn(b"--max-hold", host.stderr.readline())
         eventually(lambda: self.lines("terms")[1:], "the next term has begun")
         self.assertRaises(ProcessLookupError, os.kill, escaped, 0)
+        self.assertEqual(self.lines("overlaps"), [])
+
+    @unittest.skipUnless(os.geteuid() == 0, "it needs root to start a process of another user")
+    def test_the_next_term_waits_for_a_daemon_that_cannot_be_killed(self) -> None:
+        daemon = "setsid sh -c 'echo $$ >escaped; exec setpriv --reuid 65534 sleep 600'"
+        script = f"{TERM}[ -e escaped ] || {daemon} & exec sleep 600"
+        run = ["setpriv", "--bounding-set=-kill", "--inh-caps=-kill", PROGRAM, "run", "--campaign", "boss", "--", "sh", "-c"]
+        with open(self.path("notes"), "wb") as notes:
+            host = subprocess.Popen([*run, script], env=self.env(), cwd=self.directory, stderr=notes)
+        self.addCleanup(self.end, host)
+        escaped = int(self.content(self.path("escaped")))
+        try:
+            eventually(lambda: Path(f"/proc/{escaped}").stat().st_uid != 0, "the daemon has changed its user")
+            self.expect(self.redlock(*PATIENT, "break", "--yes", "--now", "boss"), 0)
+            eventually(lambda: "waits for them" in Path(notes.name).read_text() or self.lines("overlaps"), "run has given up")
+        finally:
+            os.kill(escaped, signal.SIGKILL)
+        eventually(lambda: self.lines("terms")[1:], "the next term has begun")
         self.assertEqual(self.lines("overlaps"), [])
 
     def test_a_deposed_leader_is_a_healthy_standby(self) -> None:
