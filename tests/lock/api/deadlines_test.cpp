@@ -1,7 +1,9 @@
 // How long calls take on real nodes of which a majority hangs, with default options (rules L10 and L13).
 #include <gtest/gtest.h>
 
+#include <atomic>
 #include <future>
+#include <thread>
 #include <vector>
 
 #include "redlock/lock_manager.h"
@@ -58,6 +60,22 @@ TEST_F(DeadlinesTimed, AnUnlockDoesNotWaitForHungNodes) {
     resume();
     EXPECT_TRUE(eventually([] { return copies("a") == 0; }, 5s)) << "sooner than the keys expire";
     return took < 1500ms;
+  }));
+}
+
+TEST_F(DeadlinesTimed, AShortWaitAsksTheNodesAlthoughTheLoopIsLate) {
+  EXPECT_TRUE(in_time(20ms, [] {
+    std::atomic<bool> stalls = false;
+    const auto log = [&](LogLevel, std::string_view) {
+      if (stalls.exchange(false)) std::this_thread::sleep_for(40ms);
+    };
+    LockManager locks = manager({.nodes = servers().urls(), .guard = {.enabled = false}, .log = log});
+    const Lease held = locks.acquire("warm-up").value();
+    stalls = true;
+    const std::jthread other([&] { static_cast<void>(locks.try_acquire("other")); });
+    while (stalls) std::this_thread::yield();
+    const auto lease = locks.acquire("a", {.wait = 20ms});
+    return lease || !lease.error().nodes.empty();
   }));
 }
 

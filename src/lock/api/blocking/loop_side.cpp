@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "lock/os/clocks.h"
 #include "redlock/node_url.h"
 
 namespace redlock::detail {
@@ -14,6 +15,16 @@ namespace {
 // A client lends its loop only after this many quick calls. One that seldom needs a lock would gain nothing:
 // the loop thread would have to wake once more after each call.
 constexpr int kQuickCalls = 4;
+
+// A deadline counts from the call, but a short one must not pass while the loop thread merely starts or wakes
+// up. The call would fail without having asked a node.
+void allow_for_wakeup(core::LockRequest& request) {
+  constexpr core::Millis kSlowWakeup{100};
+  const AcquireOptions& options = request.options;
+  const auto timeout = options.wait == core::Millis{0} ? options.try_timeout : options.wait;
+  if (!request.called_at || !timeout || *timeout >= kSlowWakeup) return;
+  request.called_at = core::within_both(*request.called_at + (kSlowWakeup - *timeout), os::read_clocks());
+}
 
 // Whether threads of the program may ever run the loop. They may not in these cases:
 // - The log level is trace. Passing each line to the loop thread would wake it more often than a call does.
@@ -183,6 +194,7 @@ void LoopSide::acquire(Call& call, const std::shared_ptr<LeaseState>& lease) {
     wakeups_.wake();  // a waiting thread may have locked what the callbacks need
     turns_.run_on_own_thread([lost] { lost->tell_holder(); });
   };
+  allow_for_wakeup(*call.request);
   auto started = client_.acquire(*call.request, done, leases_.events_for(lease, on_lost));
   if (!started) return fail(call, std::move(started.error()));
   lease->call = *started;
