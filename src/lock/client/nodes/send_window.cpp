@@ -11,6 +11,8 @@ constexpr int kQueueTimesPerTtl = 16;
 constexpr core::Micros kMaxQueueTime{1000000};
 // The releases of earlier grants join the queue too, so its latency fluctuates.
 constexpr int kQueueTimesPerCall = 3;
+// The window grows by a larger factor only if two measurements in a row allow it.
+constexpr int kMaxGrowth = 2;
 // A longer wait changes nothing, but one of years would overflow.
 constexpr core::Micros kAmpleTime = std::chrono::hours(1);
 
@@ -52,6 +54,7 @@ void SendWindow::on_reply(core::Node node, const core::Reply& reply) {
 void SendWindow::advance_probe(core::Node node) {
   if (--probe_->unanswered[node] == 0) probe_->done.add(node);
   if (probe_->done.count() < quorum()) return;
+  previous_sample_ = sample_;
   sample_ = {probe_->requests, core::elapsed(probe_->began, host_.now())};
   probe_.reset();
 }
@@ -90,20 +93,27 @@ bool SendWindow::has_fewer_than(int requests) const {
 }
 
 int SendWindow::size(std::optional<core::Micros> time_left) const {
-  const auto round_trip = of_majority<core::Micros>([&](core::Node node) { return round_trips_[node]; });
-  const std::int64_t in_transit = round_trip / kSpacing;
-  const auto largest = std::min<std::int64_t>(in_transit + (sample_ ? kMaxQueued : kInitial), kMax);
-
   // While a queue builds up, the measurement under way shows that long before it ends.
   std::optional<Sample> sample = sample_;
   if (probe_) {
     const core::Micros age = core::elapsed(probe_->began, host_.now());
     if (age > sample_.value_or(Sample{}).latency) sample = {probe_->requests, age};
   }
+  const core::Micros left = std::min(time_left.value_or(kAmpleTime), kAmpleTime);
+  const int size = size_after(sample, left);
+  if (!previous_sample_ || size <= kMaxGrowth * sample_->requests) return size;
+
+  // After a stall, replies arrive in a burst, and one measurement can make slow nodes seem fast.
+  return std::clamp(size_after(previous_sample_, left), kMaxGrowth * sample_->requests, size);
+}
+
+int SendWindow::size_after(const std::optional<Sample>& sample, core::Micros left) const {
+  const auto round_trip = of_majority<core::Micros>([&](core::Node node) { return round_trips_[node]; });
+  const std::int64_t in_transit = round_trip / kSpacing;
+  const auto largest = std::min<std::int64_t>(in_transit + (sample_ ? kMaxQueued : kInitial), kMax);
   if (!sample) return static_cast<int>(largest);
 
   core::Micros queue_time = std::min(core::Micros{shortest_ttl_} / kQueueTimesPerTtl, kMaxQueueTime);
-  const core::Micros left = std::min(time_left.value_or(kAmpleTime), kAmpleTime);
   queue_time = std::min(queue_time, (left - round_trip) / kQueueTimesPerCall);
 
   // By Little's law, the latency of saturated nodes is proportional to the requests in flight. Below

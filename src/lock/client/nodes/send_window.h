@@ -72,6 +72,8 @@ class SendWindow {
   template <class T, class Fn>
   [[nodiscard]] T of_majority(Fn&& value_of) const;
   void advance_probe(core::Node node);
+  // `left` is the time that a call has left.
+  [[nodiscard]] int size_after(const std::optional<Sample>& sample, core::Micros left) const;
 
   Host& host_;
   core::NodeSet nodes_;
@@ -81,6 +83,7 @@ class SendWindow {
   core::PerNode<std::optional<core::Micros>> round_trips_{};  // the shortest on the current connection
   std::optional<Probe> probe_;
   std::optional<Sample> sample_;
+  std::optional<Sample> previous_sample_;
   core::Millis shortest_ttl_{0};
   core::Instant protected_until_;
 };

@@ -58,7 +58,17 @@ TEST_F(SendWindowTest, RequestsQueueForAThirdOfTheTimeThatTheCallHasLeft) {
   EXPECT_EQ(window.size(30ms), 10);
   EXPECT_EQ(window.size(0ms), 1);
   EXPECT_EQ(window.size({}), 500);
+}
+
+TEST_F(SendWindowTest, OneBurstOfRepliesFromSlowNodesOnlyDoublesIt) {
+  measure(100, 200ms);
   measure(100, 1ms);
+  EXPECT_EQ(window.size(200ms), 200);
+  EXPECT_EQ(window.size({}), 500) << "the slow measurement allows as much";
+  send(200);
+  host.advance(2ms);
+  EXPECT_EQ(window.size(200ms), 200) << "the next measurement has only begun";
+  for (int node = 0; node < 3; ++node) reply(node, 200);
   EXPECT_EQ(window.size(200ms), SendWindow::kMaxQueued);
 }
 
