@@ -5,18 +5,22 @@ holders are long enough for all shortcuts of their scripts."""
 
 from __future__ import annotations
 
+import asyncio
 from collections import Counter
 from itertools import accumulate
 from pathlib import Path
 from typing import Any
 
+from .child import Broken
 from .cohorts import read_history
+from .nodes.node import Node
 from .overload import CALM_US, WAIT_US, calm_periods
 from .side_by_side import Check, History, judged
 
 THROTTLE = "throttle up 30000"  # bytes per second and connection, enough for about 60 fenced locks
 RECOVERY_US = 4_000_000  # a new connection needs half of this for the text of the scripts
 FLOOD_PAUSE_S = (RECOVERY_US + CALM_US) / 1e6
+DELIVERY_TIMEOUT_S = 60
 MIN_LOAD = 2  # requests per grant
 MIN_GRANTS = 20  # for each process in each calm period; without a send window, it gets none
 LONG_LIST = 48  # as in share_ranges.lua
@@ -31,6 +35,16 @@ MANY_READERS = {
     "workers": [(40, 0)] * 4,
     "worker_options": "--share-percent 99.8 --wait-max 10s --hold-max 1s --long-percent 0".split(),
 }
+
+
+async def wait_until_delivered(nodes: list[Node], listeners: int) -> None:
+    """A throttled proxy still delivers the requests of a worker that has exited. The TTL of their keys starts only then."""
+    for _ in range(DELIVERY_TIMEOUT_S * 10):
+        counters = [await node.tell("counters") for node in nodes]
+        if not any(any(proxy["connections"][:listeners]) for proxy in counters):
+            return
+        await asyncio.sleep(0.1)
+    raise Broken(f"a proxy still has a worker's connection {DELIVERY_TIMEOUT_S} s after the workers have exited")
 
 
 def check_flood(history: History) -> list[Check]:

@@ -25,7 +25,7 @@ from .operations.rollout import ROLLOUT_SCENARIOS
 from .operations.rotation import ROTATION_SCENARIOS
 from .operations.scenarios import ISOLATION_SCENARIOS
 from .operations.settling_agents import SETTLING_AGENT_SCENARIOS
-from .flood import FLOOD_PAUSE_S, FLOODED, MANY_READERS, THROTTLE, check_load
+from .flood import FLOOD_PAUSE_S, FLOODED, MANY_READERS, THROTTLE, check_load, wait_until_delivered
 from .overload import OVERLOADED, PAUSE_S, check_overload
 from .sentinels import SENTINEL_SCENARIOS
 from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS
@@ -287,6 +287,8 @@ class Runner:
             ended = await c.workers.finish()
             for fault in ended:
                 c.problem(fault)
+        if series.load == "flood":
+            await wait_until_delivered(used, len(series.workers))
         await asyncio.sleep(c.settings.max_ttl_s * (2 if series.agents else 1.1))  # an agent's keys may expire late
         await self.look_for_keys(used)
         await c.workers.end_agents()
