@@ -132,6 +132,26 @@ class NewUser(support.OwnNodesTest):
         ).stdout
         self.assert_mentions(said, "MaxTtl", "30 s", "dev=true", "True")
 
+    @unittest.skipUnless(os.geteuid() == 0, "it needs root, to limit the threads of a user without other processes")
+    def test_an_outage_cancels_all_tokens_within_a_thread_limit(self) -> None:
+        source = """using var locks = new QuorumLock.QuorumLockProvider(args[0]);
+            var handles = Enumerable.Range(0, 300).Select(number => locks.AcquireLock($"order:{number}")).ToList();
+            var tokens = handles.ConvertAll(held => held.HandleLostToken);
+            Console.WriteLine("held");
+            tokens.ForEach(token => token.WaitHandle.WaitOne());
+            new Thread(() => Console.WriteLine($"{handles.Count} lost")).Start();  // room is left for the application
+            """
+        app = self.publish("using Medallion.Threading;\n" + source)
+        self.shell(f"chmod -R a+rX {self.directory}", app)
+        user = str(2_000_000 + os.getpid())
+        limited = ["prlimit", "--nproc=100", "setpriv", "--reuid", user, "--regid", user, "--clear-groups"]
+        holder = subprocess.Popen([*limited, "dotnet", app / "Shop.dll", self.cluster.urls()], stdout=subprocess.PIPE, text=True)
+        self.addCleanup(holder.kill)
+        self.assertEqual(holder.stdout.readline(), "held\n")
+        for node in self.cluster.nodes:
+            node.kill()
+        self.assertEqual((holder.communicate(timeout=support.LIMIT)[0], holder.returncode), ("300 lost\n", 0))
+
     def test_the_lines_of_the_readme(self) -> None:
         head = "using QuorumLock;\nvar nodes = args[0];\n"
         sell = 'static Task SellAsync(CancellationToken lost) => Console.Out.WriteAsync($"{lost.CanBeCanceled}");'

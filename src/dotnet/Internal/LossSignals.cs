@@ -11,6 +11,7 @@ internal static class LossSignals
     private static readonly Queue<CancellationTokenSource> Waiting = new();
     private static int freeThreads;
     private static int leasesAtRisk;
+    private static int allowedFreeThreads = MaxFreeThreads; // fewer in an outage that has met the process's thread limit
 
     [ThreadStatic]
     private static bool isWorker;
@@ -58,13 +59,31 @@ internal static class LossSignals
     {
         lock (Waiting)
         {
-            if (freeThreads >= Math.Min(Waiting.Count + leasesAtRisk, maxFree))
+            if (freeThreads >= Math.Min(Waiting.Count + leasesAtRisk, Math.Min(maxFree, allowedFreeThreads)))
             {
                 return;
             }
             freeThreads++;
         }
-        new Thread(Work) { IsBackground = true, Name = "QuorumLock loss" }.UnsafeStart();
+        try
+        {
+            new Thread(Work) { IsBackground = true, Name = "QuorumLock loss" }.UnsafeStart();
+        }
+        catch (Exception error) when (error is OutOfMemoryException or ThreadStartException)
+        {
+            lock (Waiting)
+            {
+                // If a token has no thread at all, its holder would go on working. It is safer to end the process.
+                if (--freeThreads == 0 && Waiting.Count > 0)
+                {
+                    throw;
+                }
+
+                // The application needs threads too.
+                allowedFreeThreads = Math.Clamp(freeThreads / 2, 1, allowedFreeThreads);
+                Monitor.PulseAll(Waiting);
+            }
+        }
     }
 
     private static void Work()
@@ -96,10 +115,13 @@ internal static class LossSignals
     {
         lock (Waiting)
         {
-            while (Waiting.Count == 0 && Monitor.Wait(Waiting, IdleLimit))
+            while (Waiting.Count == 0 && freeThreads <= allowedFreeThreads && Monitor.Wait(Waiting, IdleLimit))
             {
             }
-            freeThreads--;
+            if (--freeThreads == 0 && Waiting.Count + leasesAtRisk == 0)
+            {
+                allowedFreeThreads = MaxFreeThreads;
+            }
             return Waiting.TryDequeue(out var source) ? source : null;
         }
     }
