@@ -147,6 +147,7 @@ class NewUser(support.OwnNodesTest):
         limited = ["prlimit", "--nproc=100", "setpriv", "--reuid", user, "--regid", user, "--clear-groups"]
         holder = subprocess.Popen([*limited, "dotnet", app / "Shop.dll", self.cluster.urls()], stdout=subprocess.PIPE, text=True)
         self.addCleanup(holder.kill)
+        assert holder.stdout
         self.assertEqual(holder.stdout.readline(), "held\n")
         for node in self.cluster.nodes:
             node.kill()
