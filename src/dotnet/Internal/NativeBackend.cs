@@ -22,6 +22,7 @@ internal sealed class NativeBackend : IBackend
     private const string NodesAdvice = ". For several connection strings, add each to QuorumLockOptions.Nodes";
 
     private readonly ConcurrentDictionary<ulong, NativeLease> leases = new(); // by tag
+    private readonly HashSet<NativeLease> granted = []; // only for the thread that fetches events
     private readonly Native.Manager manager;
     private readonly NativeSettings settings;
     private readonly LockNames names;
@@ -158,10 +159,10 @@ internal sealed class NativeBackend : IBackend
             isIdle = status == Native.NoEvent && this.leases.IsEmpty; // a grant is an event, so it ends the wait
             if (Stopwatch.GetElapsedTime(checkedAt).TotalMilliseconds >= CheckEveryMs / 2)
             {
-                checkedAt = Stopwatch.GetTimestamp();
                 var before = atRisk;
-                atRisk = this.leases.Count(each => each.Value.CheckDeadline());
+                atRisk = this.granted.Count(lease => lease.CheckDeadline());
                 LossSignals.Expect(atRisk - before);
+                checkedAt = Stopwatch.GetTimestamp(); // only now, or a slow check would run again after every event
             }
         }
         LossSignals.Expect(-atRisk);
@@ -177,6 +178,7 @@ internal sealed class NativeBackend : IBackend
         switch (next.Kind)
         {
             case Native.EventKind.Granted when this.leases.TryGetValue(next.Tag, out var lease):
+                this.granted.Add(lease);
                 lease.Grant(next.FencingToken != 0 ? next.FencingToken : null);
                 break;
             case Native.EventKind.Failed:
@@ -186,8 +188,9 @@ internal sealed class NativeBackend : IBackend
             case Native.EventKind.Lost when this.leases.TryGetValue(next.Tag, out var lease):
                 lease.Lose(LossCause.Expired);
                 break;
-            case Native.EventKind.Released:
-                this.Remove(next.Tag)?.Released.TrySetResult();
+            case Native.EventKind.Released when this.Remove(next.Tag) is { } lease:
+                this.granted.Remove(lease);
+                lease.Released.TrySetResult();
                 break;
             case Native.EventKind.Log:
                 this.log.Write(NativeSettings.Levels[next.LogLevel].Level, Native.Message);
