@@ -78,6 +78,34 @@ public sealed class Loss : IDisposable
     }
 
     [Fact]
+    public async Task TokensAreCancelledBeforeTheirLeasesEndEvenIfThousandsOfCallbacksBlock()
+    {
+        var handles = await Task.WhenAll(Enumerable.Range(0, 3000).Select(number => this.holder.AcquireAsync(this.name + number).AsTask()));
+        var tokens = handles.Select(held => held.HandleLostToken).ToList();
+        tokens.ForEach(token => token.Register(this.isOver.Wait));
+        this.relays.Cut();
+        Thread.Sleep(Ttl / 10); // for replies that were already on their way
+        Thread.Sleep(handles.Max(held => held.RemainingValidity));
+        Assert.Equal(3000, tokens.Count(token => token.IsCancellationRequested));
+        GC.KeepAlive(handles);
+    }
+
+    [Fact]
+    public async Task WatchingManyTokensDoesNotStarveTheAnswersToCalls()
+    {
+        async Task<QuorumLockHandle> Watch(int number)
+        {
+            var held = await this.rival.AcquireAsync(this.name + number).ConfigureAwait(false);
+            Assert.True(held.HandleLostToken.CanBeCanceled);
+            return held;
+        }
+
+        var timeout = TimeSpan.FromMinutes(1);
+        var handles = await Task.WhenAll(Enumerable.Range(0, 50_000).Select(Watch)).WaitAsync(timeout);
+        await Task.WhenAll(handles.Select(held => held.DisposeAsync().AsTask())).WaitAsync(timeout);
+    }
+
+    [Fact]
     public async Task ALossIsLoggedAndFinalEvenIfTheLateExtensionSucceeds()
     {
         using var held = this.holder.AcquireLock(this.name);

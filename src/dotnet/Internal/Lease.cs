@@ -118,7 +118,7 @@ internal abstract class Lease(LockRequest request, Log log)
 
         // An extension may still have succeeded. The lease ends as announced, or it would be extended for nobody.
         var isOver = Volatile.Read(ref this.endsAt) is > 0 and var end && end <= Stopwatch.GetTimestamp();
-        if (isOver && !this.IsSignalPending)
+        if (isOver && !this.IsSignalPending && !LossSignals.HasBacklog)
         {
             Volatile.Write(ref this.endsAt, 0);
             _ = this.FreeAsync();
@@ -136,8 +136,8 @@ internal abstract class Lease(LockRequest request, Log log)
                 return;
             }
             this.isLost = true;
-            LossSignals.Cancel(this.term);
-            LossSignals.Cancel(this.loss);
+            LossSignals.Cancel(this.term, cause);
+            LossSignals.Cancel(this.loss, cause);
             if (this.isGranted && !request.IsProbe)
             {
                 log.Loss(request, cause);

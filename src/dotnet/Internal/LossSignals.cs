@@ -8,7 +8,7 @@ internal static class LossSignals
     private const int MaxFreeThreads = 256;
     private const int Fanout = 3;
     private static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(10);
-    private static readonly Queue<CancellationTokenSource> Waiting = new();
+    private static readonly Queue<Action> Waiting = new();
     private static int freeThreads;
     private static int leasesAtRisk;
     private static int allowedFreeThreads = MaxFreeThreads; // fewer in an outage that has met the process's thread limit
@@ -18,15 +18,28 @@ internal static class LossSignals
 
     public static bool IsInCallback => isWorker;
 
-    public static void Cancel(CancellationTokenSource? source)
+    public static bool HasBacklog
+    {
+        get
+        {
+            lock (Waiting)
+            {
+                return Waiting.Count > 0;
+            }
+        }
+    }
+
+    /// <summary>An expiring lease cannot wait for a thread, so only its callbacks do.</summary>
+    public static void Cancel(CancellationTokenSource? source, LossCause cause)
     {
         if (source is null)
         {
             return;
         }
+        var isMarked = cause == LossCause.Expired && SplitCancellation.TryMark(source);
         lock (Waiting)
         {
-            Waiting.Enqueue(source);
+            Waiting.Enqueue(isMarked ? () => SplitCancellation.RunCallbacks(source) : source.Cancel);
             Monitor.Pulse(Waiting);
         }
         AddThreadIfNeeded(1);
@@ -73,10 +86,11 @@ internal static class LossSignals
         {
             lock (Waiting)
             {
-                // If a token has no thread at all, its holder would go on working. It is safer to end the process.
+                // Without a thread for its callbacks, a holder could go on working. It is safer to end the process.
                 if (--freeThreads == 0 && Waiting.Count > 0)
                 {
-                    throw;
+                    throw new InvalidOperationException(
+                        "QuorumLock cannot start a thread to signal the loss of a lock; raise `ulimit -u` or pids.max", error);
                 }
 
                 // The application needs threads too.
@@ -93,12 +107,12 @@ internal static class LossSignals
         {
             AddThreadIfNeeded(MaxFreeThreads);
         }
-        while (Next() is { } source)
+        while (Next() is { } signal)
         {
             AddThreadIfNeeded(1);
             try
             {
-                source.Cancel();
+                signal();
             }
             catch (AggregateException)
             {
@@ -111,7 +125,7 @@ internal static class LossSignals
         }
     }
 
-    private static CancellationTokenSource? Next()
+    private static Action? Next()
     {
         lock (Waiting)
         {
@@ -122,7 +136,7 @@ internal static class LossSignals
             {
                 allowedFreeThreads = MaxFreeThreads;
             }
-            return Waiting.TryDequeue(out var source) ? source : null;
+            return Waiting.TryDequeue(out var signal) ? signal : null;
         }
     }
 }
