@@ -127,12 +127,14 @@ TEST(GuessedServer, IsNamedIfItCannotBeReached) {
   const auto detail = [](const std::string& node) {
     return LockManager::create({.nodes = {node}}).value().try_acquire("a").error().detail;
   };
-  EXPECT_TRUE(mentions(detail("server=" + address + ";db=3"), {"Redis", "mysql://"}));
+  const std::string guess = detail("server=" + address + ";db=3");
   EXPECT_EQ(detail("redis://" + address), "");
   const std::string refusal = validate({.nodes = {"server=h;db=3;expire=5"}}).value().detail;
-#ifdef _WIN32  // which has no drivers
+#ifdef _WIN32  // which has no drivers, so there is nothing to guess
+  EXPECT_EQ(guess, "");
   EXPECT_TRUE(mentions(refusal, {"database", "redis://"}));
 #else
+  EXPECT_TRUE(mentions(guess, {"Redis", "mysql://"}));
   EXPECT_TRUE(mentions(refusal, {"MySQL", "redis://"}));
 #endif
 }
