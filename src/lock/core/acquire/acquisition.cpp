@@ -232,8 +232,10 @@ std::optional<Instant> Acquisition::deadline(Instant now) const {
   const auto also = [&](Instant instant) { at = at ? sooner(*at, instant, now) : instant; };
   if (state_ == State::idle || state_ == State::won || state_ == State::failed) return at;
   if (state_ == State::adopting) return running<Extend>().next_wake(now);
+  // Until then, on_wake() ignores all other limits. A timer for one of them would fire again and again.
+  if (state_ == State::attempting && answers_until_) return answers_until_;
   if (is_try()) also(try_limit_.at(now));
-  if (state_ == State::attempting) also(answers_until_ ? *answers_until_ : running<Attempt>().deadline());
+  if (state_ == State::attempting) also(running<Attempt>().deadline());
   if (const auto repeat = latest<Attempt>().repeat_at(); repeat && state_ == State::attempting) also(*repeat);
   if (state_ == State::queued) also(claim_.wait->deadline(now));
   if (state_ == State::confirming) also(running<Extend>().next_wake(now));

@@ -126,6 +126,18 @@ TEST(SessionTry, WithoutAQueueAMajorityOfRefusalsIsEnough) {
   EXPECT_EQ(call.reply(2, held()).back(), "failed contended");
 }
 
+TEST(SessionTry, SetsNoTimerToThePastWhileItWaitsForASilentNode) {  // L4
+  Try call;
+  for (int node = 0; node < 3; ++node) call.reply(node, test::disconnected());
+  ASSERT_EQ(call.wake_at(call.deadline()), Lines{"want_attempt"});
+  call.attempt();
+
+  call.now = 7490ms;  // shortly before the try's limit
+  for (int node = 0; node < 4; ++node) call.reply(node, held());
+  EXPECT_EQ(call.deadline(), 7540ms);
+  EXPECT_EQ(call.wake_at(7540ms).back(), "want_attempt");
+}
+
 TEST(SessionTry, WaitsForASilentNodeNoLongerThanTheOthersTook) {
   Try call;
   for (int node = 0; node < 4; ++node) call.reply(node, held());

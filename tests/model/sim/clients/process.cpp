@@ -249,8 +249,19 @@ void Process::run_timers() {
   }
   if (wake_ && due(*wake_)) {
     wake_.reset();
-    client_->on_wake();
+    wake_client();
   }
+}
+
+// Each read of the clock takes a microsecond, so a timer that is set again to the past shows as a long call.
+void Process::wake_client() {
+  constexpr Micros kMaxBusy{1000};
+  const Micros began = own_time();
+  client_->on_wake();
+  const Micros busy = own_time() - began;
+  if (busy > kMaxBusy && !world_.swarm.is_flood())
+    observer_.violation("L4: the timers of " + name_ + " blocked its loop for " + verify::seconds(busy) +
+                        " s");
 }
 
 void Process::run_sockets() {

@@ -205,6 +205,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   void preempt();
   void run_sockets();
   void run_timers();
+  void wake_client();
   void flush();
   void handle(const Readable& event);
   void on_reply(int node, const Readable& event);
