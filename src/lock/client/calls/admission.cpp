@@ -200,7 +200,7 @@ void Admission::review_queues() {
     next->is_scheduled = true;
     review(*next);
   }
-  if (!throttled_.empty() || !context_.window.is_light()) context_.window.measure();
+  if (throttled_.needs_measurement()) context_.window.measure();
 }
 
 void Admission::review(LocalQueue& queue) {
@@ -348,11 +348,12 @@ bool asks_again(const core::Session& waiter) {
   return waiter.waits_in_queue() && (!unclear.empty() || votes.tally().verdict() != core::Verdict::lost);
 }
 
-// Whether the call has only waited for earlier ones to get their shares.
+// Whether the call has only waited for earlier ones to get their shares. If there are few permits, the send
+// window lets those calls claim all of them, so that none is free even if no request is refused.
 bool had_free_share(const Call& call, const Scheduler& clock) {
   const auto& unhindered = call.queue->history.unhindered;
-  return call.setup.sharing != core::Sharing::exclusive && unhindered &&
-         unhindered->sharing == call.setup.sharing &&
+  const bool has_many_shares = call.setup.sharing > core::permits(SendWindow::kLight);
+  return has_many_shares && unhindered && unhindered->sharing == call.setup.sharing &&
          core::passed(unhindered->since + call.deadline.timeout() / 2, clock.now());
 }
 

@@ -17,8 +17,11 @@ bool ThrottledQueues::admit(LocalQueue& queue, const Call& call) {
   const bool has_begun = call.part.is_set() && (call.order == admitted_ || call.stage == Stage::collecting);
   if (has_begun) return true;
 
+  // The light loads of many clients add up, so they bypass the window only if the nodes keep up.
+  is_congested_ = call.deadline.at() && context_.window.is_congested(call.deadline.timeout());
+  const bool bypasses_window = context_.window.is_light() && !is_congested_;
   if (&queue == std::exchange(chosen_, nullptr) ||
-      (empty() && (context_.window.is_light() || has_room(newest_call(queue), context_.host.now())))) {
+      (empty() && (bypasses_window || has_room(newest_call(queue), context_.host.now())))) {
     admitted_ = call.part.is_set() ? call.order : 0;
     return true;
   }

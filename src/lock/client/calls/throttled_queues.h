@@ -31,6 +31,9 @@ class ThrottledQueues {
   // Whether the window is large enough for a request that must be answered before this call's deadline.
   [[nodiscard]] bool has_room(const Call& call, core::Instant now) const;
   [[nodiscard]] bool empty() const { return size_ == 0; }
+  [[nodiscard]] bool needs_measurement() const {
+    return !empty() || is_congested_ || !context_.window.is_light();
+  }
 
  private:
   using Position = std::pair<std::uint64_t, std::uint32_t>;  // the call's order, and the queue's slot
@@ -58,6 +61,7 @@ class ThrottledQueues {
   std::vector<Place> places_;
   std::size_t turn_ = 0;  // the lane that was served last
   std::size_t size_ = 0;
+  bool is_congested_ = false;           // for the latest call in admit()
   const LocalQueue* chosen_ = nullptr;  // by the latest next()
   // The order of the latest call that was admitted, if it is for several locks. All its parts may follow.
   std::uint64_t admitted_ = 0;

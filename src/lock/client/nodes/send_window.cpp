@@ -11,6 +11,8 @@ constexpr int kQueueTimesPerTtl = 16;
 constexpr core::Micros kMaxQueueTime{1000000};
 // The releases of earlier grants join the queue too, so its latency fluctuates.
 constexpr int kQueueTimesPerCall = 3;
+// A shorter queue than the window aims for, so that nodes stay congested while the window limits their load.
+constexpr int kCongestedQueueTimesPerCall = kQueueTimesPerCall + 1;
 // The window grows by a larger factor only if two measurements in a row allow it.
 constexpr int kMaxGrowth = 2;
 // A longer wait changes nothing, but one of years would overflow.
@@ -30,6 +32,10 @@ T SendWindow::of_majority(Fn&& value_of) const {
     if (within >= quorum()) smallest = std::min(smallest.value_or(value), value);
   });
   return smallest.value_or(T{});
+}
+
+core::Micros SendWindow::shortest_round_trip() const {
+  return of_majority<core::Micros>([&](core::Node node) { return round_trips_[node]; });
 }
 
 void SendWindow::on_sent(core::NodeSet nodes) {
@@ -92,6 +98,12 @@ bool SendWindow::has_fewer_than(int requests) const {
   return with_room.count() >= quorum() || serving.count() < quorum();
 }
 
+bool SendWindow::is_congested(core::Micros wait) const {
+  if (!sample_) return false;
+  const core::Micros excess = sample_->latency - wait / kCongestedQueueTimesPerCall;
+  return excess > core::Micros{0} && excess > shortest_round_trip();  // the first test is the cheaper one
+}
+
 int SendWindow::size(std::optional<core::Micros> time_left) const {
   // While a queue builds up, the measurement under way shows that long before it ends.
   std::optional<Sample> sample = sample_;
@@ -108,7 +120,7 @@ int SendWindow::size(std::optional<core::Micros> time_left) const {
 }
 
 int SendWindow::size_after(const std::optional<Sample>& sample, core::Micros left) const {
-  const auto round_trip = of_majority<core::Micros>([&](core::Node node) { return round_trips_[node]; });
+  const core::Micros round_trip = shortest_round_trip();
   const std::int64_t in_transit = round_trip / kSpacing;
   const auto largest = std::min<std::int64_t>(in_transit + (sample_ ? kMaxQueued : kInitial), kMax);
   if (!sample) return static_cast<int>(largest);

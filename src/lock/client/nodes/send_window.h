@@ -18,7 +18,7 @@ namespace redlock::client {
 
 class SendWindow {
  public:
-  // Fewer acquisitions in flight are a *light* load, for which the window measures nothing.
+  // Fewer acquisitions in flight are a *light* load, which is measured and limited only on congested nodes.
   static constexpr int kLight = 16;
   // The window for nearby nodes before the first measurement, and at most. A longer queue gains nothing.
   static constexpr int kInitial = 256;
@@ -47,6 +47,8 @@ class SendWindow {
   void measure();
 
   [[nodiscard]] bool is_light() const { return busy_.empty() || has_fewer_than(kLight); }
+  // Whether the requests that were last measured queued for much of a call's `wait`.
+  [[nodiscard]] bool is_congested(core::Micros wait) const;
   [[nodiscard]] bool has_room(std::optional<core::Micros> time_left) const {
     return has_fewer_than(size(time_left));
   }
@@ -71,6 +73,7 @@ class SendWindow {
   [[nodiscard]] bool has_fewer_than(int requests) const;
   template <class T, class Fn>
   [[nodiscard]] T of_majority(Fn&& value_of) const;
+  [[nodiscard]] core::Micros shortest_round_trip() const;
   void advance_probe(core::Node node);
   // `left` is the time that a call has left.
   [[nodiscard]] int size_after(const std::optional<Sample>& sample, core::Micros left) const;

@@ -258,6 +258,19 @@ TEST_F(SharedGrants, ACallThatHasOnlyWaitedForFreeSharesBlamesTheNodes) {  // L1
   }
 }
 
+TEST_F(SharedGrants, ACallThatHasWaitedForOneOfFewPermitsBlamesTheOtherCallers) {  // L13
+  for (const int permits : {SendWindow::kLight, SendWindow::kLight + 1}) {
+    make_without_queues();
+    for (int i = 0; i < 50; ++i) call({}, core::permits(permits));
+    const Caller& last = call({.wait = 100ms}, core::permits(permits));
+    answer_round();
+    nodes->advance(90ms);
+    answer_round();
+    nodes->advance(10ms);
+    EXPECT_EQ(error_of(last), permits == SendWindow::kLight ? ErrorCode::contended : ErrorCode::too_slow);
+  }
+}
+
 TEST_F(SharedGrants, ARefusedRequestShowsThatTheSharesWereNotFree) {  // L13
   call({}, core::permits(1));
   const Caller& next = call({.wait = 100ms}, core::permits(1));

@@ -194,6 +194,21 @@ TEST_F(Throttling, TheSmallestWindowGrowsAgain) {
   }
 }
 
+TEST_F(Throttling, ALightLoadIsLimitedUntilTheNodesKeepUpAgain) {
+  for (const bool has_recovered : {false, true}) {
+    make_without_queues();
+    get("a");
+    burst(SendWindow::kLight);
+    pass(1s);
+    if (has_recovered) {
+      start("b", {.wait = 300ms});
+      serve();
+    }
+    burst(10, {.wait = 300ms});
+    EXPECT_EQ(in_flight(), has_recovered ? 10U : 3U);
+  }
+}
+
 TEST_F(Throttling, DistantNodesGetALargerWindowUntilTheyReconnect) {
   for (const bool reconnects : {false, true}) {
     make_without_queues();

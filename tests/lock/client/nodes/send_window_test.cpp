@@ -42,6 +42,14 @@ TEST_F(SendWindowTest, OnlyFinalRepliesOfAMajorityMakeRoom) {
   EXPECT_TRUE(window.has_room({}));
 }
 
+TEST_F(SendWindowTest, NodesAreCongestedIfRequestsQueueForAQuarterOfTheWait) {
+  EXPECT_FALSE(window.is_congested(1ms));
+  window.on_round_trip(kAll, 50ms);
+  measure(SendWindow::kLight, 150ms);
+  EXPECT_TRUE(window.is_congested(399ms));
+  EXPECT_FALSE(window.is_congested(400ms));
+}
+
 TEST_F(SendWindowTest, ANodeThatIsDownMakesNoRoomButAnOutageHoldsNothingBack) {
   send(SendWindow::kInitial);
   reply(0, SendWindow::kInitial, kDown);
