@@ -3,6 +3,7 @@ the exit code is 1. Unless a promise says otherwise, it measures AsyncClient wit
 import functools
 import textwrap
 import time
+from typing import Any
 
 from shared.processes import Failed
 
@@ -17,6 +18,10 @@ DELAY_MS = 2
 
 def acquire(batch):
     return middle(batch, "acquire")
+
+
+def rate(batch: dict[str, Any]) -> float:
+    return float(batch["ops"] / batch["wall_us"])
 
 
 def turns(run, peers, ports, rounds, pairs, measure, workers=1):
@@ -54,9 +59,10 @@ def delay(run, nodes):
 
 
 def tput(run, nodes):
-    peers = {"tput-floor": ("floor", {}), "tput-again": ("floor", {}), "tput": ("callbacks", {})}
-    ratios = turns(run, peers, nodes.ports, run.rounds * 2, 150, lambda batch: batch["ops"] / batch["wall_us"], workers=64)
-    return ratios["tput"], f"noise {ratios['tput-again']:.3f}"
+    """Each round has new clients, as in cluster()."""
+    peers = {"tput-floor": ("floor", {}), "tput": ("callbacks", {})}
+    found = sorted(turns(run, peers, nodes.ports, 8, 150, rate, workers=64)["tput"] for _ in range(run.rounds))
+    return found[len(found) // 2], f"{len(found)} starts, from {found[0]:.3f} to {found[-1]:.3f}"
 
 
 def manager(run, nodes, floor, rounds, pairs, measure, workers=1):
@@ -66,7 +72,7 @@ def manager(run, nodes, floor, rounds, pairs, measure, workers=1):
 
 
 def threads(run, nodes):
-    return manager(run, nodes, "floor-threads", run.rounds * 2, 150, lambda batch: batch["ops"] / batch["wall_us"], workers=64)
+    return manager(run, nodes, "floor-threads", run.rounds * 2, 150, rate, workers=64)
 
 
 def alone(run, nodes):
