@@ -479,10 +479,10 @@ void Acquisition::after_hand_over(Instant now, Actions& out) {
     const Micros delay = setup_.ttl > QueueWait::kEntryTtl ? kShortSection : left / 3;
     // Slow nodes may need all the time that is left for the extension.
     const bool is_urgent = left < Micros{std::min(setup_.ttl, QueueWait::kEntryTtl)} / 2;
-    if (!win(valid_until, is_urgent ? now : now + delay, now, now, out)) claim_.wait->ask_soon(now);
+    const bool has_won = win(valid_until, is_urgent ? now : now + delay, now, now, out);
+    REDLOCK_ASSERT(has_won);  // both the wait's votes and a valid max_hold last long enough
     return;
   }
-  if (left <= kSignalMargin) return claim_.wait->ask_soon(now);
   state_ = State::confirming;
   claim_.last = next(claim_.last);
   round_.emplace<Extend>(setup_.nodes, claim_.token, setup_.ttl, valid_until, claim_.last, now, out,

@@ -64,10 +64,11 @@ Micros QueueWait::too_long() const {
 }
 
 // The holder needs time to extend the lease. But the reply to a new heartbeat must always be good enough,
-// also after a second round for the fencing token.
+// also after a second round for the fencing token, unless no lease could be that short.
 Micros QueueWait::least_validity() const {
   const Micros spent = round_trip() * (unstored_since_ ? 5 : 3) / 2;
-  return std::min(4 * round_trip(), Micros{request_.ttl} - drift(request_.ttl) - spent);
+  const Micros left_after_heartbeat = Micros{request_.ttl} - drift(request_.ttl) - spent;
+  return std::max(std::min(4 * round_trip(), left_after_heartbeat), kSignalMargin);
 }
 
 void QueueWait::plan(Instant now) {

@@ -72,8 +72,8 @@ TEST(QueueWait, ALaterAnswerEndsAVote) {  // S1
   EXPECT_EQ(driver.wait.outcome(), Outcome::won);
 }
 
-TEST(QueueWait, AVoteThatEndedDoesNotCount) {  // S2
-  for (const Micros early : {0us, 1us}) {
+TEST(QueueWait, AVoteThatEndsWithinTheSignalMarginDoesNotWin) {  // S2, L4
+  for (const Micros early : {0us, kSignalMargin, kSignalMargin + 1us}) {
     const Millis ttl{1000};
     WaitDriver driver(3, false, kNoArrival, ttl);
     driver.all(Round{3}, queued(30s, 5), 0us, 3);
@@ -85,7 +85,7 @@ TEST(QueueWait, AVoteThatEndedDoesNotCount) {  // S2
       for (int node = 1; node < 3; ++node) driver.reply(node, driver.wait.last_round(), queued(30s, 5), now);
     }
     driver.hand_over(1, driver.wait.last_round(), ttl - drift(ttl) - early);
-    EXPECT_EQ(driver.wait.outcome() == Outcome::won, early > 0us);
+    EXPECT_EQ(driver.wait.outcome() == Outcome::won, early > kSignalMargin);
   }
 }
 

@@ -92,7 +92,7 @@ TEST(SessionGrant, VotesThatEndWithinTheSignalMarginAreAskedForAgain) {  // L4
     WaitingCall call(setup);
     hand_over_after(call, 3956ms);
     ASSERT_EQ(call.session.phase(), Phase::queued);
-    EXPECT_EQ(call.wake_at(3958ms),
+    EXPECT_EQ(call.wake_at(3956ms),
               Lines{"send {0,1,2} round=3 enter token=2 ttl=4000ms heartbeat=3 arrival=5"});
   }
 }
