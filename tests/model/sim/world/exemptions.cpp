@@ -31,7 +31,7 @@ constexpr std::array kExemptionRules{
     ExemptionRule{"A2 refused-script", "commands", 1.7, 20},
     // A lock is still held a second after the settling although its release was received, or it briefly
     // appears free after a failed command. With --durable, the first is tolerated only if the release reached
-    // no majority of the keys and its agent died.
+    // no majority of the keys, and its agent died or cannot prove that the lock is older (A6).
     ExemptionRule{"A2 failed-release", "releases", 0.02},
     // A command is delayed because too few nodes are reachable to identify the holder. The command may also
     // fail, but only if the lock was written by a library client, or written or partly released by an agent
