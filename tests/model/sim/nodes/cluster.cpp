@@ -162,7 +162,9 @@ void Cluster::fail_over(int slot) {
   // A master without other shards never raises its epoch, so it cannot collide with its successor's.
   const bool was_alone = world_.swarm.starts_with_one_shard &&
                          world_.queue.now() < grows_at_.at(old == slot ? 1 : 0) + world_.swarm.named_for;
-  if (next.has_slot() && was_alone) return;
+  // If it has gained a shard while its successor was alone, each part has a majority of the masters that it
+  // knows. Only the former owner's refusal of writes separates them (docs/reference/limitations.md).
+  if (next.has_slot() && (was_alone || state(slot).was_taken_alone)) return;
   next.has_slot() ? next.note_later_ends() : next.replace(at(old), dice_.coin());
   give(slot, other(old));
 }
@@ -213,6 +215,7 @@ void Cluster::end_migration(int slot, const RedisModel::Data& all) {
 
 void Cluster::give(int slot, int server) {
   Slot& now = state(slot);
+  if (server != now.latest.server) now.was_taken_alone = !knows_second_shard(server == slot ? 0 : 1);
   const Tenure tenure = now.latest = {server, ++epoch_};
   now.is_split = dice_.coin();
   if (world_.swarm.starts_with_one_shard) fence_former_owner(slot);

@@ -63,6 +63,7 @@ class Cluster {
     std::vector<Tenure> views;  // of its two servers, and then of the other masters
     bool is_split = false;
     bool is_migrating = false;
+    bool was_taken_alone = false;  // its owner knew of no other shard when it got the slot
   };
 
   void plan_address_change();
