@@ -75,31 +75,31 @@ std::vector<Space> without_queue() {
 std::vector<Space> with_queue_or_readers() {
   return {
       // A and B use the wait queue, on two nodes.
-      {"line-two", false, "--line --prompt --nodes 2 --ticks 4", 2007947, 28},
+      {"line-two", false, "--line --prompt --nodes 2 --ticks 4", 2036228, 28},
       // A and B use the wait queue, on three nodes.
       {"line-three", false, "--line --prompt --ticks 2", 100258, 14},
       // A and B use the wait queue, on four nodes.
       {"line-four", true, "--line --prompt --nodes 4 --ticks 1", 30144, 16},
       // Hand-over messages are lost or arrive twice.
-      {"line-notices", true, "--line --held --prompt --nodes 2 --ticks 3 --hushes 1 --echoes 1", 94175, 24},
+      {"line-notices", true, "--line --held --prompt --nodes 2 --ticks 3 --hushes 1 --echoes 1", 94837, 24},
       // The holder or the first waiter dies.
-      {"line-death", false, "--line --held --prompt --nodes 2 --ticks 4 --deaths 1", 718797, 25},
+      {"line-death", false, "--line --held --prompt --nodes 2 --ticks 4 --deaths 1", 722621, 25},
       // A node loses its data. The holder's extension sets the key again while another client waits.
       {"line-healing", false,
        "--line --held --guard --prompt --watchdogs 1 --ticks 4 --losses 1 --loss-kinds resync "
        "--repaired-at-once",
-       2643874, 34},
+       2675069, 34},
       // A lease that came from the queue passes to another caller of the same client.
-      {"line-cohort", false, "--line --prompt --nodes 2 --ticks 3 --passes 1", 114514, 27},
+      {"line-cohort", false, "--line --prompt --nodes 2 --ticks 3 --passes 1", 116600, 27},
       // Two readers and a writer.
       {"readers", false, "--calls 1,1,1 --readers 3 --ticks 3", 2113159, 20},
       // Two readers wait in the queue. A writer also tries to take the lock, but does not enter the queue.
-      {"readers-line", true, "--calls 1,1,1 --readers 3 --line --prompt --nodes 2 --ticks 3", 454127, 29},
+      {"readers-line", true, "--calls 1,1,1 --readers 3 --line --prompt --nodes 2 --ticks 3", 492133, 29},
       // A node loses its data. The extension sets a reader's share again.
       {"readers-healing", false,
        "--readers 1 --guard --prompt --watchdogs 1 --ticks 5 --losses 1 --loss-kinds resync", 1324552, 26},
       // A client stops waiting, and the request that removes its queue entry arrives late.
-      {"line-leave", true, "--line --prompt --nodes 2 --ticks 3 --cancels 1", 195714, 27},
+      {"line-leave", true, "--line --prompt --nodes 2 --ticks 3 --cancels 1", 198966, 27},
   };
 }
 
