@@ -272,8 +272,9 @@ TEST_F(SharedGrants, ACallThatHasWaitedForOneOfFewPermitsBlamesTheOtherCallers) 
 }
 
 TEST_F(SharedGrants, ARefusedRequestShowsThatTheSharesWereNotFree) {  // L13
-  call({}, core::permits(1));
-  const Caller& next = call({.wait = 100ms}, core::permits(1));
+  for (int i = 0; i < 2; ++i) call({}, core::permits(100));
+  answer_round();
+  const Caller& next = call({.wait = 100ms}, core::permits(100));  // too late to join the others
   answer_round();
   taken = {'x'};
   serve();
