@@ -150,6 +150,9 @@ TEST_F(ServerBatch, OtherKindsHaveTheEffectOfSingleRequests) {  // S3, S4, S5
       [&](unsigned lock) {
         return core::ExtendRequest{token(lock), kLongTtl, true, proposal_ + lock, kQueueMaxTtl};
       },
+      [&](unsigned lock) {
+        return core::ExtendRequest{token(lock), kLongTtl, false, proposal_ + lock, kQueueMaxTtl};
+      },
       [](unsigned lock) {
         return core::ExtendRequest{token(lock), 100s, true, core::kNoFencing, 200s, true};
       },
