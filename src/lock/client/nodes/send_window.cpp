@@ -23,15 +23,17 @@ constexpr core::Micros kAmpleTime = std::chrono::hours(1);
 // Returns the smallest value that a majority of the nodes does not exceed, or T{} if too few have one.
 template <class T, class Fn>
 T SendWindow::of_majority(Fn&& value_of) const {
-  const core::NodeSet known =
-      (nodes_ - failed_).where([&](core::Node node) { return value_of(node).has_value(); });
-  std::optional<T> smallest;
-  known.each([&](core::Node node) {
-    const T value = *value_of(node);
-    const int within = known.where([&](core::Node other) { return *value_of(other) <= value; }).count();
-    if (within >= quorum()) smallest = std::min(smallest.value_or(value), value);
+  core::PerNode<T> sorted{};
+  auto end = sorted.begin();
+  (nodes_ - failed_).each([&](core::Node node) {
+    const std::optional<T>& value = value_of(node);
+    if (!value) return;
+    // This runs for each acquisition, and insertion is the fastest way to sort so few values.
+    auto place = end++;
+    for (; place != sorted.begin() && *value < place[-1]; --place) *place = place[-1];
+    *place = *value;
   });
-  return smallest.value_or(T{});
+  return end - sorted.begin() < quorum() ? T{} : sorted.begin()[quorum() - 1];
 }
 
 core::Micros SendWindow::shortest_round_trip() const {
