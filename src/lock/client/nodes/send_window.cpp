@@ -15,6 +15,9 @@ constexpr int kQueueTimesPerCall = 3;
 constexpr int kCongestedQueueTimesPerCall = kQueueTimesPerCall + 1;
 // The window grows by a larger factor only if two measurements in a row allow it.
 constexpr int kMaxGrowth = 2;
+// A plateau is long once this many measurements in a row differ from its latency by at most an eighth.
+constexpr int kPlateauSamples = 4;
+constexpr int kPlateauTolerance = 8;
 // A longer wait changes nothing, but one of years would overflow.
 constexpr core::Micros kAmpleTime = std::chrono::hours(1);
 
@@ -65,6 +68,36 @@ void SendWindow::advance_probe(core::Node node) {
   previous_sample_ = sample_;
   sample_ = {probe_->requests, core::elapsed(probe_->began, host_.now())};
   probe_.reset();
+  notice_longer_round_trip(*sample_);
+}
+
+bool SendWindow::Plateau::is_long() const {
+  return samples >= kPlateauSamples;
+}
+
+int SendWindow::Plateau::half_load() const {
+  return std::max(most_requests / 2, 1);
+}
+
+// The network can become slower while a connection stays open. Its delay would then count as queueing, and
+// keep the window at its smallest. But the queues of other clients fluctuate, and our own one shrinks with
+// our load. So a latency that stays the same, also at half the load, is taken as the round trip. If that is
+// wrong, the next faster reply corrects it.
+void SendWindow::notice_longer_round_trip(const Sample& sample) {
+  const core::Micros tolerance = plateau_.latency / kPlateauTolerance;
+  if (sample.requests > kLight || std::chrono::abs(sample.latency - plateau_.latency) > tolerance) {
+    plateau_ = {.latency = sample.latency};
+    return;
+  }
+  ++plateau_.samples;
+  plateau_.most_requests = std::max(plateau_.most_requests, sample.requests);
+  if (!plateau_.is_long() || sample.requests > plateau_.half_load()) return;
+
+  // The tolerance still counts as queueing, so that the window grows gradually.
+  (nodes_ - failed_).each([&](core::Node node) {
+    if (auto& known = round_trips_[node]) known = std::max(*known, plateau_.latency - tolerance);
+  });
+  plateau_ = {};
 }
 
 void SendWindow::protect(core::Millis ttl, core::Instant now) {
@@ -139,7 +172,10 @@ int SendWindow::size_after(const std::optional<Sample>& sample, core::Micros lef
   // The network or other clients may cause the latency. So a light load is reduced only if it nearly misses
   // its deadlines.
   const std::int64_t in_time = sample->requests * (left * 2 / 3) / (round_trip + queued);
-  const auto smallest = std::clamp<std::int64_t>(in_time, 1, kLight);
+  // Rounding down would keep a very small window from growing, although its requests may queue for longer.
+  const std::int64_t one_more = queued < queue_time ? sample->requests + 1 : 1;
+  const int light = plateau_.is_long() ? plateau_.half_load() : kLight;  // tests whether the latency is ours
+  const auto smallest = std::min<std::int64_t>(std::max(in_time, one_more), light);
   const auto size = static_cast<int>(std::clamp(std::max(when_saturated, by_queueing), smallest, largest));
   // Many clients may have backed off at once, and would otherwise all return at once.
   return sample->requests < kLight ? std::min(size, sample->requests * 5 / 4 + 1) : size;

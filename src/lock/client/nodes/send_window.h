@@ -68,6 +68,15 @@ class SendWindow {
     int requests = 0;
     core::Micros latency{0};
   };
+  // Consecutive measurements of light loads that have shown about the same latency.
+  struct Plateau {
+    core::Micros latency{0};
+    int samples = 0;
+    int most_requests = 0;
+
+    [[nodiscard]] bool is_long() const;
+    [[nodiscard]] int half_load() const;
+  };
 
   [[nodiscard]] int quorum() const { return core::quorum_of(nodes_.count()); }
   [[nodiscard]] bool has_fewer_than(int requests) const;
@@ -75,6 +84,7 @@ class SendWindow {
   [[nodiscard]] T of_majority(Fn&& value_of) const;
   [[nodiscard]] core::Micros shortest_round_trip() const;
   void advance_probe(core::Node node);
+  void notice_longer_round_trip(const Sample& sample);
   // `left` is the time that a call has left.
   [[nodiscard]] int size_after(const std::optional<Sample>& sample, core::Micros left) const;
 
@@ -83,7 +93,9 @@ class SendWindow {
   core::PerNode<int> in_flight_{};
   core::NodeSet busy_;    // at least kLight requests are in flight
   core::NodeSet failed_;  // the latest request got no answer, so an empty queue says nothing about them
-  core::PerNode<std::optional<core::Micros>> round_trips_{};  // the shortest on the current connection
+  // The shortest on the current connection, since the last plateau.
+  core::PerNode<std::optional<core::Micros>> round_trips_{};
+  Plateau plateau_;
   std::optional<Probe> probe_;
   std::optional<Sample> sample_;
   std::optional<Sample> previous_sample_;

@@ -27,6 +27,15 @@ class SendWindowTest : public testing::Test {
     for (int node = 0; node < 3; ++node) reply(node, requests);
   }
 
+  // Fills the window with calls that have `left`, as many callers would.
+  void fill(core::Micros left, core::Micros latency) {
+    const int requests = window.size(left);
+    send(requests);
+    window.measure();
+    host.advance(latency);
+    for (int node = 0; node < 3; ++node) reply(node, requests);
+  }
+
   FakeHost host{3};
   SendWindow window{host, 3};
 };
@@ -121,6 +130,47 @@ TEST_F(SendWindowTest, DistantNodesGetAWholeBurstEvenAfterALightLoad) {
   EXPECT_EQ(window.size(400ms), 5000);
   measure(4000, 400ms);
   EXPECT_EQ(window.size(400ms), 2000);
+}
+
+TEST_F(SendWindowTest, ItRecoversAfterTheNetworkHasBecomeSlower) {
+  window.on_round_trip(kAll, 1ms);
+  measure(SendWindow::kLight, 5s);
+  ASSERT_EQ(window.size(180ms), 1);
+
+  for (int round = 0; round < 100; ++round) fill(180ms, 120ms);
+  EXPECT_FALSE(window.is_congested(200ms));
+  EXPECT_GT(window.size(200ms), 100);
+
+  window.on_round_trip(kAll, 1ms);
+  EXPECT_TRUE(window.is_congested(200ms)) << "a faster reply shows that it was queueing after all";
+}
+
+TEST_F(SendWindowTest, ItHalvesALightLoadToFindThatTheNetworkHasBecomeSlower) {
+  window.on_round_trip(kAll, 1ms);
+  measure(SendWindow::kLight, 80ms);
+  ASSERT_EQ(window.size(200ms), SendWindow::kLight);
+
+  for (int round = 0; round < 20; ++round) fill(200ms, 80ms);
+  EXPECT_GT(window.size(200ms), 1000);
+}
+
+TEST_F(SendWindowTest, TheQueueOfOtherClientsIsNotTheRoundTrip) {
+  window.on_round_trip(kAll, 1ms);
+  measure(SendWindow::kLight, 200ms);
+  for (int round = 0; round < 20; ++round) {
+    fill(200ms, round % 4 == 0 ? 150ms : 200ms);
+    EXPECT_TRUE(window.is_congested(200ms));
+  }
+}
+
+TEST_F(SendWindowTest, ItsOwnSteadyQueueOnVerySlowNodesIsNotTheRoundTrip) {
+  window.on_round_trip(kAll, 1ms);
+  measure(SendWindow::kLight, 800ms);
+  for (int round = 0; round < 50; ++round) {
+    const core::Micros latency = window.size(600ms) * 50ms;
+    EXPECT_LE(latency, 400ms);
+    fill(600ms, latency);
+  }
 }
 
 TEST_F(SendWindowTest, NeitherConnectingNorAFewSlowRequestsAreMeasured) {
