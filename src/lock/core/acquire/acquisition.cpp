@@ -136,7 +136,12 @@ void Acquisition::wake_extension(Instant now, Actions& out) {
 }
 
 std::optional<Obstacle> Acquisition::obstacle() const {
-  return state_ == State::attempting ? obstacle_in(running<Attempt>().last_votes()) : obstacle_;
+  if (state_ != State::attempting) return obstacle_;
+
+  // In the second round, we have a majority of the votes, so other clients' keys are not in the way.
+  const auto& attempt = running<Attempt>();
+  const bool awaits_late_raise = attempt.raised_in(attempt.last_round()) && attempt.is_stalled();
+  return awaits_late_raise ? kNoAnswer : obstacle_in(attempt.last_votes());
 }
 
 // A round that is not decided yet may already show that another client has the lock. The keys of a minority

@@ -62,6 +62,18 @@ TEST(SessionObstacle, AMajorityThatHasYetToStoreTheFencingTokenShowsNone) {
   EXPECT_EQ(call.session.obstacle(), std::nullopt);
 }
 
+TEST(SessionObstacle, AMajorityThatIsLateToStoreTheFencingTokenIsAStall) {
+  WaitingCall call({.nodes = 3, .ttl = 10s, .queue = true, .fenced = true, .max_ttl = 30s});
+  call.begin();
+  call.attempt();
+  call.reply_of(Round{1}, 2, held());
+  call.reply_of(Round{1}, 0, test::counted(70));
+  call.reply_of(Round{1}, 1, test::counted(90));
+  EXPECT_NE(call.session.obstacle(), kNodesLate);
+  call.reply_of(Round{2}, 0, timed_out());
+  EXPECT_EQ(call.session.obstacle(), kNodesLate);
+}
+
 TEST(SessionObstacle, AHeartbeatWithoutAResultKeepsTheLastOne) {
   WaitingCall call;
   call.join();
