@@ -79,10 +79,10 @@ int SendWindow::Plateau::half_load() const {
   return std::max(most_requests / 2, 1);
 }
 
-// The network can become slower while a connection stays open. Its delay would then count as queueing, and
-// keep the window at its smallest. But the queues of other clients fluctuate, and our own one shrinks with
-// our load. So a latency that stays the same, also at half the load, is taken as the round trip. If that is
-// wrong, the next faster reply corrects it.
+// The network's latency can rise on an open connection. The increase would then count as queueing, and keep
+// the window at its smallest. But the queues of other clients fluctuate, and our own one shrinks with our
+// load. So a latency that is steady, also at half the load, is taken as the round trip. If that is wrong, the
+// next faster reply corrects it.
 void SendWindow::notice_longer_round_trip(const Sample& sample) {
   const core::Micros tolerance = plateau_.latency / kPlateauTolerance;
   if (sample.requests > kLight || std::chrono::abs(sample.latency - plateau_.latency) > tolerance) {
