@@ -43,6 +43,7 @@ endif()
 set(redlock_public_options "")
 if(CMAKE_CXX_COMPILER_ID MATCHES "Clang" AND APPLE)
   set(redlock_public_options -fexperimental-library)
+  target_compile_options(redlock_flags INTERFACE ${redlock_public_options}) # precompiled headers must have it too
 endif()
 
 # The files of src/lock/os/systems for this system, and the system's libraries that they call.
@@ -106,9 +107,6 @@ if(REDLOCK_UNITY)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND PROJECT_IS_TOP_LEVEL AND mebibytes GREATER needed)
     add_compile_options(--param=ggc-min-heapsize=524288)
     set(redlock_has_ample_memory ON)
-  endif()
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND PROJECT_IS_TOP_LEVEL)
-    add_compile_options($<$<CONFIG:None>:-ffold-simple-inlines>) # no code for std::move() and the like, even unoptimized
   endif()
 endif()
 
