@@ -3,8 +3,8 @@
 // error handling, an ErrorCode converts to std::error_code.
 #pragma once
 
-#include <array>
 #include <chrono>
+#include <concepts>
 #include <cstdint>
 #include <exception>
 #include <iosfwd>
@@ -13,9 +13,11 @@
 #include <string_view>
 #include <system_error>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "redlock/export.h"
+#include "redlock/fallback.h"
 #include "redlock/result.h"
 
 namespace redlock {
@@ -105,11 +107,11 @@ struct REDLOCK_API Error {
   // One line for people: the meaning of the code, the detail, and the answer of each relevant node.
   [[nodiscard]] std::string message() const;
 
-  // Prints message(). This is a template, so that an application's own operator takes precedence.
+  // Prints message(). An application's own operator takes precedence.
   template <class Traits>
   friend std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
-                                                      const Error& error) {
-    return out << error.message();
+                                                      const redlock::detail::Fallback<Error>& error) {
+    return out << error.value.message();
   }
 };
 
@@ -131,17 +133,23 @@ struct REDLOCK_API Error {
 template <>
 struct std::is_error_code_enum<redlock::ErrorCode> : std::true_type {};
 
-// If value() is called on a failed result, its exception has the error's message. The text lasts until the
-// thread's next such call.
+// If value() is called on a failed result, its exception has the error's message. This specialization is
+// partial, so that an application can still have its own, of the class or of what().
 #ifndef DOXYGEN
-template <>
-inline const char* tl::bad_expected_access<redlock::Error>::what() const noexcept {
-  thread_local std::array<char, 1024> text{};
-  try {
-    text.at(error().message().copy(text.data(), text.size() - 1)) = '\0';
-    return text.data();
-  } catch (const std::exception&) {
-    return "a redlock call failed";
-  }
-}
+template <std::same_as<redlock::Error> E>
+class tl::bad_expected_access<E> : public std::exception {
+ public:
+  explicit bad_expected_access(E error) : m_val(std::move(error)), message_(m_val.message()) {}
+
+  [[nodiscard]] const char* what() const noexcept override { return message_.c_str(); }
+
+  const E& error() const& { return m_val; }
+  E& error() & { return m_val; }
+  const E&& error() const&& { return std::move(m_val); }
+  E&& error() && { return std::move(m_val); }
+
+ private:
+  E m_val;  // NOLINT(readability-identifier-naming): an application's what() knows it by this name
+  std::string message_;
+};
 #endif

@@ -8,6 +8,8 @@
 #include <type_traits>
 #include <version>
 
+#include "redlock/fallback.h"
+
 namespace redlock {
 
 // A std::chrono::milliseconds that remembers whether it was set, so that an explicit 10 s differs from the
@@ -33,14 +35,14 @@ class TtlOption : public std::chrono::milliseconds {
 
   // For fmt 10 and later.
   friend constexpr std::chrono::milliseconds format_as(const TtlOption& ttl) { return +ttl; }
-  // For nlohmann::json, if the application has a serializer for milliseconds.
-  template <class Json, std::same_as<TtlOption> Ttl>
+  // For nlohmann::json, if the application has a serializer for milliseconds, but none for this type.
+  template <class Json>
   requires std::is_constructible_v<Json, std::chrono::milliseconds>
-  friend void to_json(Json& json, const Ttl& ttl) { json = +ttl; }
-  template <class Json, std::same_as<TtlOption> Ttl>
-  friend auto from_json(const Json& json, Ttl& ttl)
+  friend void to_json(Json& json, const detail::Fallback<TtlOption>& ttl) { json = +ttl.value; }
+  template <class Json>
+  friend auto from_json(const Json& json, const detail::Fallback<TtlOption&>& ttl)
       -> decltype(void(json.template get<std::chrono::milliseconds>())) {
-    ttl = json.template get<std::chrono::milliseconds>();
+    ttl.value = json.template get<std::chrono::milliseconds>();
   }
 
  private:
@@ -118,6 +120,7 @@ struct formatter<redlock::TtlOption, Char> : formatter<chrono::milliseconds, Cha
 #include <fmt/core.h>
 #endif
 #if defined(FMT_VERSION) && FMT_VERSION < 100000
-template <class Char>
-struct fmt::formatter<redlock::TtlOption, Char> : fmt::formatter<std::chrono::milliseconds, Char> {};
+// The constraint makes this less specialized than an application's own formatter.
+template <std::same_as<redlock::TtlOption> Ttl, class Char>
+struct fmt::formatter<Ttl, Char> : fmt::formatter<std::chrono::milliseconds, Char> {};
 #endif

@@ -13,6 +13,7 @@
 #include <redlock/duration.h>
 #include <redlock/error.h>
 #include <redlock/export.h>
+#include <redlock/fallback.h>
 #include <redlock/fencing.h>
 #include <redlock/guard_admin.h>
 #include <redlock/leader.h>
