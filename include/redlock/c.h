@@ -66,7 +66,7 @@ REDLOCK_C_API redlock_status redlock_open(const redlock_setting* settings, size_
 
 // Cancels all calls, releases all locks, and waits briefly for the nodes. Stop the work under these locks
 // first: there are no further events, and threads in redlock_next_event() get REDLOCK_CLOSED. If a program
-// exits without this call, its locks expire after their TTL.
+// exits without this call, its locks expire after their TTL. For exit handlers, see docs/use/c.md.
 REDLOCK_C_API redlock_status redlock_close(redlock_manager manager);
 
 // The name of a lock.

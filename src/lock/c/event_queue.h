@@ -26,13 +26,12 @@ class EventQueue {
   static constexpr std::size_t kMaxLogLines = 1000;
 
   void push(Event event) {
-    std::unique_lock lock(mutex_);
+    const std::lock_guard lock(mutex_);
     const bool is_log = event.fields.kind == REDLOCK_EVENT_LOG;
     if (is_closed_ || (is_log && log_lines_ == kMaxLogLines)) return;
     log_lines_ += is_log ? 1 : 0;
     events_.push_back(std::move(event));
-    lock.unlock();
-    changed_.notify_one();
+    changed_.notify_one();  // under the mutex, since a blocking call destroys its queue once it has the event
   }
 
   expected<Event, redlock_status> pop(std::optional<std::chrono::milliseconds> timeout) {

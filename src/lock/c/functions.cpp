@@ -110,8 +110,7 @@ const char* read_options(const redlock_options& given, std::size_t names, redloc
 }
 
 redlock_status begin_acquire(redlock_manager manager, const redlock_name* names, size_t count,
-                             const redlock_options* options, redlock_lock* lock,
-                             const Manager::Reply& reply) {
+                             const redlock_options* options, redlock_lock* lock, Manager::Reply reply) {
   if (names == nullptr || options == nullptr || lock == nullptr)
     return report(REDLOCK_INVALID, "names, options or lock is null");
   *lock = 0;
@@ -133,12 +132,20 @@ redlock_status begin_acquire(redlock_manager manager, const redlock_name* names,
   });
 }
 
-void abandon_managers() {
+// The other managers go on working, so that an exit handler of the application can still release their locks.
+void abandon_openssl_users() {
   std::unique_lock lock(open_managers().mutex);
   const auto managers = open_managers().by_handle;
   lock.unlock();
   for (const auto& [handle, manager] : managers)
-    if (manager->in_own_process()) manager->abandon();
+    if (manager->in_own_process() && manager->may_use_openssl()) manager->abandon();
+}
+
+redlock_status report_abandoned() {
+  return report(
+      REDLOCK_CLOSED,
+      "OpenSSL has shut down, so the locks stay until their TTL expires; to release them in an exit "
+      "handler, call atexit() after redlock_open()");
 }
 
 }  // namespace
@@ -159,7 +166,7 @@ redlock_status redlock_open(const redlock_setting* settings, size_t count, redlo
     auto opened = c::read_settings({settings, count}).and_then(c::Manager::open);
     if (!opened) return c::report(opened.error());
     [[maybe_unused]] static const bool stops_at_exit =
-        redlock::net::call_before_openssl_ends(c::abandon_managers);
+        redlock::net::call_before_openssl_ends(c::abandon_openssl_users);
     const std::lock_guard lock(c::open_managers().mutex);
     *manager = c::open_managers().by_handle.emplace(++c::last_handle, std::move(*opened)).first->first;
     return REDLOCK_OK;
@@ -173,6 +180,7 @@ redlock_status redlock_close(redlock_manager manager) {
     lock.unlock();
     if (!is_first) return c::report(REDLOCK_BAD_HANDLE, "the manager is closed already");
     found.close();
+    if (found.has_abandoned_locks()) return c::report_abandoned();
     return REDLOCK_OK;
   });
 }
@@ -187,11 +195,11 @@ redlock_status redlock_acquire_blocking(redlock_manager manager, const redlock_n
                                         uint64_t* fencing_token) {
   if (fencing_token != nullptr) *fencing_token = 0;
   return c::without_exceptions([&] {
-    const auto reply = std::make_shared<c::EventQueue>();
-    const redlock_status begun = c::begin_acquire(manager, names, count, options, lock, reply);
+    c::EventQueue reply;
+    const redlock_status begun = c::begin_acquire(manager, names, count, options, lock, &reply);
     if (begun != REDLOCK_OK) return begun;
 
-    const c::Event result = *reply->pop(std::nullopt);
+    const c::Event result = *reply.pop(std::nullopt);
     if (result.fields.status != REDLOCK_OK) *lock = 0;
     if (fencing_token != nullptr) *fencing_token = result.fields.fencing_token;
     return c::report(result.fields.status, result.text);
@@ -200,9 +208,10 @@ redlock_status redlock_acquire_blocking(redlock_manager manager, const redlock_n
 
 redlock_status redlock_release_blocking(redlock_manager manager, redlock_lock lock) {
   return c::with_manager(manager, [lock](c::Manager& found) {
-    const auto reply = std::make_shared<c::EventQueue>();
-    if (!found.release(lock, reply)) return c::unless_granted(false);
-    const redlock_status status = reply->pop(std::nullopt)->fields.status;
+    if (found.has_abandoned_locks()) return c::report_abandoned();
+    c::EventQueue reply;
+    if (!found.release(lock, &reply)) return c::unless_granted(false);
+    const redlock_status status = reply.pop(std::nullopt)->fields.status;
     if (status == REDLOCK_OK) return status;
     return c::report(status, status == REDLOCK_LOST
                                  ? "the nodes no longer had the lock"
@@ -229,8 +238,10 @@ redlock_status redlock_valid_for(redlock_manager manager, redlock_lock lock, int
 }
 
 redlock_status redlock_release(redlock_manager manager, redlock_lock lock) {
-  return c::with_manager(
-      manager, [lock](c::Manager& found) { return c::unless_granted(found.release(lock, nullptr)); });
+  return c::with_manager(manager, [lock](c::Manager& found) {
+    if (found.has_abandoned_locks()) return c::report_abandoned();
+    return c::unless_granted(found.release(lock, nullptr));
+  });
 }
 
 redlock_status redlock_provide_credentials(redlock_manager manager, uint64_t tag, const char* user,

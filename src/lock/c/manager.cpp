@@ -1,7 +1,10 @@
 // Callbacks may use `this`, since close() waits for the loop thread.
 #include "lock/c/manager.h"
 
+#include <algorithm>
 #include <utility>
+
+#include "redlock/node_url.h"
 
 namespace redlock::c {
 namespace {
@@ -33,10 +36,19 @@ Event event_of(std::int32_t kind, redlock_lock lock, std::uint64_t tag, redlock_
   return event;
 }
 
+// The client library of a database server may negotiate TLS without being asked.
+bool may_use_tls(const std::string& nodes) {
+  return std::ranges::any_of(split_node_urls(nodes), [](const std::string& text) {
+    const auto url = parse_node_url(text);
+    return !url || url->tls || (url->is_database() && url->transport != NodeUrl::Transport::sqlite);
+  });
+}
+
 }  // namespace
 
 expected<std::shared_ptr<Manager>, Error> Manager::open(Settings settings) {
   auto self = std::make_shared<Manager>();
+  self->may_use_openssl_ = std::ranges::any_of(settings.client.nodes, may_use_tls);
   if (settings.logs)
     settings.client.log = [&events = self->events_](LogLevel level, std::string_view line) {
       Event event{{}, std::string(line)};
@@ -66,8 +78,11 @@ void Manager::close() {
 
 void Manager::abandon() {
   std::unique_lock guard(mutex_);
-  for (auto& [number, entry] : locks_)
-    if (entry.lease) std::visit([](auto& lease) { static_cast<void>(lease.detach()); }, *entry.lease);
+  for (auto& [number, entry] : locks_) {
+    if (!entry.lease) continue;
+    std::visit([](auto& lease) { static_cast<void>(lease.detach()); }, *entry.lease);
+    has_abandoned_locks_ = true;
+  }
   guard.unlock();
   close();
 }
@@ -81,10 +96,11 @@ expected<void, Error> Manager::acquire(redlock_lock lock, const std::vector<std:
     const std::lock_guard guard(mutex_);
     Lock& entry = locks_[lock];
     entry.tag = options.tag;
-    entry.reply = std::move(reply);
+    entry.has_events = reply == nullptr;
     wanted.stop = entry.cancellation.get_token();
   }
-  const auto done = [this, lock](auto result) { on_answer(lock, std::move(result)); };
+  EventQueue* const receiver = reply != nullptr ? reply : &events_;
+  const auto done = [this, lock, receiver](auto result) { on_answer(lock, std::move(result), *receiver); };
   const auto start = [&] {
     if (names.size() > 1) return manager_->acquire_all_async(names, std::move(wanted), done);
     if (options.mode == REDLOCK_SHARED)
@@ -102,13 +118,13 @@ expected<void, Error> Manager::acquire(redlock_lock lock, const std::vector<std:
 }
 
 template <class Held>
-void Manager::on_answer(redlock_lock lock, expected<Held, Error> result) {
+void Manager::on_answer(redlock_lock lock, expected<Held, Error> result, EventQueue& receiver) {
   const std::lock_guard guard(mutex_);
   Lock& entry = locks_.at(lock);
   if (!result) {
     Event failed = event_of(REDLOCK_EVENT_FAILED, lock, entry.tag, status_of(result.error().code));
     failed.text = result.error().message();
-    (entry.reply ? *entry.reply : events_).push(std::move(failed));
+    receiver.push(std::move(failed));
     locks_.erase(lock);
     return;
   }
@@ -116,8 +132,8 @@ void Manager::on_answer(redlock_lock lock, expected<Held, Error> result) {
   granted.fields.fencing_token = result->fencing_token().value_or(0);
   const std::stop_token lost = result->lost();
   entry.lease = std::move(*result);
-  if (entry.reply) return entry.reply->push(std::move(granted));
-  events_.push(std::move(granted));
+  receiver.push(std::move(granted));
+  if (!entry.has_events) return;
   entry.on_loss.emplace(lost, [this, lock, tag = entry.tag] {
     events_.push(event_of(REDLOCK_EVENT_LOST, lock, tag, REDLOCK_LOST));
   });
@@ -149,12 +165,12 @@ bool Manager::release(redlock_lock lock, Reply reply) {
   guard.unlock();
   Lock& entry = node.mapped();
   entry.on_loss.reset();
-  if (!reply) reply = entry.reply;
-  const auto done = [this, lock, tag = entry.tag, reply](Released result) {
+  if (reply == nullptr && entry.has_events) reply = &events_;
+  const auto done = [lock, tag = entry.tag, reply](Released result) {
+    if (reply == nullptr) return;
     const redlock_status unless_released = result == Released::unknown ? REDLOCK_NO_QUORUM : REDLOCK_LOST;
-    (reply ? *reply : events_)
-        .push(event_of(REDLOCK_EVENT_RELEASED, lock, tag,
-                       result == Released::released ? REDLOCK_OK : unless_released));
+    reply->push(event_of(REDLOCK_EVENT_RELEASED, lock, tag,
+                         result == Released::released ? REDLOCK_OK : unless_released));
   };
   // This fails only after close(), which has released the lock.
   if (!std::visit([&](auto& lease) { return lease.release_async(done).has_value(); }, *entry.lease))

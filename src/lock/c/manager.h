@@ -1,6 +1,7 @@
 // A LockManager whose calls and leases have numbers, and whose callbacks become events.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -31,10 +32,13 @@ class Manager {
   void close();
   // Like close(), but leaves the locks to expire, since their work may still be running.
   void abandon();
+  [[nodiscard]] bool has_abandoned_locks() const { return has_abandoned_locks_; }
+  [[nodiscard]] bool may_use_openssl() const { return may_use_openssl_; }
   [[nodiscard]] bool in_own_process() const { return process_ == os::process_id(); }
 
-  // Gets the result of a blocking call, instead of events().
-  using Reply = std::shared_ptr<EventQueue>;
+  // Gets the result of a blocking call instead of events(), and must exist until then. It has no shared
+  // owner, because an application's ThreadSanitizer cannot see our reference counts.
+  using Reply = EventQueue*;
 
   // `options` must be valid. `lock` must be new to all managers.
   expected<void, Error> acquire(redlock_lock lock, const std::vector<std::string>& names,
@@ -50,7 +54,7 @@ class Manager {
  private:
   struct Lock {
     std::uint64_t tag = 0;
-    Reply reply;
+    bool has_events = true;
     std::stop_source cancellation;
     // A single lock is no MultiLease, which would reveal its token and so keep it from passing to the next
     // caller.
@@ -60,9 +64,11 @@ class Manager {
   using Locks = std::unordered_map<redlock_lock, Lock>;
 
   template <class Held>
-  void on_answer(redlock_lock lock, expected<Held, Error> result);
+  void on_answer(redlock_lock lock, expected<Held, Error> result, EventQueue& receiver);
 
   const os::ProcessId process_ = os::process_id();
+  bool may_use_openssl_ = false;
+  std::atomic<bool> has_abandoned_locks_ = false;
   EventQueue events_;
   // Shared with the threads that ask, which may outlive the manager.
   std::shared_ptr<CredentialRequests> credentials_ = std::make_shared<CredentialRequests>(events_);

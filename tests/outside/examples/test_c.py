@@ -2,7 +2,6 @@
 
 import os
 import subprocess
-import sys
 from pathlib import Path
 
 import support
@@ -35,24 +34,6 @@ class Examples(support.ProgramTest):
 
     def test_c(self) -> None:
         self.assert_locks("cc")
-
-    def test_an_exit_without_close_stops_the_library_before_openssl_and_keeps_the_lock(self) -> None:
-        source = (ROOT / "examples/c/lock.py").read_text()
-        for call in ("redlock.redlock_release_blocking(manager, lock)", "redlock.redlock_close(manager)"):
-            source = source.replace(call, "0")
-        # Exit handlers run in reverse order, so this one counts the threads after OpenSSL's.
-        start = """import ctypes
-libc = ctypes.CDLL(None)
-libc.strdup.restype = ctypes.c_void_p
-libc["__cxa_atexit"](libc.system, ctypes.c_void_p(libc.strdup(b"grep Threads /proc/$PPID/status")), None)
-ctypes.CDLL("libcrypto.so.3").OPENSSL_init_crypto(ctypes.c_uint64(2), None)
-"""
-        env = self.env(LD_LIBRARY_PATH=LIBRARIES)
-        said = subprocess.check_output(
-            [sys.executable, "-S", "-c", start + source, env["REDLOCK_NODES"], "kept"], env=env, text=True
-        )
-        self.assertRegex(said, r"Threads:\s+1\n")
-        self.expect(self.redlock("acquire", "--try", "kept"), 75)
 
     def test_python(self) -> None:
         self.assert_locks("python3")

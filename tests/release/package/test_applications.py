@@ -97,6 +97,14 @@ class Applications(unittest.TestCase):
                 code, output = self.use(f"{compiler} -fsanitize=thread", library, tls=False)
                 self.assertEqual((code, output[:10]), (0, "200\n"), output)
 
+    def test_thread_sanitizer_reports_nothing_for_the_blocking_c_calls(self) -> None:
+        source = Path(__file__).parent / "consumer/counter.c"
+        for compiler in ("gcc", "clang"):
+            with self.subTest(compiler):
+                options = ("-fsanitize=thread", f"-I{ROOT}/include", f"-Wl,-rpath,{BUILD}")
+                self.assertEqual(run(compiler, *options, source, SHARED, "-o", WORK / "counter"), (0, ""))
+                self.assertEqual(run("setarch", "-R", WORK / "counter", CLUSTER.urls()), (0, "400\n"))
+
 
 if __name__ == "__main__":
     unittest.main()
