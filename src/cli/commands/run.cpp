@@ -58,14 +58,34 @@ void warn_of_background(const Child& child, const std::string& name, bool lost, 
                   name));
 }
 
-std::string obstacle_text(Supervisor::Obstacle obstacle, const std::string& name) {
-  if (obstacle == Supervisor::Obstacle::stuck)
-    return fmt::format(
-        "'{}': the command is still running after SIGKILL; holding the lock until the command exits", name);
+// Names only the first few processes, since a server may have hundreds of workers.
+std::string leftovers_text(std::vector<std::string> processes) {
+  constexpr std::size_t kMaxNamed = 5;
+  if (const std::size_t count = processes.size(); count > kMaxNamed) {
+    processes.resize(kMaxNamed);
+    processes.push_back(fmt::format("and {} more", count - kMaxNamed));
+  }
   return fmt::format(
-      "'{}': cannot terminate the command because it runs as another user; holding the lock until the "
-      "command exits. To let redlock terminate such commands, use: sudo redlock run ...",
-      name);
+      "the command crashed, or its exit code reports a crash; terminating its remaining processes before "
+      "releasing the lock{}{}",
+      processes.empty() ? "" : ": ", fmt::join(processes, ", "));
+}
+
+std::string notice_text(Supervisor::Notice notice, const Child& child) {
+  switch (notice) {
+    case Supervisor::Notice::leftovers:
+      return leftovers_text(child.describe_all());
+    case Supervisor::Notice::shell:
+      return "the command is a shell that has not exited within --shell-timeout, so its process group now "
+             "gets "
+             "SIGTERM too; to stop without this delay, start the service with exec";
+    case Supervisor::Notice::stuck:
+      return "the command is still running after SIGKILL; holding the lock until the command exits";
+    case Supervisor::Notice::another_user:
+      break;
+  }
+  return "cannot terminate the command because it runs as another user; holding the lock until the "
+         "command exits. To let redlock terminate such commands, use: sudo redlock run ...";
 }
 
 // Returns the names as the metrics show them.
@@ -124,11 +144,13 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
                     name)));
   }
   Terminal terminal;
-  const auto keeps_lock = [&](Supervisor::Obstacle obstacle) { output.note(obstacle_text(obstacle, name)); };
+  const auto notify = [&](Supervisor::Notice notice) {
+    output.note(fmt::format("'{}': {}", name, notice_text(notice, *child)));
+  };
   Supervisor supervisor(lease,
                         {arguments.plan, arguments.max_hold, arguments.background, Terminal::wanted_at_once(),
-                         arguments.signals_command_only},
-                        *child, signals, terminal, keeps_lock);
+                         arguments.signals_command_only, arguments.shell_timeout},
+                        *child, signals, terminal, notify);
   const Supervisor::Outcome outcome = [&] {
     const RunHealth::Leading leading(health, lease);
     return supervisor.run();
@@ -238,6 +260,10 @@ Action prepare_run(const Input& input) {
   run.health = input.address("health");
   run.background = input.line.has("background");
   run.signals_command_only = input.line.has("signal-command-only");
+  run.shell_timeout = input.settings.duration("shell-timeout");
+  if (run.shell_timeout && !run.signals_command_only)
+    reject(
+        "--shell-timeout needs --signal-command-only; without that, the process group gets SIGTERM at once");
   run.campaign = input.line.has("campaign");
   if (run.campaign && (run.lock.try_once || run.lock.options.wait == milliseconds{0}))
     reject("--campaign waits for the lock, so it cannot be used with --try, --wait-settling or --wait 0");

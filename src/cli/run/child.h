@@ -49,6 +49,8 @@ class Child {
   void signal_leader(int number) const;
   // Also signals the other groups of its descendants.
   void signal_all(int number) const;
+  // The processes that signal_all() would reach, each as "NAME (PID)".
+  [[nodiscard]] std::vector<std::string> describe_all() const { return tree_.describe(); }
   // Whether any such group has a process. Call it only once group_gone().
   [[nodiscard]] bool has_other_groups() const;
   // Reaps processes that the command left behind and that have ended. Call it whenever a child has ended.

@@ -31,6 +31,7 @@ struct RunArguments {
   std::optional<ListenAddress> health{};
   bool campaign = false;  // after a loss, wait for the lock again
   bool signals_command_only = false;
+  std::optional<std::chrono::milliseconds> shell_timeout{};
 };
 
 // Releases the lock, or leaves it on the nodes for --no-release and --at-least. Returns the exit code of the

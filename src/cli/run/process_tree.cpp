@@ -11,11 +11,14 @@
 #include <cerrno>
 #include <charconv>
 #include <csignal>
+#include <filesystem>
+#include <fstream>
 #include <optional>
 #include <string_view>
 #include <utility>
 
 #include "cli/system/descriptor.h"
+#include "redlock/name.h"
 
 namespace redlock::cli {
 namespace {
@@ -73,6 +76,16 @@ void add_once(std::vector<pid_t>& ids, pid_t id) {
 }
 
 }  // namespace
+
+bool is_shell(pid_t process) {
+  constexpr std::array<std::string_view, 9> kShells{"sh",    "ash",  "bash", "dash",   "ksh",
+                                                    "ksh93", "mksh", "zsh",  "busybox"};
+  std::error_code ignored;
+  const std::string file =
+      std::filesystem::read_symlink(fmt::format("/proc/{}/exe", process), ignored).filename();
+  const std::string program = file.substr(0, file.find(' '));  // an upgrade appends " (deleted)"
+  return std::ranges::count(kShells, program) > 0;
+}
 
 ProcessTree::ProcessTree(bool with_daemons)
     : with_daemons_(with_daemons), has_proc_(has_own_proc()), root_(::getpid()), session_(::getsid(0)) {
@@ -154,6 +167,19 @@ const std::vector<pid_t>& ProcessTree::groups() {
     if (visit(process)) add_children_of_threads(process.id);
   }
   return groups_;
+}
+
+std::vector<std::string> ProcessTree::describe() {
+  const std::vector<pid_t>& found = groups();
+  std::vector<std::string> described;
+  for (const Process& process : processes_) {
+    const auto status = read_status(process.id);
+    if (!status || status->has_exited || std::ranges::count(found, status->group) == 0) continue;
+    std::string name;
+    std::getline(std::ifstream(fmt::format("/proc/{}/comm", process.id)), name);
+    described.push_back(fmt::format("{} ({})", printable(name), process.id));
+  }
+  return described;
 }
 
 void ProcessTree::signal(int number, pid_t except) {

@@ -1,15 +1,19 @@
 // Finds the process groups of the command's descendants, such as the one that `timeout` creates. `run` is a
 // subreaper, so each descendant is below it in /proc.
 //
-// The warden has a copy of this object. It is forked from a process with several threads, so nothing here
-// allocates memory after the constructor.
+// The warden has a copy of this object. It is forked from a process with several threads, so nothing that
+// it calls allocates memory.
 #pragma once
 
 #include <sys/types.h>
 
+#include <string>
 #include <vector>
 
 namespace redlock::cli {
+
+// Whether the process runs a POSIX shell. False if /proc does not tell.
+bool is_shell(pid_t process);
 
 class ProcessTree {
  public:
@@ -24,6 +28,8 @@ class ProcessTree {
   void remember_children();
   // Looks for the groups anew. Empty if /proc does not list children.
   const std::vector<pid_t>& groups();
+  // Lists the running processes of those groups, each as "NAME (PID)". Not for the warden.
+  std::vector<std::string> describe();
   // Signals each group but `except`.
   void signal(int number, pid_t except);
 

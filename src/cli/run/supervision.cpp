@@ -43,6 +43,8 @@ Supervision::Actions Supervision::on_signal(int signal, bool typed, const Facts&
       limits_.signals_command_only && command_ != Command::exited && meaning(signal) != SignalMeaning::stop;
   Actions actions{{is_for_command ? Action::Kind::signal_command : Action::Kind::signal_group, signal}};
   if (meaning(signal) != SignalMeaning::end) return actions;
+  if (is_for_command && signal == SIGTERM && !forwarded_[SIGTERM] && limits_.shell_timeout)
+    bypass_shell_at_ = facts.now + *limits_.shell_timeout;
   forwarded_[signal] = true;
   typed_[signal] = typed;
   if (facts.group == Group::gone ? ends_waiting(signal) : requests_termination(signal))
@@ -115,6 +117,7 @@ Supervision::Actions Supervision::on_check(const Facts& facts) {
     finish(facts, actions);
     return actions;
   }
+  if (facts.now >= bypass_shell_at_) bypass_shell(facts, actions);
   if (!terminating()) end_leftovers(facts, actions);
   const bool has_killed = outcome_.killed || cleanup_ == Cleanup::killed;
   // A process may have left its group just before the signal.
@@ -143,7 +146,7 @@ Supervision::Millis Supervision::next_check(const Facts& facts) const {
   if (cleanup_ != Cleanup::none && !outcome_.outlasted)
     return std::min(kGroupPoll, left(facts) - limits_.plan.term_at());
   // No event reports an extension, so wake up often enough to move the warden's deadlines forward.
-  return std::min({left(facts) - limits_.plan.term_at(), left(facts) / 8,
+  return std::min({left(facts) - limits_.plan.term_at(), left(facts) / 8, bypass_shell_at_ - facts.now,
                    outcome_.outlasted ? kSurvivorPoll : Millis::max()});
 }
 
@@ -163,10 +166,11 @@ Supervision::Millis Supervision::left(const Facts& facts) const {
 }
 
 bool Supervision::has_ended_abnormally() const {
-  // A wrapper script turns the death of its program into an exit code.
+  // A wrapper script turns the death of its program into an exit code. That is only a guess, which is not
+  // needed if the lock is kept for the remaining processes anyway.
   const int reported = outcome_.change.exit_code - kSignalBase;
-  const bool has_crashed =
-      outcome_.change.signal != 0 || reported == SIGKILL || reported == SIGSEGV || reported == SIGABRT;
+  const bool reports_crash = reported == SIGKILL || reported == SIGSEGV || reported == SIGABRT;
+  const bool has_crashed = outcome_.change.signal != 0 || (reports_crash && !limits_.background);
   const bool has_given_up = forwarded_[SIGHUP] && outcome_.change.exit_code != 0;
   return command_ == Command::exited &&
          (has_crashed || has_given_up || outcome_.asked_to_end != 0 || terminating());
@@ -185,6 +189,16 @@ bool Supervision::work_is_over(const Facts& facts) const {
   return !limits_.background || !facts.has_descendants;
 }
 
+// A shell with a trap handles a signal only after its foreground program has exited, which a service never
+// does.
+void Supervision::bypass_shell(const Facts& facts, Actions& actions) {
+  bypass_shell_at_ = Millis::max();
+  if (command_ == Command::exited || !facts.is_shell || terminating()) return;
+  limits_.signals_command_only = false;  // or the group would get a second SIGTERM when the shell exits
+  actions.push_back({Action::Kind::signal_group, SIGTERM});
+  actions.push_back({Action::Kind::report_shell});
+}
+
 // A group that was asked to terminate takes as long as it needs, and may end the other groups in its own
 // order.
 void Supervision::end_leftovers(const Facts& facts, Actions& actions) {
@@ -194,6 +208,8 @@ void Supervision::end_leftovers(const Facts& facts, Actions& actions) {
   if (cleanup_ == Cleanup::none) {
     cleanup_ = Cleanup::told;
     kill_at_ = facts.now + limits_.plan.grace;
+    const bool was_requested = outcome_.asked_to_end != 0 || outcome_.interrupt != 0;
+    if (!was_requested) actions.push_back({Action::Kind::report_leftovers});
     actions.push_back({Action::Kind::signal_all, SIGTERM});
     actions.push_back({Action::Kind::signal_all, SIGCONT});
   } else if (cleanup_ == Cleanup::told && facts.now >= kill_at_) {

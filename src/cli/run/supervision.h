@@ -28,6 +28,7 @@ class Supervision {
     bool background = false;            // the lease is kept for background processes, too
     bool wants_terminal = false;        // the command gets the terminal without having to read from it first
     bool signals_command_only = false;  // the command passes signals on to its workers itself
+    std::optional<Millis> shell_timeout{};  // how long a shell may keep such a SIGTERM to itself
   };
 
   enum class Group { alive, another_user, gone };
@@ -42,6 +43,7 @@ class Supervision {
     Foreground foreground = Foreground::other;
     Warden::Sent warden{};
     bool has_other_groups = false;  // of descendants (process_tree.h); known only once the group is gone
+    bool is_shell = false;          // the command is a script that has not replaced its shell with exec
   };
 
   struct Action {
@@ -55,7 +57,9 @@ class Supervision {
       suspend_self,  // call on_resumed() afterwards
       suspend_job,   // the same for our whole process group
       report_stuck,
-      report_another_user
+      report_another_user,
+      report_leftovers,  // before they are terminated
+      report_shell
     };
     Kind kind;
     int signal = 0;
@@ -106,6 +110,7 @@ class Supervision {
   void enforce_lease(const Facts& facts, Actions& actions);
   [[nodiscard]] bool has_asked_group() const;
   [[nodiscard]] bool has_ended_abnormally() const;
+  void bypass_shell(const Facts& facts, Actions& actions);
   void end_leftovers(const Facts& facts, Actions& actions);
   void keep_lock(const Facts& facts, Actions& actions);
   void finish(const Facts& facts, Actions& actions);
@@ -120,8 +125,9 @@ class Supervision {
       forwarded_;  // signals that terminate by default; a later one never cancels an earlier one
   std::bitset<NSIG> typed_;
   Millis hold_until_;
-  Millis kill_at_{0};     // when the grace period after SIGTERM is over
-  Millis give_up_at_{0};  // when to report a process that survives SIGKILL
+  Millis bypass_shell_at_ = Millis::max();  // when the shell timeout is over
+  Millis kill_at_{0};                       // when the grace period after SIGTERM is over
+  Millis give_up_at_{0};                    // when to report a process that survives SIGKILL
   bool finished_ = false;
   Outcome outcome_;
 };

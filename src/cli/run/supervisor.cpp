@@ -37,12 +37,12 @@ milliseconds slept() {
 }  // namespace
 
 Supervisor::Supervisor(const MultiLease& lease, const Supervision::Limits& limits, Child& child,
-                       Signals& signals, Terminal& terminal, std::function<void(Obstacle)> keeps_lock)
+                       Signals& signals, Terminal& terminal, std::function<void(Notice)> notify)
     : lease_(lease),
       child_(child),
       signals_(signals),
       terminal_(terminal),
-      keeps_lock_(std::move(keeps_lock)),
+      notify_(std::move(notify)),
       state_(limits, now()),
       timer_(opened(::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK), "timerfd")),
       lost_(opened(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd")) {}
@@ -80,6 +80,7 @@ Supervision::Facts Supervisor::observe() {
                                                       : Group::another_user;
   facts.has_other_groups = facts.group == Group::gone && child_.has_other_groups();
   facts.has_descendants = facts.group != Group::gone || facts.has_other_groups || child_.left_processes();
+  facts.is_shell = !child_.ended() && is_shell(child_.group());
   facts.foreground = terminal_.ours()          ? Foreground::supervisor
                      : terminal_.handed_over() ? Foreground::command
                                                : Foreground::other;
@@ -118,10 +119,16 @@ void Supervisor::execute(const Supervision::Actions& actions) {
         execute(state_.on_resumed(observe()));
         break;
       case Kind::report_stuck:
-        keeps_lock_(Obstacle::stuck);
+        notify_(Notice::stuck);
         break;
       case Kind::report_another_user:
-        keeps_lock_(Obstacle::another_user);
+        notify_(Notice::another_user);
+        break;
+      case Kind::report_leftovers:
+        notify_(Notice::leftovers);
+        break;
+      case Kind::report_shell:
+        notify_(Notice::shell);
         break;
     }
   }

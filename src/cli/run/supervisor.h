@@ -24,12 +24,15 @@ class Supervisor {
     std::chrono::milliseconds slept{0};  // how long the machine was suspended, if the lease expired meanwhile
   };
 
-  // The reason why a command still runs although it should have ended.
-  enum class Obstacle { another_user, stuck };
+  enum class Notice {
+    another_user,  // the lease is kept for a command that cannot be ended
+    stuck,         // the same
+    leftovers,     // the remaining processes of a crashed command are about to be terminated
+    shell          // the shell timeout is over
+  };
 
-  // Calls `keeps_lock` once if the lease is kept for a command that cannot be ended.
   Supervisor(const MultiLease& lease, const Supervision::Limits& limits, Child& child, Signals& signals,
-             Terminal& terminal, std::function<void(Obstacle)> keeps_lock);
+             Terminal& terminal, std::function<void(Notice)> notify);
   // Starts the command and returns after its end.
   Outcome run();
 
@@ -44,7 +47,7 @@ class Supervisor {
   Child& child_;
   Signals& signals_;
   Terminal& terminal_;
-  std::function<void(Obstacle)> keeps_lock_;
+  std::function<void(Notice)> notify_;
   Supervision state_;
   Descriptor timer_;
   Descriptor lost_;

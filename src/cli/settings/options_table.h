@@ -173,6 +173,9 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "forward signals to the command alone, instead of its process group",
    .more = "Use this for servers that stop or reload their workers gracefully, such as Celery and gunicorn. If the lock is "
            "lost, all processes are still terminated."},
+  {.name = "shell-timeout", .kind = Kind::duration, .value = "D", .commands = "run", .default_text = "no limit",
+   .help = "with --signal-command-only, send SIGTERM to the process group too if CMD is a shell that has not exited D after that signal",
+   .more = "A shell with a trap does not pass signals on to its foreground program."},
   {.name = "campaign", .commands = "run",
    .help = "after losing the lock, wait for it again and restart CMD",
    .more = "redlock first waits until every process that CMD started has exited. Reaching --max-hold counts as a loss, "

@@ -10,7 +10,17 @@ TEST_F(SupervisionSteps, AWrapperReportsACrashByItsExitCode) {
   for (const int code : {0, 1, SIGKILL, 128 + SIGKILL, 128 + SIGSEGV, 128 + SIGABRT}) {
     restart();
     exits(0, code);
-    EXPECT_EQ(check(16s), code > 128 ? terminates : "") << code;
+    EXPECT_EQ(check(16s), code > 128 ? reports_and_terminates : "") << code;
+  }
+}
+
+TEST_F(SupervisionSteps, NoExitCodeEndsBackgroundJobsThatKeepTheLock) {
+  limits.background = true;
+  for (const int code : {128 + SIGKILL, 128 + SIGSEGV, 128 + SIGABRT}) {
+    restart();
+    exits(0, code);
+    EXPECT_EQ(check(16s), "") << code;
+    EXPECT_FALSE(state.finished()) << code;
   }
 }
 
@@ -19,7 +29,7 @@ TEST_F(SupervisionSteps, AFailureAfterSighupLeavesNoWorkers) {
     restart();
     signal(SIGHUP);
     exits(0, code);
-    EXPECT_EQ(check(16s), code == 0 ? "" : terminates);
+    EXPECT_EQ(check(16s), code == 0 ? "" : reports_and_terminates);
   }
 }
 
@@ -55,7 +65,7 @@ TEST_F(SupervisionSteps, LeftoversGetNoSecondSigtermWhenTheLeaseEnds) {
   for (const Time later : {999ms, 1000ms}) {
     restart();
     exits(SIGKILL);
-    EXPECT_EQ(check(1202ms), terminates);
+    EXPECT_EQ(check(1202ms), reports_and_terminates);
     EXPECT_EQ(state.next_check(facts), 2ms);
     EXPECT_FALSE(warden().first);
     facts.now += later;

@@ -16,9 +16,10 @@ class SupervisionSteps : public testing::Test {
   using Time = Supervision::Millis;
 
   static std::string text(const Supervision::Actions& actions) {
-    constexpr const char* kNames[] = {"start",         "signal_command",     "signal",       "signal_all",
-                                      "give_terminal", "take_terminal",      "suspend_self", "suspend_job",
-                                      "report_stuck",  "report_another_user"};
+    constexpr const char* kNames[] = {
+        "start",         "signal_command",      "signal",           "signal_all",
+        "give_terminal", "take_terminal",       "suspend_self",     "suspend_job",
+        "report_stuck",  "report_another_user", "report_leftovers", "report_shell"};
     std::string all;
     for (const auto& [kind, signal] : actions)
       all += (all.empty() ? "" : ", ") + with(kNames[static_cast<int>(kind)], signal);
@@ -48,6 +49,7 @@ class SupervisionSteps : public testing::Test {
   }
 
   const std::string terminates = with("signal_all", SIGTERM) + ", " + with("signal_all", SIGCONT);
+  const std::string reports_and_terminates = "report_leftovers, " + terminates;
   const std::string kills = with("signal_all", SIGKILL);
   Supervision::Limits limits{{.grace = 1s, .kill_margin = 200ms}};
   Supervision::Facts facts;

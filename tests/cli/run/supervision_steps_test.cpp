@@ -16,7 +16,7 @@ TEST_F(SupervisionSteps, TheCommandStartsUnlessSigkillIsDue) {
 
 TEST_F(SupervisionSteps, TheWorkersOfACrashedCommandAreTerminatedWithoutLosingTheLock) {
   exits(SIGHUP);
-  EXPECT_EQ(check(16s), terminates);
+  EXPECT_EQ(check(16s), reports_and_terminates);
   facts.now += 999ms;
   EXPECT_EQ(check(16s), "");
   facts.now += 1ms;
@@ -300,7 +300,7 @@ TEST_F(SupervisionSteps, ACommandThatHasExitedHasLostItsLockOnlyIfTheLeaseIsOver
 
 TEST_F(SupervisionSteps, TheWorkersOfACrashedCommandEndBeforeTheRelease) {
   exits(SIGKILL);
-  EXPECT_EQ(check(16s), terminates);
+  EXPECT_EQ(check(16s), reports_and_terminates);
   EXPECT_EQ(state.next_check(facts), 5ms);
   facts.now += 999ms;
   EXPECT_EQ(check(16s), "");
@@ -329,6 +329,27 @@ TEST_F(SupervisionSteps, AServerGetsItsSignalsAloneUntilItExitsOrTheLeaseEnds) {
   signal(SIGTERM);
   EXPECT_EQ(check(1s), terminates);
   EXPECT_EQ(exits(), "");
+}
+
+TEST_F(SupervisionSteps, OnlyAShellIsBypassedAfterItsTimeoutAndOnlyOnce) {
+  limits.signals_command_only = true;
+  limits.shell_timeout = 30s;
+  for (const bool is_shell : {false, true}) {
+    restart();
+    facts.is_shell = is_shell;
+    signal(SIGHUP);
+    facts.now += 1min;
+    signal(SIGTERM);
+    facts.now += 29999ms;
+    signal(SIGTERM);  // does not restart the timeout
+    EXPECT_EQ(check(16s), "");
+    EXPECT_EQ(state.next_check(facts), 1ms);
+    facts.now += 1ms;
+    EXPECT_EQ(check(16s), is_shell ? sends(SIGTERM) + ", report_shell" : "");
+    EXPECT_EQ(check(16s), "");
+    EXPECT_EQ(state.next_check(facts), 2s);
+    EXPECT_EQ(exits(), is_shell ? "" : sends(SIGTERM));
+  }
 }
 
 }  // namespace

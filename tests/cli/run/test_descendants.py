@@ -56,6 +56,16 @@ class Descendants(OwnNodesTest):
             self.assert_ends(run, code)
             os.unlink(self.path("job.ids"))
 
+    def test_run_names_what_it_ends_after_an_exit_code_that_reports_a_crash(self) -> None:
+        done = self.redlock("run", "job", "--", "sh", "-c", "sleep 600 >&- 2>&- & echo $!; exit 139")
+        self.assertEqual(done.returncode, 139)
+        self.assertIn(f"({done.stdout.strip()})", done.stderr)
+        self.assertFalse(is_running(int(done.stdout)))
+
+    def test_a_background_job_finishes_after_such_an_exit_code(self) -> None:
+        done = self.redlock("run", "--background", "job", "--", "sh", "-c", "(sleep 0.5; echo finished) & exit 137")
+        self.assertEqual((done.returncode, done.stdout, done.stderr), (137, "finished\n", ""))
+
     def test_a_daemon_stays(self) -> None:
         run = self.start_job("setsid")
         run.terminate()
