@@ -13,7 +13,7 @@ CLAIMS = {name: value for name, value in vars(manual).items() if isinstance(valu
 PAGES_WITH_CPP = ("README.md", "docs/use/library.md", "docs/use/async.md", "docs/use/order-service.md")
 # The commands that no test can run, with the reasons.
 NOT_RUN = {
-    "scripts/test": "it runs the tests, so it would run itself; `tiers` checks its dry run",
+    "scripts/test": "it runs the tests, so it would run itself",
     "systemctl enable --now redlock-agent": "it needs a running systemd; cli_units verifies the unit",
     "systemctl cat redlock-run@": "it needs a running systemd; cli_units runs the unit's command",
     "systemctl cat redlock-job@": "it needs a running systemd; cli_units runs the unit's command",
