@@ -1,5 +1,5 @@
-# Runs what CI has no time for: new simulator seeds, the mutants and the released versions. The logs of a failed run name each
-# failing seed, and are kept under the commit.
+# Runs scripts/soak, which resumes from the previous night's results. A failed run keeps the log of each failure, and prints how
+# to replay it.
 name: nightly
 
 on:
@@ -10,14 +10,13 @@ on:
 permissions:
   contents: read
 
+concurrency:
+  group: nightly
+
 jobs:
-  test:
-    strategy:
-      fail-fast: false
-      matrix:
-        part: [sweep, mutants, released]
+  soak:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 360 # the steps that have begun after four hours still finish
     container:
       image: debian:12
       options: --privileged --init
@@ -28,10 +27,22 @@ jobs:
         with:
           fetch-depth: 0 # the released versions are built from their commits
           persist-credentials: false
-      - name: Test
-        run: git config --global --add safe.directory "$PWD" && scripts/test ${{ matrix.part }}
+      - uses: actions/cache/restore@v5
+        with:
+          path: build/soak
+          key: soak-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: soak-
+      - name: Soak
+        run: git config --global --add safe.directory "$PWD" && scripts/soak --minutes 240
+      - if: always()
+        uses: actions/cache/save@v5
+        with:
+          path: build/soak
+          key: soak-${{ github.run_id }}-${{ github.run_attempt }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: ${{ matrix.part }}-${{ github.sha }}
-          path: build/logs
+          name: soak-${{ github.sha }}
+          path: |
+            build/soak
+            build/asan/tests/model/fuzz/found

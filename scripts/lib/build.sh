@@ -40,11 +40,15 @@ require_programs() { # PROGRAM...
   [[ -z $missing ]] || die "not on PATH:$missing; docs/use/install.md lists the requirements"
 }
 
-# Configures DIRECTORY like the preset `install`. Prints only the components that are left out, unless CMake fails.
-configure_for_users() { # DIRECTORY CMAKE_OPTION...
+# The demo and the default tests share the build of scripts/install, so that the product is compiled only once. Options of that
+# script may leave out what they need, or select another system.
+shared_build() { if [[ -e $root/build/install/has-options ]]; then echo build/basic; else echo build/install; fi; }
+
+# Prints only the components that are left out, unless CMake fails.
+configure_for_users() { # PRESET DIRECTORY CMAKE_OPTION...
   local output
   use_compiler_cache
-  output=$(cmake -S "$root" --preset install -B "$@" 2>&1) || {
+  output=$(cmake -S "$root" --preset "$1" -B "${@:2}" 2>&1) || {
     say "$output" >&2
     die "CMake failed"
   }

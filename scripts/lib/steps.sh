@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Runs the steps of scripts/test, each with a log of its own, and summarizes them. To be sourced after common.sh.
+# Runs the steps of scripts/test and scripts/soak, each with a log of its own, and summarizes them. To be sourced after
+# common.sh.
 #
 # CTest schedules them. Each step belongs to a queue, which runs one step at a time. These queues are special:
 #   cpu     runs at the lowest priority, so that it does not delay the steps that mostly wait
@@ -9,6 +10,7 @@
 #
 # Lines of a log that begin with one of these words are shown, whatever the step's result:
 #   REPEATED:     a test missed a deadline while the machine stalled, and ran again
+#   REPLAY:       the command that repeats a failure
 #   SKIPPED:      something did not run
 #   NO REGISTRY:  a package registry did not answer
 # A line "COUNTS: PASSED FAILED SKIPPED" adds test cases to the summary.
@@ -17,6 +19,7 @@ logs=build/logs
 steps=()
 progress_interval=30 # seconds between the progress lines of a log
 declare -A queue_of=() prerequisite_of=() command_of=() state_of=() start_of=()
+declare -A last_start_of=() # in seconds since the epoch; after that time, the step stays pending
 
 # Adds a step, unless one of that name exists. It runs only if the step NEEDED has passed.
 step() { # [--after NEEDED] QUEUE NAME COMMAND...
@@ -47,7 +50,7 @@ report_step() { # NAME [REMARK]
   read -r result seconds <"$records/$1"
   [[ ! -t 1 ]] || printf '\r\e[K'
   printf '%-26s %-7s %4d s%s\n' "$1" "${result/-/ }" "$seconds" "${2:+  $2}"
-  sed -nE 's/^(REPEATED|SKIPPED|NO REGISTRY): /    &/p' "$records/$1"
+  sed -nE 's/^(REPEATED|REPLAY|SKIPPED|NO REGISTRY): /    &/p' "$records/$1"
 }
 
 # Skips the steps that have passed for this source. A build still runs if a remaining step needs it.
@@ -77,6 +80,7 @@ only_registry_failed() { # LOG STATUS
 # Runs a step and records its result. CTest calls this, in a shell of its own.
 run_step() { # NAME
   local log=$logs/$1.log record=$records/$1.running status=0 result=ok
+  ((EPOCHSECONDS <= ${last_start_of[$1]:-EPOCHSECONDS})) || return 1
   exec </dev/null >"$log" 2>&1
   : >"$record"
   (
@@ -87,7 +91,7 @@ run_step() { # NAME
     result=FAILED
     ! only_registry_failed "$log" "$status" || result=not-run
   fi
-  { say "$result $SECONDS" && grep -aE '^(REPEATED|SKIPPED|NO REGISTRY|COUNTS): ' "$log"; } >"$record"
+  { say "$result $SECONDS" && grep -aE '^(REPEATED|REPLAY|SKIPPED|NO REGISTRY|COUNTS): ' "$log"; } >"$record"
   # A failed build or check has no test cases, but the summary must not say "0 failed".
   [[ $result != FAILED ]] || grep -qE '^COUNTS: [0-9]+ [1-9]' "$record" || say 'COUNTS: 0 1 0' >>"$record"
   # The step may have seen an edit, so a later run must not rely on it.
@@ -141,11 +145,14 @@ show_progress() {
 }
 
 # shellcheck disable=SC2317  # called by a trap
+after_stop() { :; } # a script may replace this
+# shellcheck disable=SC2317
 stop_steps() { # SIGNAL EXIT_CODE
   trap '' INT TERM HUP
   kill -s "$1" -- "-$scheduler" 2>/dev/null || true
   wait_for 30 eval "! kill -0 -- -$scheduler 2>/dev/null" || kill -s KILL -- "-$scheduler"
   say ''
+  after_stop
   exit "$2"
 }
 
@@ -175,6 +182,7 @@ run_steps() { # [--resume]
     fi
   done
   report_finished_steps
+  rm -r "$plan"
   [[ ! -t 1 ]] || printf '\r\e[K'
 }
 

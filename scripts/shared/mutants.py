@@ -5,13 +5,13 @@ A mutant is a table under its name:
     what, rule   the bug in one sentence, and the rules that it breaks
     edits        pairs of an old and a new text. The old one occurs exactly once in DIRECTORIES, so it names no file
     sim, sim_tables, search, search_agents
-                 options with which that program must find the bug in `scripts/test mutants`. These mutants share one
+                 options with which that program must find the bug in `scripts/soak mutants`. These mutants share one
                  copy of the sources, so their edits of C++ must change nothing unless the word MUTATED is true
     tests        entries of ctest that must fail, for a bug that needs real time, a real server or a unit test
     units        further unit tests for scripts/mutants, as PROGRAM or PROGRAM:FILTER
     seeds        how many seeds scripts/mutants gives the simulator
 
-Each mutant needs one of these programs, or `tests`, so that `scripts/test mutants` runs it.
+Each mutant needs one of these programs, or `tests`, so that `scripts/soak mutants` runs it.
 
 As a program, it writes that shared copy and its tests for CMake:  mutants.py ROOT TARGET LAYER...
 """

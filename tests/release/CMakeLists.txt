@@ -6,11 +6,6 @@ endif()
 add_subdirectory(cost)
 add_subdirectory(package)
 
-# Tests of scripts/test. The first needs the whole project, as the preset dev configures it.
-if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/dev")
-  redlock_python_test(tiers GROUP main FILE test_tiers.py ARGUMENTS "${PROJECT_BINARY_DIR}")
-endif()
-redlock_python_test(steps GROUP quick FILE test_steps.py)
 redlock_python_test(manual_claims GROUP quick FILE test_claims.py)
 redlock_python_test(install_arguments GROUP quick FILE test_install.py)
 redlock_python_test(plain_cmake GROUP main LABELS computes SECONDS 60 FILE test_plain_cmake.py)
@@ -22,10 +17,10 @@ if(TARGET redlock_program)
   redlock_python_test(on_demand GROUP main FILE test_on_demand.py NEEDS redlock_program
     ARGUMENTS $<TARGET_FILE:redlock_program> ${redlock_drivers})
 endif()
-# `scripts/test files` lets scripts/release fill this directory first.
+# `scripts/soak files` lets scripts/release fill this directory first.
 redlock_python_test(release_files GROUP files FILE test_files.py ARGUMENTS "${PROJECT_SOURCE_DIR}/build/dist/test")
 
-redlock_python_test(portable GROUP packages LABELS computes SECONDS 200 FILE test_portable.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
+redlock_python_test(portable GROUP builds LABELS computes SECONDS 200 FILE test_portable.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
 
 # Tests that scripts/old-and-new can fail. The comparison itself needs builds of the released versions, and only that
 # script runs it.

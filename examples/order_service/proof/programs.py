@@ -55,7 +55,7 @@ def make(folder: Path) -> Programs:
         raise Failed(f"cpp-httplib or SQLite is missing; {SETUP}")
     print(f"building the service in {folder}; this takes a few minutes, once", file=sys.stderr, flush=True)
     script = f"""set -eo pipefail; source scripts/lib/common.sh; source scripts/lib/build.sh
-        configure_for_users "$1" -DREDLOCK_BUILD_EXAMPLES=ON -DREDLOCK_INSTALL=OFF -DREDLOCK_AGENT=OFF
+        configure_for_users install "$1" -DREDLOCK_BUILD_EXAMPLES=ON -DREDLOCK_INSTALL=OFF -DREDLOCK_AGENT=OFF
         build_with_progress "$1" {' '.join(TARGETS)}"""
     if subprocess.run(["bash", "-c", script, "run", folder], cwd=ROOT, stdout=sys.stderr, check=False).returncode != 0:
         raise Failed("the build failed")

@@ -37,8 +37,8 @@ class Demo(unittest.TestCase):
         before, after = manual.text("scripts/nodes").split("first_port=7001")
         (source / "scripts/nodes").write_text(f"{before}first_port={five_ports()}{after}", encoding="utf-8")
         for program in ("examples/sell", "src/cli/redlock"):
-            (source / "build/demo" / program).parent.mkdir(parents=True)
-            (source / "build/demo" / program).symlink_to(BUILD / program)
+            (source / "build/install" / program).parent.mkdir(parents=True)
+            (source / "build/install" / program).symlink_to(BUILD / program)
         manual.stand_in(work / "bin", "ninja", NINJA.format(ninja=shutil.which("ninja")))
         env = {"PATH": manual.without_installing(work / "bin"), "TMPDIR": str(temporary)}
 
@@ -49,6 +49,14 @@ class Demo(unittest.TestCase):
         self.assertIn("Under the lock: exactly 100 sold", done.stdout)
         self.assertIn("sold that did not exist", done.stdout)
         self.assertEqual(list(temporary.iterdir()), [])
+
+    def test_it_and_the_tests_compile_the_product_as_the_installation_does(self) -> None:
+        build = self.enterContext(tempfile.TemporaryDirectory(prefix="redlock-demo-"))
+        commands = []
+        for preset in ("install", "demo", "basic"):
+            subprocess.run(["cmake", "-S", ROOT, "--preset", preset, "-B", build], check=True, capture_output=True)
+            commands.append(subprocess.check_output(["ninja", "-C", build, "-t", "commands", "redlock_program"], text=True))
+        self.assertEqual(len(set(commands)), 1)
 
 
 if __name__ == "__main__":

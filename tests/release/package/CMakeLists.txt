@@ -10,14 +10,14 @@ redlock_python_test(package_symbols GROUP main FILE test_symbols.py NEEDS redloc
   ${components})
 redlock_python_test(package_lock_only GROUP main LABELS computes SECONDS 60 FILE test_lock_only.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
 redlock_python_test(package_versions GROUP packages FILE test_versions.py ARGUMENTS "${PROJECT_SOURCE_DIR}/cmake")
-redlock_python_test(package_warnings GROUP packages LABELS computes SECONDS 600 FILE test_warnings.py)
+redlock_python_test(package_warnings GROUP builds LABELS computes SECONDS 600 FILE test_warnings.py)
 redlock_python_test(package_added GROUP packages FILE test_added.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
 
 if(TARGET redlock_program)
   redlock_python_test(package_applications GROUP packages LABELS computes SECONDS 60 FILE test_applications.py
     NEEDS redlock_shared redlock_static redlock_program
     ENVIRONMENT "REDLOCK_BUILD=${PROJECT_BINARY_DIR}" "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
-  redlock_python_test(package_hiredis GROUP packages LABELS computes SECONDS 100 FILE test_hiredis.py
+  redlock_python_test(package_hiredis GROUP builds LABELS computes SECONDS 100 FILE test_hiredis.py
     NEEDS redlock_program ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
   set(parts Package.test_moved)
   # With another prefix, the directories are not those of a Debian package.

@@ -1,0 +1,151 @@
+# shellcheck shell=bash
+# The steps of scripts/soak. To be sourced after parts.sh. The word SEED in a command stands for a new seed in each run.
+# shellcheck disable=SC2154,SC2317  # parts.sh sets the arrays; the parts and commands are called by name
+
+# ---- commands
+
+# Gives each seed of a step its own range of seeds for a simulator.
+with_first_seed() { "${@:2}" --from "$(($1 * 1000000))"; } # SEED COMMAND...
+
+check_workflows() {
+  find_tool actionlint actionlint || { (($? == 77)) && say 'SKIPPED: the workflows, which need actionlint or micromamba'; return; }
+  actionlint .github/workflows/*.yml
+}
+
+# Makes those files of a release that this machine can make.
+make_files() {
+  local parts=(packages amd64 arm64) status=0 release=(scripts/release --allow-dirty --out build/dist/test)
+  rm -rf build/dist/test
+  if find_tool helm kubernetes-helm; then parts+=(chart); else say 'SKIPPED: the chart, which needs helm or micromamba'; fi
+  if ((EUID == 0)); then
+    "${release[@]}" "${parts[@]}" image || status=$?
+    ((status == 77)) || return "$status"
+  fi
+  say 'SKIPPED: the image, which needs root and a Docker engine'
+  "${release[@]}" "${parts[@]}"
+}
+
+build_macos() {
+  find_tool zig zig || { (($? == 77)) && say 'SKIPPED: the macOS build, which needs zig or micromamba'; return; }
+  scripts/cross-libraries macos && build macos all
+}
+
+# The release artifacts are the only build with -O3.
+no_release_warnings() { ! grep -a 'warning: ' build/logs/release/build-*.log | grep -v "statically linked"; }
+
+# ---- parts
+
+# A control must show a violation, which only seed 1 is known to cause.
+in_containers() { step --after build-dev containers "chaos-$2" chaos_suite "$@"; } # SEED SERIES
+in_processes() { # QUEUE SEED SERIES [SERVER]
+  step --after build-dev "$1" "chaos-$3" ${4:+with_server "$4"} "${chaos[@]}" --processes --seed "$2" --series "$3"
+}
+
+part_sweep() {
+  local mode
+  needs dev sim_run sim_tables
+  for mode in '' agents libraries resumes durable cluster one-shard isolation restarts cohorts slow contention overload flood \
+    adoptions; do
+    step --after build-dev cpu "sweep-${mode:-plain}" \
+      with_first_seed SEED scripts/sweep --minutes 1 ${mode:+"--$mode"} build/dev/tests/model/sim_run
+  done
+  step --after build-dev cpu sweep-tables with_first_seed SEED build/dev/tests/model/sim_tables --count 100000
+}
+part_chaos() {
+  local series
+  needs dev chaos_programs
+  for series in guarded sentinel agent agent-several cohorts single-waiter adoption overload flood many-readers isolation election \
+    trees mistakes restarts rollout-three rollout-five replacement agent-restarts agent-applications; do
+    in_containers SEED "$series"
+  done
+  for series in plain-one-node broken-quorum broken-drift broken-overload; do in_containers 1 "$series"; done
+  step --after build-dev other npm-adapter chaos/adapters/npm-redlock/run --install-only build/dev/chaos/adapters/npm-redlock
+  step --after npm-adapter containers chaos-npm-redlock chaos_suite 1 npm-redlock
+  step --after npm-adapter containers chaos-agent-npm chaos_suite SEED agent-npm
+  if ((EUID == 0)); then in_containers SEED names; else step other chaos-names say 'SKIPPED: it needs root'; fi
+
+  for series in cluster cluster-one-shard; do in_processes other SEED "$series" redis-next; done
+  in_processes other 1 plain-cluster redis-next
+  in_processes other SEED rotation redis-8.0
+  for series in sites leases-{restart,standby,reshard,failover,crash,crash-five}; do in_processes other SEED "$series"; done
+  in_processes other 1 sites-unsafe
+  for series in leases-{one-replica,two-replicas,hostname}; do in_processes quiet SEED "$series"; done
+  in_processes alone SEED cluster-five
+}
+part_servers() {
+  server_tests redis redis-6.0
+  server_tests redis redis-next
+}
+part_databases() {
+  local server series
+  server_tests postgresql postgresql-18
+  # The oldest and the newest MySQL; the chaos run uses 8.4.
+  for server in mariadb-11 mysql-8.0 mysql-9; do server_tests mariadb "$server"; done
+  needs dev chaos_programs
+  for series in restarts-database postgresql mariadb sqlite; do in_processes other SEED "$series"; done
+  in_processes other 1 plain-database
+  if command -v micromamba >/dev/null; then in_processes other SEED mysql; else step other chaos-mysql say 'SKIPPED: it needs micromamba'; fi
+}
+part_released() {
+  local version
+  needs dev all
+  for version in $(released_versions | head -n -1); do
+    step --after build-dev released "released-$version" old_and_new --untimed --version "$version"
+  done
+}
+part_lint() {
+  step cpu lint scripts/check --all clients tidy
+  step other workflows check_workflows
+}
+part_search() { groups search dev computing search; }
+part_mutants() {
+  groups mutants dev computing mutants
+  needs dev tests_quick tests_basic tests_main chaos_programs
+  step --after build-dev other tested-mutants scripts/mutants --no-build --tested untimed
+  step --after build-dev alone timed-mutants scripts/mutants --no-build --tested timed
+}
+part_endurance() {
+  needs dev tests_soak
+  step --after build-dev endurance endurance "${run_tests[@]}" build/dev endurance -L '^soak$' "${waiting[@]}"
+}
+part_tools() { groups tools dev 'waiting timed' tools; }
+part_bench() {
+  needs dev benchmarks
+  step --after build-dev alone bench scripts/bench --build build/dev
+}
+part_builds() { groups builds dev computing builds; }
+part_files() {
+  needs dev tests_files
+  step --after build-dev cpu make-files make_files
+  step --after make-files other release-warnings no_release_warnings
+  step --after make-files containers files "${run_tests[@]}" build/dev files -L '^files$'
+}
+part_deploy() {
+  needs dev tests_deploy redlock_program chaos_judge
+  step --after build-dev containers deploy "${run_tests[@]}" build/dev deploy -L '^deploy$' -j 4
+  step --after build-dev quiet kubernetes tests/deploy/kubernetes/run
+}
+part_windows() {
+  needs dev tests_windows chaos_proxy chaos_worker chaos_judge clock_shim
+  step --after build-dev cpu build-windows build_windows
+  local wine=(--after build-windows wine) session=(scripts/wine --session)
+  step "${wine[@]}" windows "${session[@]}" "${run_tests[@]}" build/windows windows -j $(($(cores) * 2)) -LE '^timed$'
+  step "${wine[@]}" windows-package "${session[@]}" "${run_tests[@]}" build/dev windows-package -L '^windows$'
+  step "${wine[@]}" chaos-windows "${session[@]}" "${chaos[@]}" --processes --seed SEED --series windows
+  step --after build-windows alone windows-timed "${session[@]}" "${run_tests[@]}" build/windows windows-timed -L '^timed$'
+}
+part_macos() {
+  step cpu build-macos build_macos
+  needs posix threads_test redis_test
+  tests posix posix 'waiting timed' -R '^(threads|redis)_test\.'
+}
+part_managers() { groups managers dev computing managers; }
+part_dotnet() {
+  needs dev tests_dotnet chaos_proxy chaos_worker chaos_judge clock_shim
+  step --after build-dev cpu nuget with_dotnet scripts/nuget
+  step --after nuget wine dotnet scripts/wine --session "${run_tests[@]}" build/dev dotnet -L '^dotnet$'
+  step --after nuget other chaos-dotnet with_dotnet "${chaos[@]}" --processes --seed SEED --series dotnet
+}
+part_asan() { groups asan asan 'waiting computing timed' quick basic main outside; }
+part_tsan() { groups tsan tsan 'waiting timed' threads; }
+part_fuzz() { groups fuzz asan computing fuzz; }
