@@ -26,7 +26,7 @@ function(redlock_simulation name group seeds)
   redlock_command_test(${name} GROUP ${group} LABELS computes SECONDS 10 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> ${ARGN} --count ${seeds})
 endfunction()
 
-# The group `main` has every mode. The long runs are the controls in mutants/, and the group `seeds` for the modes without one.
+# The group `main` has every mode. The group `seeds` continues with further seeds, and scripts/soak with new ones.
 set(seeds 1000)
 if(REDLOCK_SANITIZE)
   set(seeds 300)
@@ -59,6 +59,12 @@ redlock_simulation(sim_slow_long seeds 1500 --slow --from 501)
 redlock_simulation(sim_contention main 40 --contention)
 redlock_simulation(sim_overload main 300 --overload)
 redlock_simulation(sim_flood main 30 --flood)
+foreach(mode agents libraries resumes durable cluster one-shard isolation cohorts overload adoptions)
+  redlock_simulation(sim_${mode}_long seeds 1000 --${mode} --from 301)
+endforeach()
+foreach(mode contention flood)
+  redlock_simulation(sim_${mode}_long seeds 100 --${mode} --from 41)
+endforeach()
 redlock_simulation(sim_lists_agents main 60 --lists --agents)
 redlock_simulation(sim_release_without_proof main 1 --durable --from 7182043) # the exception of rule A6
 # Seed 326 loses a long lock in a failover to a replica that lacks it, and so keeps the exemption `data-loss` tested.
