@@ -29,7 +29,9 @@ jobs:
           persist-credentials: false
       - uses: actions/cache/restore@v5
         with:
-          path: build/soak
+          path: |
+            build/soak
+            build/asan/tests/model/fuzz/found
           key: soak-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: soak-
       - name: Soak
@@ -37,7 +39,9 @@ jobs:
       - if: always()
         uses: actions/cache/save@v5
         with:
-          path: build/soak
+          path: |
+            build/soak
+            build/asan/tests/model/fuzz/found
           key: soak-${{ github.run_id }}-${{ github.run_attempt }}
       - if: failure()
         uses: actions/upload-artifact@v7

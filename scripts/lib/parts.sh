@@ -66,8 +66,6 @@ old_and_new() { # OPTION...
 
 released_versions() { awk 'NF && !/^#/ { print $1 }' tests/release/old_and_new/versions.txt; }
 
-build_windows() { scripts/cross-libraries windows && build windows all; }
-
 with_dotnet() { if command -v dotnet >/dev/null; then "$@"; else say 'SKIPPED: it needs the .NET SDK'; fi; } # COMMAND...
 
 # ---- steps

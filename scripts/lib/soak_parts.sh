@@ -25,6 +25,8 @@ make_files() {
   "${release[@]}" "${parts[@]}"
 }
 
+build_windows() { scripts/cross-libraries windows && build windows all; }
+
 build_macos() {
   find_tool zig zig || { (($? == 77)) && say 'SKIPPED: the macOS build, which needs zig or micromamba'; return; }
   scripts/cross-libraries macos && build macos all
@@ -89,9 +91,10 @@ part_databases() {
 part_released() {
   local version
   needs dev all
-  for version in $(released_versions | head -n -1); do
+  for version in $(released_versions); do
     step --after build-dev released "released-$version" old_and_new --untimed --version "$version"
   done
+  step --after build-dev alone released-timed old_and_new --timed
 }
 part_lint() {
   step cpu lint scripts/check --all clients tidy

@@ -145,14 +145,14 @@ show_progress() {
 }
 
 # shellcheck disable=SC2317  # called by a trap
-after_stop() { :; } # a script may replace this
+before_stop() { :; } # a script may replace this; the exit code of an interrupted step means nothing
 # shellcheck disable=SC2317
 stop_steps() { # SIGNAL EXIT_CODE
   trap '' INT TERM HUP
+  before_stop
   kill -s "$1" -- "-$scheduler" 2>/dev/null || true
   wait_for 30 eval "! kill -0 -- -$scheduler 2>/dev/null" || kill -s KILL -- "-$scheduler"
   say ''
-  after_stop
   exit "$2"
 }
 
