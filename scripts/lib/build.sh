@@ -40,9 +40,11 @@ require_programs() { # PROGRAM...
   [[ -z $missing ]] || die "not on PATH:$missing; docs/use/install.md lists the requirements"
 }
 
-# The demo and the default tests share the build of scripts/install, so that the product is compiled only once. Options of that
-# script may leave out what they need, or select another system.
-shared_build() { if [[ -e $root/build/install/has-options ]]; then echo build/basic; else echo build/install; fi; }
+# The demo and the default tests reuse the build of scripts/install, so that the product is compiled only once. That script marks
+# a build as reusable unless it got options, which may leave out what they need.
+reusable=$root/build/install/reusable-with
+toolchain() { say "${CXX:-} ${CXXFLAGS:-} ${LDFLAGS:-} ${CMAKE_TOOLCHAIN_FILE:-}"; }
+shared_build() { if toolchain | cmp -s - "$reusable"; then say build/install; else say build/basic; fi; }
 
 # Prints only the components that are left out, unless CMake fails.
 configure_for_users() { # PRESET DIRECTORY CMAKE_OPTION...

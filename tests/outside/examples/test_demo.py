@@ -37,8 +37,8 @@ class Demo(unittest.TestCase):
         before, after = manual.text("scripts/nodes").split("first_port=7001")
         (source / "scripts/nodes").write_text(f"{before}first_port={five_ports()}{after}", encoding="utf-8")
         for program in ("examples/sell", "src/cli/redlock"):
-            (source / "build/install" / program).parent.mkdir(parents=True)
-            (source / "build/install" / program).symlink_to(BUILD / program)
+            (source / "build/basic" / program).parent.mkdir(parents=True)
+            (source / "build/basic" / program).symlink_to(BUILD / program)
         manual.stand_in(work / "bin", "ninja", NINJA.format(ninja=shutil.which("ninja")))
         env = {"PATH": manual.without_installing(work / "bin"), "TMPDIR": str(temporary)}
 
