@@ -66,8 +66,7 @@ std::string leftovers_text(std::vector<std::string> processes) {
     processes.push_back(fmt::format("and {} more", count - kMaxNamed));
   }
   return fmt::format(
-      "the command crashed, or its exit code reports a crash; terminating its remaining processes before "
-      "releasing the lock{}{}",
+      "the command ended abnormally; terminating its remaining processes before releasing the lock{}{}",
       processes.empty() ? "" : ": ", fmt::join(processes, ", "));
 }
 
@@ -76,8 +75,7 @@ std::string notice_text(Supervisor::Notice notice, const Child& child) {
     case Supervisor::Notice::leftovers:
       return leftovers_text(child.describe_all());
     case Supervisor::Notice::shell:
-      return "the command is a shell that has not exited within --shell-timeout, so its process group now "
-             "gets "
+      return "the command is a shell that has not exited within --shell-timeout, so its descendants now get "
              "SIGTERM too; to stop without this delay, start the service with exec";
     case Supervisor::Notice::stuck:
       return "the command is still running after SIGKILL; holding the lock until the command exits";

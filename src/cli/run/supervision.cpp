@@ -195,7 +195,7 @@ void Supervision::bypass_shell(const Facts& facts, Actions& actions) {
   bypass_shell_at_ = Millis::max();
   if (command_ == Command::exited || !facts.is_shell || terminating()) return;
   limits_.signals_command_only = false;  // or the group would get a second SIGTERM when the shell exits
-  actions.push_back({Action::Kind::signal_group, SIGTERM});
+  actions.push_back({Action::Kind::signal_all, SIGTERM});  // the shell may be waiting for `timeout`
   actions.push_back({Action::Kind::report_shell});
 }
 

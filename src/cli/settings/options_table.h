@@ -174,7 +174,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .more = "Use this for servers that stop or reload their workers gracefully, such as Celery and gunicorn. If the lock is "
            "lost, all processes are still terminated."},
   {.name = "shell-timeout", .kind = Kind::duration, .value = "D", .commands = "run", .default_text = "no limit",
-   .help = "with --signal-command-only, send SIGTERM to the process group too if CMD is a shell that has not exited D after that signal",
+   .help = "with --signal-command-only, if CMD is a shell that has not exited D after SIGTERM, send that signal to it and its descendants",
    .more = "A shell with a trap does not pass signals on to its foreground program."},
   {.name = "campaign", .commands = "run",
    .help = "after losing the lock, wait for it again and restart CMD",

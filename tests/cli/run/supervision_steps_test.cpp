@@ -345,7 +345,7 @@ TEST_F(SupervisionSteps, OnlyAShellIsBypassedAfterItsTimeoutAndOnlyOnce) {
     EXPECT_EQ(check(16s), "");
     EXPECT_EQ(state.next_check(facts), 1ms);
     facts.now += 1ms;
-    EXPECT_EQ(check(16s), is_shell ? sends(SIGTERM) + ", report_shell" : "");
+    EXPECT_EQ(check(16s), is_shell ? with("signal_all", SIGTERM) + ", report_shell" : "");
     EXPECT_EQ(check(16s), "");
     EXPECT_EQ(state.next_check(facts), 2s);
     EXPECT_EQ(exits(), is_shell ? "" : sends(SIGTERM));

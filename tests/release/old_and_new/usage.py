@@ -51,6 +51,7 @@ SCRIPTS = {
     "exec": (f"exec {sys.executable} service.py 35", {"service"}),
     "plain": (f"{sys.executable} service.py 1; true", {"service", "worker"}),
     "trap": (f"trap true TERM; {sys.executable} service.py 1", {"service", "worker"}),
+    "timeout": (f"trap true TERM; timeout 1h {sys.executable} service.py 1", {"service", "worker"}),
     "forwarding": (f"{sys.executable} service.py 1 & trap 'kill $!; wait' TERM; wait", {"service"}),
 }
 STOP_TIMEOUT = 60  # seconds; systemd sends SIGKILL after 90
