@@ -78,6 +78,7 @@ void Manager::close() {
 
 void Manager::abandon() {
   std::unique_lock guard(mutex_);
+  is_abandoning_ = true;
   for (auto& [number, entry] : locks_) {
     if (!entry.lease) continue;
     std::visit([](auto& lease) { static_cast<void>(lease.detach()); }, *entry.lease);
@@ -121,6 +122,8 @@ template <class Held>
 void Manager::on_answer(redlock_lock lock, expected<Held, Error> result, EventQueue& receiver) {
   const std::lock_guard guard(mutex_);
   Lock& entry = locks_.at(lock);
+  // No work may begin under a lock that abandon() has missed, since close() releases it.
+  if (is_abandoning_) result = unexpected<Error>(Error{ErrorCode::closed, "", {}, {}});
   if (!result) {
     Event failed = event_of(REDLOCK_EVENT_FAILED, lock, entry.tag, status_of(result.error().code));
     failed.text = result.error().message();

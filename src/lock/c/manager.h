@@ -72,8 +72,9 @@ class Manager {
   EventQueue events_;
   // Shared with the threads that ask, which may outlive the manager.
   std::shared_ptr<CredentialRequests> credentials_ = std::make_shared<CredentialRequests>(events_);
-  std::mutex mutex_;  // protects locks_
+  std::mutex mutex_;  // protects locks_ and is_abandoning_
   Locks locks_;
+  bool is_abandoning_ = false;
   std::shared_mutex closing_;  // protects manager_; the loop thread never takes it
   std::optional<LockManager> manager_;
 };
