@@ -119,9 +119,9 @@ def calls(scene: Scene, program: Path, released: Path) -> dict[str, Call]:
     try:
         for directory in ("bin", "records", "work"):
             (place / directory).mkdir()
-        shim = place / "bin/redlock"
-        shim.write_text(f'#!/bin/sh\nexec {shlex.quote(sys.executable)} -IS {shlex.quote(str(HERE / "record.py"))} "$@"\n')
-        shim.chmod(0o755)
+        shim = f'#!/bin/sh\nexec {shlex.quote(sys.executable)} -IS {shlex.quote(str(HERE / "record.py"))} "$@"\n'
+        # Another process writes it. A child of another thread could inherit our descriptor, and exec would fail with ETXTBSY.
+        subprocess.run(["install", "-m", "755", "/dev/stdin", place / "bin/redlock"], input=shim, text=True, check=True)
         (place / "patient.conf").write_text(PATIENT)
         (place / "scene.sh").write_bytes(os.fsencode(scene.script))
         usual = {"REDLOCK_NODES": cluster.urls(), "REDLOCK_CONFIG": str(place / "patient.conf")}
