@@ -18,7 +18,7 @@ find_package(GTest REQUIRED)
 find_program(REDLOCK_DEBIAN_PYTHON python3 HINTS /usr/bin)
 mark_as_advanced(REDLOCK_DEBIAN_PYTHON)
 
-foreach(group quick basic main search mutants seeds fuzz outside tools packages builds soak files deploy windows managers contracts dotnet redis postgresql mariadb threads computes extra)
+foreach(group quick basic main search mutants seeds fuzz examples outside tools packages builds soak files deploy windows managers contracts dotnet redis postgresql mariadb threads computes extra)
   add_custom_target(tests_${group})
 endforeach()
 

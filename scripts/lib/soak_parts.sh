@@ -111,6 +111,7 @@ part_endurance() {
   needs dev tests_soak
   step --after build-dev endurance endurance "${run_tests[@]}" build/dev endurance -L '^soak$' "${waiting[@]}"
 }
+part_outside() { groups outside dev 'waiting timed' outside; }
 part_tools() { groups tools dev 'waiting timed' tools; }
 part_bench() {
   needs dev benchmarks

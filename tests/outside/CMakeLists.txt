@@ -59,7 +59,7 @@ if(REDLOCK_SANITIZE)
 endif()
 
 if(REDLOCK_BUILD_EXAMPLES)
-  redlock_python_test(demo GROUP outside SECONDS 20 FILE examples/test_demo.py NEEDS redlock_program example_sell
+  redlock_python_test(demo GROUP examples SECONDS 20 FILE examples/test_demo.py NEEDS redlock_program example_sell
     ENVIRONMENT "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")
 endif()
 if(TARGET redlock_shared)
@@ -68,7 +68,7 @@ if(TARGET redlock_shared)
     ENVIRONMENT "${program}" "REDLOCK_LIBRARIES=$<TARGET_FILE_DIR:redlock_shared>")
 endif()
 # `redlock release` waits one second, and a new Garnet takes about fifty times longer than usual for its first hand-over.
-redlock_python_test(garnet.Timed GROUP outside FILE clients/test_garnet.py NEEDS redlock_program
+redlock_python_test(garnet.Timed GROUP examples FILE clients/test_garnet.py NEEDS redlock_program
   ENVIRONMENT "${program}" "REDLOCK_CLIENTS_DIR=${CMAKE_CURRENT_BINARY_DIR}/packages")
 if(redlock_with_agent)
   redlock_python_test(agent_clients GROUP outside SECONDS 300 FILE clients/test_clients.py NEEDS redlock_program

@@ -29,7 +29,7 @@ if(TARGET redlock_program)
     ENVIRONMENT "REDLOCK_SOURCE=${PROJECT_SOURCE_DIR}" "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")
   # It takes the object files of a unity build with all parts, as the preset dev configures it.
   if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/dev")
-    redlock_python_test(package_pages GROUP packages LABELS computes SECONDS 100 FILE test_pages.py
+    redlock_python_test(package_pages GROUP builds LABELS computes SECONDS 100 FILE test_pages.py
       NEEDS redlock_shared ${shipped} redlock_program
       ENVIRONMENT "REDLOCK_SOURCE=${PROJECT_SOURCE_DIR}" "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")
   endif()
