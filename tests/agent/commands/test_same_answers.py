@@ -174,7 +174,8 @@ class SameAnswers(AgentTest):
     def compare(self, version: str, commands: list[list[str]], what: object, rounds_ttl: bool = False) -> bool:
         """Returns whether the last command got the same answer, as opposed to an error."""
         agent, redis = self.pairs[version]
-        ours = normalized(agent.pipeline(commands)[-1], rounds_ttl)
+        self.latest = agent.pipeline(commands)[-1]
+        ours = normalized(self.latest, rounds_ttl)
         if has_error(ours):
             return False  # without asking Redis 7.0, which crashes on some errors of scripts
         theirs = normalized(redis.pipeline(commands)[-1], rounds_ttl)
@@ -200,7 +201,8 @@ class SameAnswers(AgentTest):
         what = f"{words} by route {route} after {setup}"
         answered = self.compare(version, setup + routes(words)[route], what, rounds_ttl=name.endswith("TTL"))
         if answered:
-            self.assertTrue(self.compare(version, [["EVAL", INSPECT, "1", keys["KEY"]]], f"the key after {what}", True))
+            inspected = self.compare(version, [["EVAL", INSPECT, "1", keys["KEY"]]], f"the key after {what}", True)
+            self.assertTrue(inspected, f"the key after {what}: {self.latest}")
         if name.startswith("MSET"):  # a mistake can turn any word into a key
             self.compare(version, [*(["DEL", word] for word in words), ["PING"]], what)
         return answered
