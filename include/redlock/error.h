@@ -113,6 +113,14 @@ struct REDLOCK_API Error {
                                                       const redlock::detail::Fallback<Error>& error) {
     return out << error.value.message();
   }
+  // An operator for a type that an Error converts to, such as std::optional<Error>, must not win, or it would
+  // call itself to print its Error. Because of `volatile`, this overload still loses to every operator for
+  // Error.
+  template <class Traits>
+  friend std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
+                                                      const volatile Error& error) {
+    return out << const_cast<const Error&>(error).message();
+  }
 };
 
 // Returns the std::error_category of this library, whose name is "redlock". Its values are those of ErrorCode

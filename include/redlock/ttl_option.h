@@ -120,7 +120,7 @@ struct formatter<redlock::TtlOption, Char> : formatter<chrono::milliseconds, Cha
 #include <fmt/core.h>
 #endif
 #if defined(FMT_VERSION) && FMT_VERSION < 100000
-// The constraint makes this less specialized than an application's own formatter.
-template <std::same_as<redlock::TtlOption> Ttl, class Char>
-struct fmt::formatter<Ttl, Char> : fmt::formatter<std::chrono::milliseconds, Char> {};
+// Every argument is a parameter, so that an application's own formatter is more specialized.
+template <std::same_as<redlock::TtlOption> Ttl, class Char, class Enable>
+struct fmt::formatter<Ttl, Char, Enable> : fmt::formatter<std::chrono::milliseconds, Char> {};
 #endif

@@ -7,6 +7,7 @@
 #include <functional>
 #include <iostream>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <sstream>
 
 template <>
@@ -17,10 +18,14 @@ struct nlohmann::adl_serializer<std::chrono::milliseconds> {
   }
 };
 
+std::ostream& operator<<(std::ostream& out, const std::optional<redlock::Error>& error) {
+  return error ? out << *error : out;
+}
+
 int main() {
   const redlock::Error error{redlock::ErrorCode::contended, "detail", {}, {}};
   std::ostringstream printed;
-  printed << error << redlock::Error(error) << std::cref(error);
+  printed << error << std::optional(error) << std::cref(error);
   const tl::bad_expected_access<redlock::Error> thrown(error);
   redlock::AcquireOptions options;
   nlohmann::json(redlock::TtlOption(5)).get_to(options.ttl);

@@ -15,8 +15,8 @@ class tl::bad_expected_access<redlock::Error> : public std::exception {
   explicit bad_expected_access(const redlock::Error&) {}
   [[nodiscard]] const char* what() const noexcept override { return "own"; }
 };
-template <>
-struct fmt::formatter<redlock::TtlOption> : fmt::formatter<fmt::string_view> {
+template <std::derived_from<redlock::TtlOption> Ttl, class Char>
+struct fmt::formatter<Ttl, Char> : fmt::formatter<fmt::string_view> {
 #else
 template <>
 const char* tl::bad_expected_access<redlock::Error>::what() const noexcept {
@@ -51,11 +51,12 @@ void from_json(const Json&, Ttl& to) {
 }  // namespace redlock
 
 // Unqualified lookup finds only the operator of the namespace in which this stands.
-#define PRINT_ERROR()                                    \
-  std::string printed() {                                \
-    std::ostringstream out;                              \
-    static_cast<std::ostream&>(out) << redlock::Error{}; \
-    return out.str();                                    \
+#define PRINT_ERROR()                 \
+  bool is_own() {                     \
+    const redlock::Error error;       \
+    std::ostringstream out;           \
+    out << error << redlock::Error{}; \
+    return out.str() == "ownown";     \
   }
 
 namespace plain {
@@ -67,7 +68,7 @@ PRINT_ERROR()
 
 namespace any_stream {
 template <class Stream>
-Stream& operator<<(Stream& out, const redlock::Error&) {
+std::ostream& operator<<(Stream& out, const redlock::Error&) {
   return out.write("own", 3);
 }
 PRINT_ERROR()
@@ -89,24 +90,13 @@ std::ostream& operator<<(std::ostream& out, const Error&) {
 PRINT_ERROR()
 }  // namespace any_error
 
-namespace converting {
-struct Status {
-  Status(const redlock::Error&) {}
-};
-std::ostream& operator<<(std::ostream& out, const Status&) {
-  return out.write("own", 3);
-}
-PRINT_ERROR()
-}  // namespace converting
-
 int main() {
   const redlock::TtlOption ttl(5);
   const std::pair<const char*, bool> forms[] = {
-      {"plain", plain::printed() == "own"},
-      {"any_stream", any_stream::printed() == "own"},
-      {"any_character", any_character::printed() == "own"},
-      {"any_error", any_error::printed() == "own"},
-      {"converting", converting::printed() == "own"},
+      {"plain", plain::is_own()},
+      {"any_stream", any_stream::is_own()},
+      {"any_character", any_character::is_own()},
+      {"any_error", any_error::is_own()},
       {"what", std::string(tl::bad_expected_access<redlock::Error>({}).what()) == "own"},
       {"formatter", fmt::format("{}", ttl) == "own"},
       {"to_json", nlohmann::json(ttl) == "own"},
