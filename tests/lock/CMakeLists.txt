@@ -36,7 +36,8 @@ redlock_test(scripts_test GROUP main SECONDS 40 LABELS redis FOLDERS redis/scrip
   LINK redlock_fixtures redlock_sim_world)
 target_compile_definitions(scripts_test PRIVATE REDLOCK_TRANSCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/redis/scripts/transcripts"
   REDLOCK_CLOCK_SHIM="$<TARGET_FILE:clock_shim>")
-redlock_command_test(model_and_server_long GROUP seeds LABELS computes SECONDS 60 NEEDS scripts_test
+# The server's clock decides which keys expire, so the seed does not fix this run.
+redlock_command_test(model_and_server_long GROUP search LABELS computes SECONDS 60 NEEDS scripts_test
   ENVIRONMENT REDLOCK_TRUTH_STEPS=40000 REDLOCK_TRUTH_SEED=2 COMMAND $<TARGET_FILE:scripts_test> --gtest_filter=ModelAndServer.*)
 
 # The header of examples/ that drives a client's loop from GLib.
