@@ -47,10 +47,11 @@ part_sweep() {
   local mode
   needs dev sim_run sim_tables
   for mode in '' agents libraries resumes durable cluster one-shard isolation restarts cohorts slow contention overload flood \
-    adoptions; do
+    adoptions routine; do
     step --after build-dev cpu "sweep-${mode:-plain}" \
       with_first_seed SEED scripts/sweep --minutes 1 ${mode:+"--$mode"} build/dev/tests/model/sim_run
   done
+  step --after build-dev cpu sweep-routine-agents with_first_seed SEED scripts/sweep --minutes 1 --routine --agents build/dev/tests/model/sim_run
   step --after build-dev cpu sweep-tables with_first_seed SEED build/dev/tests/model/sim_tables --count 100000
 }
 part_chaos() {

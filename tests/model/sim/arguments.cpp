@@ -18,7 +18,7 @@ constexpr std::string_view kUsage =
                [--expect KIND | --expect-two-holders | --expect-fault]
                                                        fails unless a seed has such a fault
        always: [--unguarded] [--turns] [--several | --ring | --slow | --contention | --overload |
-               --flood]
+               --flood | --routine]
                [--lists] [--agents | --libraries | --resumes | --durable]
                [--cluster | --one-shard | --isolation | --development | --deletions]
                [--restarts] [--cohorts] [--adoptions] [--ttls]
@@ -76,6 +76,7 @@ constexpr Mode kModes[] = {
     {"--development", &Arguments::development},
     {"--ttls", &Arguments::ttls},
     {"--deletions", &Arguments::deletions},
+    {"--routine", &Arguments::routine},
 };
 
 void add_system_options(test::CommandLine& line, Arguments& args) {
@@ -110,6 +111,7 @@ void add_shrink_options(test::CommandLine& line, Smaller& smaller) {
 }  // namespace
 
 Swarm Arguments::drawn(std::uint64_t seed) const {
+  if (routine) return Swarm::draw_routine(seed, agents);
   auto swarm = ring ? Swarm::draw_ring(seed) : slow ? Swarm::draw_slow(seed) : Swarm::draw(seed);
   if (contention) swarm = Swarm::draw_contention(seed);
   if (overload) swarm = Swarm::draw_overload(seed);

@@ -35,6 +35,7 @@ struct Arguments {
   bool durable = false;
   bool contention = false;  // many processes compete, and their progress is measured
   bool flood = false;       // requests for new names arrive faster than the nodes can execute them
+  bool routine = false;     // routine operation, in which no rule has an exemption
   bool overload = false;    // requests arrive faster than they can be served
   bool restarts = false;
   bool adoptions = false;

@@ -74,6 +74,8 @@ class Sweep {
       grants_ += outcome.grants;
       passes_ += outcome.passes;
       fenced_passes_ += outcome.fenced_passes;
+      contended_takes_ += outcome.contended_takes;
+      contended_errors_ += outcome.contended_errors;
       exemptions_.add_seed(outcome.exemptions);
       max_overtaken_ = std::max(max_overtaken_, outcome.max_overtaken);
       if (is_wanted(args_, outcome)) found(seed, outcome);
@@ -125,6 +127,9 @@ class Sweep {
     if (args_.cohorts)
       std::printf("%llu leases were passed on, %llu with a fencing token\n", number(passes_),
                   number(fenced_passes_));
+    if (args_.routine && args_.agents)
+      std::printf("%llu of %llu clients that had a rival got an error\n", number(contended_errors_),
+                  number(contended_takes_));
     if (args_.ring) std::printf("nobody was overtaken more than %zu times\n", max_overtaken_);
   }
 
@@ -136,6 +141,8 @@ class Sweep {
   std::uint64_t grants_ = 0;
   std::uint64_t passes_ = 0;
   std::uint64_t fenced_passes_ = 0;
+  std::uint64_t contended_takes_ = 0;
+  std::uint64_t contended_errors_ = 0;
   std::uint64_t found_ = 0;
   Exemptions exemptions_{args_.replay(args_.from, {})};
   std::size_t max_overtaken_ = 0;

@@ -18,6 +18,7 @@
 #include "tests/model/sim/isolation/troublemakers.h"
 #include "tests/model/sim/nodes/node_changes.h"
 #include "tests/model/sim/nodes/server.h"
+#include "tests/model/sim/routine/routine.h"
 #include "tests/model/sim/world/world.h"
 
 namespace redlock::sim {
@@ -49,6 +50,7 @@ class Simulation {
     contention_.plan();
     overload_.plan();
     flood_.plan();
+    routine_.plan();
     if (world_.swarm.is_durable) truth_.watch();
     if (world_.swarm.trouble != Swarm::Trouble::none)
       troublemakers_.emplace(world_, observer_, servers_).plan();
@@ -75,10 +77,11 @@ class Simulation {
     contention_.check();
     overload_.check();
     flood_.check();
+    const RoutineResult routine = routine_.check();
     for (const std::string& violation : changes_.violations()) observer_.violation(violation);
     for (auto& violation : agent_history_.violations(world_.swarm, truth_, observer_.history()))
       observer_.violation(std::move(violation));
-    return outcome();
+    return outcome(routine);
   }
 
  private:
@@ -157,7 +160,7 @@ class Simulation {
   }
 
   bool idle() {
-    bool all = contention_.idle() && overload_.idle() && flood_.idle();
+    bool all = contention_.idle() && overload_.idle() && flood_.idle() && routine_.idle();
     each_living([&](Process&, Workload& w) { all = all && w.idle(); });
     for (const auto& workload : multi_workloads_) all = all && workload->idle();
     for (const auto& agent : agents_) all = all && agent->idle();
@@ -238,12 +241,14 @@ class Simulation {
     rest("probes", [&] { return observer_.progress().done() && idle(); });
   }
 
-  Outcome outcome() {
+  Outcome outcome(const RoutineResult& routine) {
     Outcome out;
     out.violations = observer_.violations();
     out.two_holders = observer_.two_holders();
     out.trace_hash = world_.trace.hash();
-    out.calls = observer_.calls().count() + agent_history_.entries.size();
+    out.calls = observer_.calls().count() + agent_history_.entries.size() + routine.calls;
+    out.contended_takes = routine.contended;
+    out.contended_errors = routine.agent_errors;
     out.grants = observer_.grants();
     out.passes = observer_.cohorts().passes();
     out.fenced_passes = observer_.cohorts().fenced_passes();
@@ -275,6 +280,10 @@ class Simulation {
   Contention contention_{world_, observer_, servers_, add_idle_process_};
   Overload overload_{world_, observer_, servers_, add_idle_process_};
   Flood flood_{world_, observer_, servers_, add_idle_process_};
+  Routine routine_{world_, observer_, servers_, [this]() -> Routine::Instance {
+                     Process& process = add_idle_process_();
+                     return {&process, process.is_agent() ? &agents_.back()->operations() : nullptr};
+                   }};
   Faults faults_{world_, servers_, processes_, [this] { add_process(); }};
 };
 

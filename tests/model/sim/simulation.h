@@ -19,6 +19,8 @@ struct Outcome {
   std::uint64_t grants = 0;
   std::uint64_t passes = 0;  // leases that passed to another caller of the same process
   std::uint64_t fenced_passes = 0;
+  std::uint64_t contended_takes = 0;  // only for agents in routine operation
+  std::uint64_t contended_errors = 0;
   std::uint64_t events = 0;
   Exemptions exemptions;
   std::size_t max_overtaken = 0;      // the most times that a call for several locks was overtaken

@@ -34,6 +34,7 @@ class AgentWorkload {
   ~AgentWorkload() { process_.die(); }
 
   void start();
+  [[nodiscard]] keeper::Operations& operations() { return operations_; }
   // Releases whatever clients have left behind, again and again until stop().
   void tidy_up();
   void stop() { is_stopped_ = true; }

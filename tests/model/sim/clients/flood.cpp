@@ -46,6 +46,12 @@ void Flood::plan() {
   const auto load = dice_.between(2, 4);
   const core::Millis leader_ttl = services == 1 ? 1s : services <= 4 ? 4s : 10s;
   const bool has_slow_node = dice_.chance(300000);
+  mixes_waits_ = dice_.chance(300000);
+  if (dice_.chance(250000))
+    for (std::size_t node = 0; node < servers_.size(); ++node) {
+      const Micros distance = dice_.between(1ms, 30ms);
+      world_.routes.push_back({distance / 2, distance});
+    }
   world_.trace(world_.queue.now(), "flood of kind", kind_, "services", services, "load", load, "wait ms",
                wait_.count(), "leader ttl ms", leader_ttl.count(), "slow node", has_slow_node);
 
@@ -77,7 +83,8 @@ LockName Flood::new_name() {
 }
 
 core::LockRequest Flood::draw_order() {
-  core::LockRequest request{new_name(), {.wait = wait_, .fencing = world_.swarm.fenced_per_million > 0}};
+  const core::Millis wait = mixes_waits_ && dice_.coin() ? 400ms : wait_;
+  core::LockRequest request{new_name(), {.wait = wait, .fencing = world_.swarm.fenced_per_million > 0}};
   if (kind_ == Kind::tries) request.options.try_timeout = std::exchange(request.options.wait, 0ms);
   if (kind_ == Kind::readers) request.sharing = core::Sharing::readers;
   if (kind_ == Kind::permits) request.sharing = core::permits(2);
@@ -97,7 +104,9 @@ void Flood::call(Process& process, const core::LockRequest& request, Micros hold
     const Micros now = process.truth();
     if (!grant) {
       --busy_;
-      return check_failure(grant.error().code, began, now);
+      return check_failure(grant.error().code,
+                           request.options.try_timeout.value_or(request.options.wait.value_or(wait_)), began,
+                           now);
     }
     if (now >= kFloodMeasured && now < kFloodEnds) ++served_;
     tokens->assign(grant->tokens().begin(), grant->tokens().end());
@@ -122,13 +131,13 @@ void Flood::call(Process& process, const core::LockRequest& request, Micros hold
   if (process.client().acquire(request, done, std::move(events))) ++busy_;
 }
 
-void Flood::check_failure(ErrorCode why, Micros began, Micros now) {
+void Flood::check_failure(ErrorCode why, Micros wait, Micros began, Micros now) {
   const auto report = [&](const std::string& rule) {
     observer_.violation(rule + ": a call of " + verify::seconds(began) + " for a free lock failed with " +
                         std::string(to_string(why)) + " at " + verify::seconds(now));
   };
   if (why != ErrorCode::too_slow) report("L13");
-  if (std::chrono::abs(now - began - wait_) > 5ms) report("L2");
+  if (std::chrono::abs(now - began - wait) > 5ms) report("L2");
   if (began > kFloodEnds + wait_ + kRecovery) report("L14");
 }
 

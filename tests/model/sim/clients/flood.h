@@ -31,7 +31,7 @@ class Flood {
   [[nodiscard]] core::LockRequest draw_order();
   void plan_orders(Process& process, core::Micros from, core::Micros until, core::Micros mean_gap);
   void call(Process& process, const core::LockRequest& request, core::Micros hold);
-  void check_failure(ErrorCode why, core::Micros began, core::Micros now);
+  void check_failure(ErrorCode why, core::Micros wait, core::Micros began, core::Micros now);
 
   World& world_;
   Observer& observer_;
@@ -39,7 +39,8 @@ class Flood {
   std::function<Process&()> add_process_;
   Dice dice_;
   Kind kind_ = Kind::exclusive;
-  core::Millis wait_{0};
+  core::Millis wait_{0};  // the longest
+  bool mixes_waits_ = false;
   int min_percent_ = 0;  // of the nodes' capacity that must become grants
   int names_ = 0;
   int busy_ = 0;    // calls that wait for their locks or have them

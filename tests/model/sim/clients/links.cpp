@@ -293,7 +293,7 @@ void Process::try_connect(int node) {
   const auto now = world_.queue.now();
   link.attempt_began = now;
   link.hello = clocks_.read(now);
-  const auto there = std::max(now, link.way.blocked_out) + world_.network_delay(dice_);
+  const auto there = std::max(now, link.way.blocked_out) + world_.network_delay(dice_, link.way.server);
   world_.queue.at(there, [this, node, &server] {
     if (!alive()) return;
     auto& link = links_[static_cast<std::size_t>(node)];
@@ -322,12 +322,13 @@ void Process::try_connect(int node) {
     auto found = std::make_shared<Answer>();
     found->found = server.introduce();
     event.answer = std::move(found);
-    world_.queue.at(std::max(world_.queue.now(), link.way.blocked_back) + world_.network_delay(dice_),
-                    [this, event = std::make_shared<Readable>(std::move(event))] {
-                      if (!alive()) return;
-                      readable_.push_back(std::move(*event));
-                      run();
-                    });
+    world_.queue.at(
+        std::max(world_.queue.now(), link.way.blocked_back) + world_.network_delay(dice_, link.way.server),
+        [this, event = std::make_shared<Readable>(std::move(event))] {
+          if (!alive()) return;
+          readable_.push_back(std::move(*event));
+          run();
+        });
   });
 }
 

@@ -31,8 +31,9 @@ Process::Process(World& world, Observer& observer, std::vector<std::unique_ptr<S
   if (world.swarm.fenced_per_million > 0 && dice.coin())
     wall_error_ = Micros{dice.between(-7200000000, 7200000000)};
   // Otherwise each fencing token would need a second round.
-  if (world.swarm.is_flood()) wall_error_ = Swarm::kNodeEpoch;
+  if (world.swarm.is_flood() || (world.swarm.is_routine && dice.coin())) wall_error_ = Swarm::kNodeEpoch;
   links_.resize(list_.size());
+  for (std::size_t i = 0; i < links_.size(); ++i) links_[i].way.server = list_[i];
   subscriptions_.resize(list_.size());
 }
 
@@ -51,9 +52,9 @@ void Process::start(std::vector<std::string> names) {
   if (is_development) config.guard.on = false;
   // In half of the processes, only two callers may wait for the same lock, and further calls fail. If some
   // calls take several locks, more callers wait at the same time. So the limit is always high in such runs.
-  config.max_waiters_per_name =
-      dice_.coin() || world_.swarm.several > 0 || world_.swarm.has_bursts() || world_.swarm.overload ? 10000
-                                                                                                     : 2;
+  const Swarm& swarm = world_.swarm;
+  const bool has_many_waiters = swarm.several > 0 || swarm.has_bursts() || swarm.overload || swarm.is_routine;
+  config.max_waiters_per_name = dice_.coin() || has_many_waiters ? 10000 : 2;
   is_agent_ = world_.swarm.is_agent(id_);
   is_old_ = !is_agent_ && is_old(world_, id_);
   config.cohorts = !is_old_ && !world_.swarm.strict_order;
@@ -222,8 +223,7 @@ void Process::run_iteration() {
     iteration_end_wanted_ = false;
     client_->on_iteration_end();
   }
-  // In a flood, there are thousands of calls to visit.
-  if (alive() && (!world_.swarm.is_flood() || dice_.chance(10000))) client_->check_invariants();
+  if (alive() && (!world_.swarm.has_many_calls() || dice_.chance(10000))) client_->check_invariants();
   const auto end = truth();
   running_ = false;
   lag_ = Micros{0};
@@ -259,7 +259,7 @@ void Process::wake_client() {
   const Micros began = own_time();
   client_->on_wake();
   const Micros busy = own_time() - began;
-  if (busy > kMaxBusy && !world_.swarm.is_flood())
+  if (busy > kMaxBusy && !world_.swarm.has_many_calls())
     observer_.violation("L4: the timers of " + name_ + " blocked its loop for " + verify::seconds(busy) +
                         " s");
 }

@@ -56,12 +56,14 @@ void Process::ask_elsewhere(int node) {
       run();
     });
   };
-  const auto there = std::max(world_.queue.now(), link.way.blocked_out) + world_.network_delay(dice_);
+  const auto there =
+      std::max(world_.queue.now(), link.way.blocked_out) + world_.network_delay(dice_, link.way.server);
   if (there >= until) return report(until, Cause::connecting);
   world_.queue.at(there, [this, node, until, report] {
     if (!alive()) return;
     const auto& link = links_[static_cast<std::size_t>(node)];
-    const auto back = std::max(world_.queue.now(), link.way.blocked_back) + world_.network_delay(dice_);
+    const auto back =
+        std::max(world_.queue.now(), link.way.blocked_back) + world_.network_delay(dice_, link.way.server);
     const bool answers = server(node).state() == Server::State::up && back < until;
     report(answers ? back : until, answers ? Cause::none : Cause::connecting);
   });

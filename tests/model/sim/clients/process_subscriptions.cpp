@@ -50,7 +50,7 @@ void Process::try_subscribe(int node) {
       world_.dice_for(World::Luck::subscription, static_cast<std::uint64_t>(id_),
                       static_cast<std::uint64_t>(node) << 32U | ++connections_));
   server.subscribe(state.subscription);
-  world_.queue.at(std::max(now, way.blocked_back) + world_.network_delay(dice_),
+  world_.queue.at(std::max(now, way.blocked_back) + world_.network_delay(dice_, way.server),
                   [this, node, epoch = state.epoch] {
                     auto& made = subscriptions_[static_cast<std::size_t>(node)];
                     if (!alive() || made.epoch != epoch || made.subscription == nullptr) return;

@@ -13,10 +13,10 @@ void Connection::send(Flight flight) {
   if (severed_) return;
   under_way_.push_back(std::move(flight));
   if (kept_back_) return;
-  const Micros arrival =
-      under_way_.back().continues_batch
-          ? last_arrival_
-          : std::max(world_.queue.now(), way_.blocked_out) + world_.network_delay(dice_) + server_.slowness();
+  const Micros arrival = under_way_.back().continues_batch
+                             ? last_arrival_
+                             : std::max(world_.queue.now(), way_.blocked_out) +
+                                   world_.network_delay(dice_, way_.server) + server_.slowness();
   schedule_arrival(under_way_.back().ask == Ask::request ? server_.serve(arrival) : arrival);
 }
 
@@ -32,8 +32,8 @@ void Connection::schedule_arrival(Micros at) {
 
 void Connection::reply(std::uint64_t order, AnswerPtr answer) {
   if (severed_ || silent_ || listener_ == nullptr) return;
-  last_answer_ =
-      std::max(last_answer_, std::max(world_.queue.now(), way_.blocked_back) + world_.network_delay(dice_));
+  last_answer_ = std::max(last_answer_, std::max(world_.queue.now(), way_.blocked_back) +
+                                            world_.network_delay(dice_, way_.server));
   world_.queue.at(last_answer_, [self = shared_from_this(), order, answer = std::move(answer)]() mutable {
     if (self->listener_ != nullptr) self->listener_->replied(self->id_, order, std::move(answer));
   });
@@ -47,7 +47,7 @@ void Connection::sever(bool server_gone) {
   under_way_.resize(arriving);
   const auto late = world_.swarm.late_max > Micros{0} ? dice_.skewed(world_.swarm.late_max) : Micros{0};
   for (std::size_t i = 0; i < arriving; ++i)
-    schedule_arrival(world_.queue.now() + late + world_.network_delay(dice_));
+    schedule_arrival(world_.queue.now() + late + world_.network_delay(dice_, way_.server));
   world_.trace(world_.queue.now(), "severed", id_, server_gone, arriving);
 
   const auto heard = world_.queue.now() + dice_.skewed(world_.swarm.hand_over_max);

@@ -87,6 +87,7 @@ class Listener {
 // The network path between one process and one server, shared by all their connections. During a partition,
 // nothing arrives in a direction until the time that is stored here.
 struct Way {
+  int server = 0;
   core::Micros blocked_out{0};
   core::Micros blocked_back{0};
 };

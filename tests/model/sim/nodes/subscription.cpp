@@ -9,7 +9,7 @@ using core::Micros;
 
 void Subscription::publish(HeardPtr what) {
   if (severed_ || subscriber_ == nullptr) return;
-  auto at = std::max(world_.queue.now(), way_.blocked_back) + world_.network_delay(dice_);
+  auto at = std::max(world_.queue.now(), way_.blocked_back) + world_.network_delay(dice_, way_.server);
   if (!world_.calm() && world_.swarm.hand_over_late_max > Micros{0})
     at += dice_.skewed(world_.swarm.hand_over_late_max);
   deliver(at, what);
@@ -38,7 +38,7 @@ void Subscription::sever(bool server_gone) {
 
 void Subscription::leave() {
   subscriber_ = nullptr;
-  const auto gone = std::max(world_.queue.now(), way_.blocked_out) + world_.network_delay(dice_);
+  const auto gone = std::max(world_.queue.now(), way_.blocked_out) + world_.network_delay(dice_, way_.server);
   counted_until_ = std::min(counted_until_, gone);
 }
 

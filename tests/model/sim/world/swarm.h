@@ -186,6 +186,14 @@ struct Swarm {
   [[nodiscard]] bool is_flood() const { return service_time > core::Micros{0}; }
   static Swarm draw_flood(std::uint64_t seed);
 
+  // ---- routine operation, in which no rule has an exemption: see routine.h
+  bool is_routine = false;
+  // The time for one node to restart, settle and vote again.
+  [[nodiscard]] core::Micros routine_turn() const { return max_ttl + grace + core::Millis{10000}; }
+  static Swarm draw_routine(std::uint64_t seed, bool with_agents);
+  // Whether a process may have hundreds of calls, so that visiting them all takes long.
+  [[nodiscard]] bool has_many_calls() const { return is_flood() || is_routine; }
+
   // ---- agents: see agent_workload.h
   bool agents = false;
   int native_every = 0;                   // one of so many processes uses the library instead; 0: none does
@@ -260,7 +268,8 @@ struct Swarm {
   // `apart_percent` is small enough for that.
   // The order of the wait queues is only as exact as the clocks, so runs that measure it have good ones.
   [[nodiscard]] core::Micros max_apart() const {
-    return overload || is_flood() ? core::Micros{1000} : core::Micros{max_ttl} * apart_percent / 100;
+    return overload || is_flood() || is_routine ? core::Micros{1000}
+                                                : core::Micros{max_ttl} * apart_percent / 100;
   }
 
   // If set, only these faults happen, each named by kind and number, such as crash.0. That serves to shorten

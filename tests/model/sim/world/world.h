@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "redlock/token.h"
 #include "tests/model/sim/world/event_queue.h"
@@ -61,6 +62,12 @@ struct World {
   Job job{};
   std::optional<core::Micros> dropped_keys_at{};  // when a server last migrated or evicted keys
   core::Micros lag{0};  // slows down the whole network, in each direction; jitter takes up to a third off
+  // The delay of each message to or from a node, beyond that of the swarm. Empty if all nodes are near.
+  struct Route {
+    core::Micros shortest{0};
+    core::Micros longest{0};
+  };
+  std::vector<Route> routes{};
   // Tokens that may still have a key or a queue entry on a node, although their clients have removed it. That
   // is no fault: the key or entry expires by itself. So the check for leftovers (verify/rest.h) ignores these
   // tokens. The causes are:
@@ -90,6 +97,12 @@ struct World {
     const auto spread = (calm() ? std::min(swarm.delay_max, kCalmDelay) : swarm.delay_max) - least;
     const auto slowness = lag > core::Micros{0} ? dice.between(lag * 2 / 3, lag) : lag;
     return least + slowness + (spread > core::Micros{0} ? dice.skewed(spread) : core::Micros{0});
+  }
+  core::Micros network_delay(Dice& dice, int server) const {
+    const core::Micros usual = network_delay(dice);
+    if (routes.empty()) return usual;
+    const Route& route = routes[static_cast<std::size_t>(server)];
+    return usual + dice.between(route.shortest, route.longest);
   }
   [[nodiscard]] int backlog() const { return calm() ? 1000 : swarm.backlog; }
 
