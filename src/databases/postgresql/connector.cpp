@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "lock/os/socket.h"
+
 namespace redlock::postgresql {
 namespace {
 
@@ -75,7 +77,10 @@ void Connector::advance() {
   socket_.pause();
   const auto next = PQconnectPoll(connection_);
   if (PQstatus(connection_) != CONNECTION_STARTED) timer_.stop();
-  if (next == PGRES_POLLING_OK) return finish(std::exchange(connection_, nullptr));
+  if (next == PGRES_POLLING_OK) {
+    if (parameters_.limits_retransmissions) os::limit_retransmissions(PQsocket(connection_));
+    return finish(std::exchange(connection_, nullptr));
+  }
   if (next != PGRES_POLLING_FAILED &&
       socket_.watch(PQsocket(connection_), next == PGRES_POLLING_READING ? UV_READABLE : UV_WRITABLE))
     return;

@@ -118,7 +118,7 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
   otherwise("keepalives_idle", "5");
   otherwise("keepalives_interval", "2");
   otherwise("keepalives_count", "3");
-  otherwise("tcp_user_timeout", "10000");
+  made.limits_retransmissions = !made.is_directory && !has("tcp_user_timeout");
   return made;
 }
 

@@ -14,6 +14,8 @@ struct Parameters {
   std::string host;            // a name to look up, an IP address, or the directory of a Unix socket
   bool is_directory = false;   // libpq then needs no address
   std::string certified_name;  // the name that the server's certificate must have
+  // libpq would apply tcp_user_timeout to the handshake too, so the default is set after connecting.
+  bool limits_retransmissions = false;
   // For PQconnectStartParams(), without `host` and `hostaddr`.
   std::vector<std::pair<std::string, std::string>> others;
 };

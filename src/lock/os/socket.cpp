@@ -41,7 +41,7 @@ int configure_and_connect(uv_os_sock_t socket, const sockaddr_storage& address) 
     if (const int error = enable_option(socket, IPPROTO_TCP, TCP_NODELAY); error != 0) return error;
     if (const int error = enable_option(socket, SOL_SOCKET, SO_KEEPALIVE); error != 0) return error;
     // These are optional: emulated kernels lack some of them, and report that with varying errors.
-    set_tcp_timeouts(socket, kKeepAliveSeconds, kUnacknowledgedSeconds);
+    set_keep_alive_interval(socket, kKeepAliveSeconds);
     fail_fast_on_loopback(socket, address);
   }
   const int connected = ::connect(socket, reinterpret_cast<const sockaddr*>(&address), size_of(address));
@@ -58,6 +58,10 @@ expected<uv_os_sock_t, int> begin_connecting(const sockaddr_storage& address) {
     return unexpected<int>(error);
   }
   return socket;
+}
+
+void limit_retransmissions(uv_os_sock_t socket) {
+  set_retransmission_timeout(socket, kUnacknowledgedSeconds);
 }
 
 int connect_result(uv_os_sock_t socket) {

@@ -44,9 +44,10 @@ void write_to_stderr(std::string_view text) noexcept;
 
 // Returns a non-blocking socket that other programs do not inherit, or kNoSocket.
 uv_os_sock_t open_socket(int family) noexcept;
-// Sets the TCP options whose names differ: the time between probes of an idle connection, and how long sent
+// Set the TCP options whose names differ: the time between probes of an idle connection, and how long sent
 // data may stay unacknowledged.
-void set_tcp_timeouts(uv_os_sock_t socket, int keep_alive_seconds, int unacknowledged_seconds) noexcept;
+void set_keep_alive_interval(uv_os_sock_t socket, int seconds) noexcept;
+void set_retransmission_timeout(uv_os_sock_t socket, int seconds) noexcept;
 // Failures are ignored, since a socket works without any of our options.
 inline void set_option(uv_os_sock_t socket, int level, int name, int value) noexcept {
   ::setsockopt(socket, level, name, reinterpret_cast<const char*>(&value), sizeof value);

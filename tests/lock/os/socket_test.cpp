@@ -78,6 +78,13 @@ TEST_F(SocketOptions, AreSetAlthoughTheSystemRefusesThemWhileConnecting) {
   EXPECT_EQ(option(IPPROTO_TCP, TCP_KEEPIDLE), 5);
 }
 
+TEST_F(SocketOptions, TheLimitOnRetransmissionsDoesNotApplyToTheHandshake) {
+  ASSERT_EQ(connect_client(), 0);
+  EXPECT_EQ(option(IPPROTO_TCP, TCP_USER_TIMEOUT), 0);
+  limit_retransmissions(client_);
+  EXPECT_EQ(option(IPPROTO_TCP, TCP_USER_TIMEOUT), 10'000);
+}
+
 TEST_F(SocketOptions, AnUnexpectedFailureIsReportedAndClosesTheSocket) {
   for (const int refused : {TCP_NODELAY, SO_KEEPALIVE}) {
     int used = kNoSocket;

@@ -114,6 +114,7 @@ void Stream::on_connected() {
     socket_.reset();
     return try_next_address();
   }
+  if (server_.path.empty()) os::limit_retransmissions(socket_->fd);
   if (server_.tls) {
     const auto context = context_.tls.current();
     if (!context) return fail({StreamError::Kind::tls_setup, Cause::tls, context.error()});

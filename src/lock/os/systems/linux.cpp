@@ -46,10 +46,13 @@ uv_os_sock_t open_socket(int family) noexcept {
   return ::socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 }
 
-void set_tcp_timeouts(uv_os_sock_t socket, int keep_alive_seconds, int unacknowledged_seconds) noexcept {
-  set_option(socket, IPPROTO_TCP, TCP_KEEPIDLE, keep_alive_seconds);
-  set_option(socket, IPPROTO_TCP, TCP_KEEPINTVL, keep_alive_seconds);
-  set_option(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, unacknowledged_seconds * 1000);
+void set_keep_alive_interval(uv_os_sock_t socket, int seconds) noexcept {
+  set_option(socket, IPPROTO_TCP, TCP_KEEPIDLE, seconds);
+  set_option(socket, IPPROTO_TCP, TCP_KEEPINTVL, seconds);
+}
+
+void set_retransmission_timeout(uv_os_sock_t socket, int seconds) noexcept {
+  set_option(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, seconds * 1000);
 }
 
 long begin_lookup() noexcept {

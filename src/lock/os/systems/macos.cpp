@@ -50,10 +50,13 @@ uv_os_sock_t open_socket(int family) noexcept {
   return socket;
 }
 
-void set_tcp_timeouts(uv_os_sock_t socket, int keep_alive_seconds, int unacknowledged_seconds) noexcept {
-  set_option(socket, IPPROTO_TCP, TCP_KEEPALIVE, keep_alive_seconds);
-  set_option(socket, IPPROTO_TCP, TCP_KEEPINTVL, keep_alive_seconds);
-  set_option(socket, IPPROTO_TCP, TCP_RXT_CONNDROPTIME, unacknowledged_seconds);
+void set_keep_alive_interval(uv_os_sock_t socket, int seconds) noexcept {
+  set_option(socket, IPPROTO_TCP, TCP_KEEPALIVE, seconds);
+  set_option(socket, IPPROTO_TCP, TCP_KEEPINTVL, seconds);
+}
+
+void set_retransmission_timeout(uv_os_sock_t socket, int seconds) noexcept {
+  set_option(socket, IPPROTO_TCP, TCP_RXT_CONNDROPTIME, seconds);
 }
 
 // The system's resolver has fork handlers of its own.

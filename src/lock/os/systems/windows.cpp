@@ -238,10 +238,13 @@ uv_os_sock_t open_socket(int family) noexcept {
   return socket;
 }
 
-void set_tcp_timeouts(uv_os_sock_t socket, int keep_alive_seconds, int unacknowledged_seconds) noexcept {
-  set_option(socket, IPPROTO_TCP, kTcpKeepIdle, keep_alive_seconds);
-  set_option(socket, IPPROTO_TCP, kTcpKeepInterval, keep_alive_seconds);
-  set_option(socket, IPPROTO_TCP, kTcpMaxRetransmitTime, unacknowledged_seconds);
+void set_keep_alive_interval(uv_os_sock_t socket, int seconds) noexcept {
+  set_option(socket, IPPROTO_TCP, kTcpKeepIdle, seconds);
+  set_option(socket, IPPROTO_TCP, kTcpKeepInterval, seconds);
+}
+
+void set_retransmission_timeout(uv_os_sock_t socket, int seconds) noexcept {
+  set_option(socket, IPPROTO_TCP, kTcpMaxRetransmitTime, seconds);
 }
 
 // If this fails, as under Wine, the next address is still tried within the connect timeout.
