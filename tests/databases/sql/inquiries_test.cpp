@@ -61,17 +61,20 @@ TEST(Inquiries, TheLongerALockIsHeldTheFewerInquiries) {
   EXPECT_GE(in(59s, 60s), 8);
 }
 
-TEST(Inquiries, ManyWaitersAskLittleMoreThanAFew) {
-  const auto requests = [](int waiters) {
-    std::size_t sum = 0;
-    for (int rank = 0; rank < waiters; ++rank) {
-      Waiter waiter(rank, 7);
-      waiter.wait(0s, 20s);
-      sum += waiter.asked.size();
+TEST(Inquiries, AWaiterIsBackInTimeIfAllBeforeItAreQuickAfterALongHolder) {
+  std::size_t requests = 0;
+  for (int rank = 0; rank < 50; ++rank) {
+    Waiter waiter(rank, 7);
+    waiter.wait(0s, 20s);
+    const Micros turn = 5ms * rank;
+    for (std::size_t i = 1; i < waiter.asked.size(); ++i) {
+      const Micros heartbeat = std::chrono::floor<std::chrono::seconds>(waiter.asked[i]);
+      EXPECT_LE(waiter.asked[i] - std::max(waiter.asked[i - 1], heartbeat), turn + 100ms + kRoundTrip);
     }
-    return sum;
-  };
-  EXPECT_LT(requests(50), 4 * requests(1));
+    EXPECT_GE(waiter.asked.size(), 40U);
+    requests += waiter.asked.size();
+  }
+  EXPECT_LT(requests / 20, 270U) << "per second";
 }
 
 TEST(Inquiries, AMoveOfTheQueueMakesThemFrequentAgain) {

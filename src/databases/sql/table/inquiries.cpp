@@ -56,7 +56,9 @@ void Inquiries::on_refusal(const std::string& key, const core::EnterRequest& hea
   // The queue may speed up at any time, but no hand-over is faster than a round trip.
   const Micros max_step = std::max(kMaxPause / 2, now - waiting.asked);
   const Micros step = std::max(pause, std::min(waiting.pace / 2, max_step));
-  waiting.next = now + (pause + step * reply.rank) * crowd;
+  // If all before it are quick, its turn must not wait for longer than that of the first.
+  const Micros before_turn = kMaxPause + std::max(kMinPause, now - waiting.asked) * reply.rank;
+  waiting.next = now + std::min(pause + step * reply.rank, before_turn) * crowd;
 }
 
 std::optional<Micros> Inquiries::deadline() const {
