@@ -47,6 +47,7 @@ std::stop_token LeaseRecord::lost_token(std::chrono::milliseconds valid_for, boo
 
 void HeldLeases::add(LeaseRecord& lease, client::Granted&& grant) {
   lease.grant = std::move(grant);
+  lease.lost = std::stop_source();
   lease.call = lease.grant.call;
   {
     const std::lock_guard lock(lease.mutex_);

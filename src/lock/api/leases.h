@@ -42,9 +42,9 @@ class LeaseRecord : public ListItem<LeaseRecord> {
   // ---- set before the holder gets the lease, then constant
   const LockName name;
   client::Granted grant;
+  std::stop_source lost{std::nostopstate};  // a call that fails needs no state
 
   // ---- for any thread
-  std::stop_source lost;
   client::KeyFate keys;
   // Set by release_now(), to free the lock at once. After a normal release, the nodes keep the lock until
   // `min_hold` is over.
@@ -109,7 +109,8 @@ class HeldLeases {
   client::LeaseEvents events_for(const std::shared_ptr<Lease>& lease, OnLost on_lost) {
     client::LeaseEvents events;
     events.keys = {lease, &lease->keys};
-    events.extended = [lease](core::Instant until) { static_cast<void>(extend(*lease, until)); };
+    // `keys` owns the record. Without a copy of that pointer, this function needs no allocation.
+    events.extended = [&record = *lease](core::Instant until) { static_cast<void>(extend(record, until)); };
     events.lost = [this, lease, on_lost](Error why) {
       lease->loss = std::move(why);
       end(*lease);

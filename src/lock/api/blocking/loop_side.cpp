@@ -198,6 +198,9 @@ void LoopSide::acquire(Call& call, const std::shared_ptr<LeaseState>& lease) {
   auto started = client_.acquire(*call.request, done, leases_.events_for(lease, on_lost));
   if (!started) return fail(call, std::move(started.error()));
   lease->call = *started;
+  if (!call.own_request) return;
+  call.request = nullptr;
+  call.own_request.reset();
 }
 
 void LoopSide::extend(Call& call, const std::shared_ptr<LeaseState>& lease) {

@@ -55,6 +55,8 @@ struct Call : ListItem<Call> {
   std::optional<core::Millis> ttl;       // for an extend
   // For a non-blocking call, which is on the heap: runs on the loop thread instead of waking a caller.
   void (*on_answer)(Call&) noexcept = nullptr;
+  // Owns `request` for such a call. An overloaded client has thousands of them, so the loop frees it early.
+  std::shared_ptr<core::LockRequest> own_request;
 
   // ---- set by the loop, before it answers
   std::optional<Error> error;

@@ -14,56 +14,68 @@ namespace {
 
 // The submitting thread shares ownership, because it may still be registering `on_stop` when the answer
 // arrives.
+template <class Done>
 struct PendingCall : detail::Call {
-  using Call::Call;
+  PendingCall(detail::Command::Kind kind, Done&& callback) : Call(kind), done(std::move(callback)) {}
   ~PendingCall() { os::happens_after(this); }
 
+  static void complete(Call& answered) noexcept {
+    const auto call = std::move(static_cast<PendingCall&>(answered).self);
+    (*call->done)(*call);
+    call->done.reset();
+    os::happens_before(call.get());
+  }
+
   std::shared_ptr<PendingCall> self;  // until the call is answered
-  std::optional<core::LockRequest> own_request;
-  std::function<void(Call&)> done;
+  std::optional<Done> done;
   std::optional<std::stop_callback<std::function<void()>>> on_stop;
 };
 
-void complete(detail::Call& answered) noexcept {
-  const auto call = std::move(static_cast<PendingCall&>(answered).self);
-  std::exchange(call->done, nullptr)(*call);
-  os::happens_before(call.get());
-}
-
-expected<void, Error> submit(const std::shared_ptr<PendingCall>& call,
-                             const std::shared_ptr<detail::LeaseState>& lease) {
+// `request` is null for a release.
+template <class Done>
+expected<void, Error> submit(const std::shared_ptr<detail::LeaseState>& lease,
+                             std::shared_ptr<core::LockRequest> request, Done done) {
+  using Kind = detail::Command::Kind;
   const os::NotCancelled here;
+  const auto call =
+      detail::make_pooled<PendingCall<Done>>(request ? Kind::acquire : Kind::release, std::move(done));
+  const std::stop_token stop = request ? request->options.stop : std::stop_token();
+  call->request = request.get();
+  call->own_request = std::move(request);
   call->command.lease = lease;
-  call->on_answer = complete;
+  call->on_answer = PendingCall<Done>::complete;
   call->self = call;
   if (!lease->core->submit(call)) {
     call->self.reset();
     return unexpected<Error>(detail::closed_error());
   }
   // Registered only now, so that the loop gets the acquire before its cancel.
-  if (call->own_request && call->own_request->options.stop.stop_possible())
-    call->on_stop.emplace(call->own_request->options.stop,
-                          [&lease = call->command.lease] { lease->core->cancel(lease); });
+  if (stop.stop_possible())
+    call->on_stop.emplace(stop, [&lease = call->command.lease] { lease->core->cancel(lease); });
   os::happens_before(call.get());
   return {};
 }
 
-// `names` is one name or a list. `make` turns the answered call into what `done` gets.
-template <class Names, class Done, class Make>
-expected<void, Error> submit_acquire(const std::shared_ptr<detail::ManagerCore>& manager, const Names& names,
-                                     AcquireOptions&& options, const detail::LockMode& mode, Done done,
-                                     Make make) {
-  if (!done) return unexpected<Error>(Error{ErrorCode::invalid, "the callback is empty", {}, {}});
+// `make` turns the lease into what `done` gets.
+template <class Done, class Make>
+expected<void, Error> submit_acquire(const std::shared_ptr<detail::ManagerCore>& manager,
+                                     core::LockRequest&& request, Done done, Make make) {
+  const auto lease = detail::make_pooled<detail::LeaseState>(manager, request.name);
+  return submit(lease, detail::make_pooled<core::LockRequest>(std::move(request)),
+                [done = std::move(done), make = std::move(make)](detail::Call& answered) mutable {
+                  if (answered.error) return done(unexpected<Error>(std::move(*answered.error)));
+                  done(make(answered.command.lease));
+                });
+}
+
+// `names` is one name or a list.
+template <class Names>
+expected<core::LockRequest, Error> make_request(const std::shared_ptr<detail::ManagerCore>& manager,
+                                                const Names& names, AcquireOptions&& options,
+                                                const detail::LockMode& mode, bool has_callback) {
+  if (!has_callback) return unexpected<Error>(Error{ErrorCode::invalid, "the callback is empty", {}, {}});
   if (!manager || !manager->in_own_process()) return unexpected<Error>(detail::closed_error());
-  auto request = core::make_request(names, std::move(options), mode, manager->options());
-  if (!request) return unexpected<Error>(std::move(request.error()));
-  const auto call = detail::make_pooled<PendingCall>(detail::Command::Kind::acquire);
-  call->request = &call->own_request.emplace(std::move(*request));
-  call->done = [done = std::move(done), make](detail::Call& answered) {
-    if (answered.error) return done(unexpected<Error>(std::move(*answered.error)));
-    done(make(answered));
-  };
-  return submit(call, detail::make_pooled<detail::LeaseState>(manager, call->request->name));
+  return core::make_request(names, std::move(options), mode, manager->options());
 }
 
 }  // namespace
@@ -85,16 +97,20 @@ expected<void, Error> LockManager::acquire_permit_async(std::string_view name, i
 
 expected<void, Error> LockManager::start_acquire(std::string_view name, AcquireOptions&& options,
                                                  const detail::LockMode& mode, AcquireCallback done) {
-  return submit_acquire(core_, name, std::move(options), mode, std::move(done),
-                        [](const detail::Call& call) { return Lease(call.command.lease); });
+  auto request = make_request(core_, name, std::move(options), mode, done != nullptr);
+  if (!request) return unexpected<Error>(std::move(request.error()));
+  return submit_acquire(core_, std::move(*request), std::move(done),
+                        [](const auto& lease) { return Lease(lease); });
 }
 
 expected<void, Error> LockManager::acquire_all_async(const std::vector<std::string>& names,
                                                      AcquireOptions options, AcquireAllCallback done) {
-  return submit_acquire(core_, names, std::move(options), {}, std::move(done), [](const detail::Call& call) {
-    const auto& lease = call.command.lease;
-    return MultiLease(Lease(lease), detail::names_of(*call.request), detail::tokens_of(*lease));
-  });
+  auto request = make_request(core_, names, std::move(options), {}, done != nullptr);
+  if (!request) return unexpected<Error>(std::move(request.error()));
+  auto make = [names = detail::names_of(*request)](const auto& lease) mutable {
+    return MultiLease(Lease(lease), std::move(names), detail::tokens_of(*lease));
+  };
+  return submit_acquire(core_, std::move(*request), std::move(done), std::move(make));
 }
 
 expected<void, Error> Lease::release_async(std::function<void(Released)> done) {
@@ -103,13 +119,11 @@ expected<void, Error> Lease::release_async(std::function<void(Released)> done) {
     *this = Lease();
     return unexpected<Error>(detail::closed_error());
   }
-  const auto call = detail::make_pooled<PendingCall>(detail::Command::Kind::release);
-  call->done = [done = std::move(done)](const detail::Call& answered) {
-    if (done) done(answered.released);
-  };
   const auto state = std::exchange(state_, nullptr);
   state->give_up();
-  return submit(call, state);
+  return submit(state, nullptr, [done = std::move(done)](const detail::Call& answered) {
+    if (done) done(answered.released);
+  });
 }
 
 expected<void, Error> MultiLease::release_async(std::function<void(Released)> done) {

@@ -76,6 +76,7 @@ class SimulatedCore final : public ManagerCore {
  private:
   SimulatedLease& prepare(const Call& call) {
     const auto& lease = call.command.lease;
+    lease->lost = std::stop_source();
     lease->simulated = simulation_->prepare(id_, *call.request, [weak = std::weak_ptr(lease)] {
       if (const auto lost = weak.lock()) lost->tell_holder();
     });
