@@ -180,7 +180,7 @@ void Client::on_wake() {
   scheduler_.fire_timers([&](TimerKey key, core::Instant now) {
     switch (key.machine) {
       case Machine::session:
-        sessions_.on_timer(key.slot);
+        sessions_.on_timer(key.slot, now);
         break;
       case Machine::call:
         admission_.on_deadline(key.slot);
@@ -288,12 +288,13 @@ void Client::on_node_up(core::Node node) {
   notes_.on_node_up(node);
   if (nodes_) nodes_->on_up(node);
   releases_.on_node_up(node);
+  sessions_.on_node_up(node);
   scheduler_.finish_event();
 }
 
 void Client::on_node_down(core::Node node) {
   context_.silent.on_node_down(node);
-  context_.window.on_node_down(node);
+  sessions_.on_node_down(node);
   notes_.on_node_down(node);
   if (nodes_) nodes_->on_down(node);
   guard_.on_node_down(node);
@@ -308,7 +309,6 @@ void Client::on_verified(core::Node node, const core::Verification* found) {
     context_.first_contact.record(node, verdict.cause);
     context_.first_contact.verified(node, found->reading);
     round_trip = core::elapsed(found->reading.sent, found->reading.received);
-    context_.window.on_round_trip(core::NodeSet::of(node), *round_trip);
   }
   if (nodes_) nodes_->on_verified(node, found != nullptr && guard_.votes(node, found->reading), round_trip);
   run_guard_commands();
@@ -324,7 +324,7 @@ void Client::deliver_early_votes(Discard discard) {
     guard_.age_lists(vote.asked);
     if (guard_.undecided()) {
       if (discard == Discard::none ||
-          (discard == Discard::stale && guard_.lacks_lists() && is_awaited(vote.tag))) {
+          (discard == Discard::stale && guard_.lacks_lists() && is_awaited(vote))) {
         early_votes_.push_back(std::move(vote));
         continue;
       }
@@ -334,7 +334,10 @@ void Client::deliver_early_votes(Discard discard) {
   }
 }
 
-bool Client::is_awaited(RequestTag tag) {
+bool Client::is_awaited(const EarlyVote& vote) {
+  const RequestTag tag = vote.tag;
+  if (tag.machine == Machine::guest)  // no round of its jobs takes longer
+    return !core::passed(vote.asked + core::Guard::kVerifyEvery, scheduler_.now());
   if (tag.machine == Machine::extension) return extensions_.awaits(tag);
   return tag.machine == Machine::session && sessions_.awaits(tag);
 }

@@ -157,7 +157,7 @@ class Client {
   // Which of the held-back votes that are still undecided are delivered as not counted.
   enum class Discard : std::uint8_t { none, stale, all };
   void deliver_early_votes(Discard discard);
-  [[nodiscard]] bool is_awaited(RequestTag tag);
+  [[nodiscard]] bool is_awaited(const EarlyVote& vote);
 
   // Each of these members may use those declared before it, but not those declared after it. Only
   // `sessions_` reports to a later one, through an interface.

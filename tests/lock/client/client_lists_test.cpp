@@ -217,7 +217,7 @@ class HandOverListsTest : public ClientListsTest {
       for (int i = 0; i < 3; ++i) reply(i, kHeld);
     entered = waits.sent.back().as<core::EnterRequest>();
     // The process is stopped, and a node may be replaced meanwhile.
-    waits.stop(3s, 3s);
+    waits.stop(2500ms, 2500ms);
     host.time = waits.time;  // reading() uses the fixture's clock
   }
   void hand_over(int node) {

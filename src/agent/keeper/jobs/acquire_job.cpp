@@ -55,6 +55,11 @@ bool AcquireJob::ask_again() {
   return true;
 }
 
+// The key in the way may be a leftover, which only a distant node can show. So ask it before giving up.
+bool AcquireJob::needs_slow_nodes(const Round& round) const {
+  return attempt_ && obstructed_ + 1 >= kMaxObstructed && !round.owned_by(obstacle_).empty();
+}
+
 bool AcquireJob::on_take(const Round& round, bool last) {
   const TakeVerdict verdict = judge_take(round, nodes_.now(), last);
   if (verdict == TakeVerdict::wait) return false;

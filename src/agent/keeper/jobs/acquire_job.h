@@ -33,6 +33,7 @@ class AcquireJob final : public JobFor<Outcome> {
   void complete(const Round& withdrawal);
   void reclaim(Token token);
   bool ask_again() override;
+  [[nodiscard]] bool needs_slow_nodes(const Round& round) const override;
   void fail(std::string error) override;
 
   Change change_;

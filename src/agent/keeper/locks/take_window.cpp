@@ -3,8 +3,9 @@
 namespace redlock::keeper {
 namespace {
 
-// Takes then queue on the nodes for 100 ms, a tenth of the time that a round may take.
-constexpr Millis kProtectedTtl{1600};
+// A round may take a second. Takes queue on the nodes for a fraction of that, as if they were such calls.
+constexpr Millis kTtl{1280};
+constexpr Millis kWait{400};
 constexpr Node kMajority{0};
 
 }  // namespace
@@ -14,13 +15,9 @@ bool TakeWindow::admit() {
 }
 
 bool TakeWindow::take_room() {
-  if (!window_.is_light()) {
-    window_.protect(kProtectedTtl, nodes_.now());
-    if (!window_.has_room(std::nullopt)) {
-      window_.measure();
-      return false;
-    }
-  }
+  if (!window_.has_room()) return false;
+  window_.expect(kWait);
+  window_.protect(kTtl, {});  // it is the only TTL, so it need not expire
   window_.on_sent(NodeSet::of(kMajority));
   return true;
 }
@@ -29,7 +26,6 @@ bool TakeWindow::take_room() {
 void TakeWindow::on_ended(bool has_failed) {
   window_.on_reply(kMajority, has_failed ? core::Reply{core::ReplyKind::unknown, Cause::disconnected}
                                          : core::Reply{core::ReplyKind::granted});
-  if (!has_failed) window_.on_round_trip(NodeSet::of(kMajority), nodes_.round_trip());
   while (!waiting_.empty() && take_room()) {
     nodes_.later(std::move(waiting_.front()));
     waiting_.pop_front();

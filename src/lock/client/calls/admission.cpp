@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <string>
-#include <tuple>
 #include <utility>
 
 #include "lock/core/api/timeout_cause.h"
@@ -196,11 +195,10 @@ void Admission::review_queues() {
     while (!changed_.empty()) changed_.work_off([this](LocalQueue* queue) { review(*queue); });
     if (starts == kMaxStarts) on_room();
     LocalQueue* const next = starts < kMaxStarts ? throttled_.next() : nullptr;
-    if (next == nullptr) break;
+    if (next == nullptr) return;
     next->is_scheduled = true;
     review(*next);
   }
-  if (throttled_.needs_measurement()) context_.window.measure();
 }
 
 void Admission::review(LocalQueue& queue) {
@@ -313,7 +311,8 @@ void Admission::leave(SessionSlot& slot) {
   queue.leave();
   if (queue.empty() && !queue.is_scheduled) return erase(queue);
   queue.history.was_held = slot.session.was_held();
-  if (queue.history.was_held) queue.history.contended_at = scheduler_.now();
+  if (queue.history.was_held && slot.session.setup().sharing == core::Sharing::exclusive)
+    queue.history.contended_at = scheduler_.now();
   schedule(queue);
 }
 
@@ -348,29 +347,8 @@ bool asks_again(const core::Session& waiter) {
   return waiter.waits_in_queue() && (!unclear.empty() || votes.tally().verdict() != core::Verdict::lost);
 }
 
-// Whether the call has only waited for earlier ones to get their shares. If there are few permits, the send
-// window lets those calls claim all of them, so that none is free even if no request is refused.
-bool had_free_share(const Call& call, const Scheduler& clock) {
-  const auto& unhindered = call.queue->history.unhindered;
-  const bool has_many_shares = call.setup.sharing > core::permits(SendWindow::kLight);
-  return has_many_shares && unhindered && unhindered->sharing == call.setup.sharing &&
-         core::passed(unhindered->since + call.deadline.timeout() / 2, clock.now());
-}
-
 bool is_joining(const Call& call) {
   return call.queue != nullptr && call.queue->is_joiner(call);
-}
-
-// A permit may become free between two attempts of a group. It goes to the oldest call (L5), if that would
-// have made the same request (S14).
-void keep_order_of_permits(SessionEntry& won) {
-  Call& winner = *won.value.call;
-  Call& oldest = *winner.queue->waiting.first();
-  const auto request_of = [](const Call& call) { return std::tie(call.setup, call.note, call.value); };
-  if (!core::has_permits(winner.setup.sharing) || request_of(oldest) != request_of(winner)) return;
-  std::swap(winner.session, oldest.session);
-  won.value.call = &oldest;
-  if (winner.session != nullptr) winner.session->value.call = &winner;
 }
 
 }  // namespace
@@ -386,32 +364,28 @@ void Admission::on_waiting(SessionEntry& entry, core::Instant now) {
   if (entry.value.call->queue == nullptr) return;
   LocalQueue& queue = *entry.value.call->queue;
   queue.history.obstacle = obstacle;
-  if (obstacle->code == ErrorCode::contended) {
-    queue.history.unhindered.reset();
-    queue.history.contended_at = now;
-  }
+  if (obstacle->code == ErrorCode::contended) queue.history.contended_at = now;
   answer_tries(queue);
 }
 
 void Admission::on_granted(SessionEntry& entry, core::Instant now) {
   SessionSlot& slot = entry.value;
-  if (is_joining(*slot.call)) keep_order_of_permits(entry);
+  if (is_joining(*slot.call)) ShareGroups::keep_order_of_permits(entry);
   Call& call = *slot.call;
   LocalQueue* const queue = call.queue;
   if (slot.queue != nullptr) slot.queue->hold();
   form_cohort(slot, now);
   answer(call, sessions_.grant(entry, now));
   if (queue == nullptr) return;
-  queue->history.obstacle = core::Obstacle{ErrorCode::contended};
-  queue->history.contended_at = now;
-  const core::Sharing sharing = slot.session.setup().sharing;
-  if (!queue->history.unhindered || queue->history.unhindered->sharing != sharing)
-    queue->history.unhindered = {sharing, now};
+  const bool is_share = slot.session.setup().sharing != core::Sharing::exclusive;
+  if (is_share) {
+    shares_.on_granted(*queue, slot, orders_, now);
+  } else {
+    queue->history.obstacle = core::Obstacle{ErrorCode::contended};
+    queue->history.contended_at = now;
+  }
   answer_tries(*queue);
-  if (sharing == core::Sharing::exclusive) return;
-
-  core::has_permits(sharing) ? gather_permits(*queue, slot) : gather_readers(*queue, slot);
-  if (slot.queue != nullptr) leave(slot);
+  if (is_share && slot.queue != nullptr) leave(slot);
 }
 
 void Admission::on_failed(SessionEntry& entry, ErrorCode why) {
@@ -419,13 +393,8 @@ void Admission::on_failed(SessionEntry& entry, ErrorCode why) {
   if (slot.call == nullptr) return;
   Call& call = *slot.call;
   LocalQueue* const queue = call.queue;
-  if (is_joining(call)) {  // it waits on, like the calls after it
-    queue->group.last_order = 0;
-    queue->history.unhindered.reset();
-    queue->history.max_joiners = queue->joiners() / 2;
-    queue->remove_joiner();
-    call.session = nullptr;
-    slot.call = nullptr;
+  if (is_joining(call)) {
+    ShareGroups::on_joiner_failed(slot, why, scheduler_.now());
     return schedule(*queue);
   }
   Error error = sessions_.error_of(&entry, why);
@@ -484,18 +453,18 @@ Error Admission::why_waiting(const Call& call) const {
 
   const LocalQueue::History& history = call.queue->history;
   const SessionEntry* const request = call.queue->session();
+  const auto holder_seen = history.holder_seen(call.setup.sharing);
+  const core::Micros memory = core::holder_memory(call.deadline.timeout());
   core::TimeoutEvidence evidence;
-  if (history.obstacle) {
-    const core::Micros memory = core::holder_memory(call.deadline.timeout());
-    evidence = {.seen = history.obstacle->code,
-                .is_stall = history.obstacle->is_stall,
-                .is_confirmed = request != nullptr && has_heard(request->value.session),
-                .has_recent_holder =
-                    history.contended_at && !core::passed(*history.contended_at + memory, scheduler_.now())};
+  if (history.obstacle || history.latest_share) {
+    const core::Obstacle obstacle = history.obstacle.value_or(core::Obstacle{ErrorCode::contended});
+    evidence = {.seen = obstacle.code,
+                .is_stall = obstacle.is_stall,
+                .is_confirmed = history.obstacle && request != nullptr && has_heard(request->value.session),
+                .has_recent_holder = holder_seen && !core::passed(*holder_seen + memory, scheduler_.now())};
   }
   if (!evidence.has_recent_holder && call.queue->is(QueueState::throttled)) return never_sent();
   const ErrorCode why = core::timeout_cause(evidence);
-  if (why == ErrorCode::contended && had_free_share(call, scheduler_)) return never_sent();
   if (why == ErrorCode::contended && call.session == nullptr) return held_locally();
   return sessions_.error_of(call.session != nullptr ? call.session : request, why);
 }
@@ -545,8 +514,7 @@ void Admission::answer(Call& call, expected<Granted, Error> result) {
 //
 // How one grant serves all calls that were waiting for it, its *cohort* (docs/internals/waiting.md):
 //   - A released lease passes to the next caller. lock/core/lease/cohort.h decides whether that is permitted.
-//   - Readers get shares of their own, at the position of the first.
-//   - Calls for permits ask together, as long as permits are free.
+//   - Readers and calls for permits get shares of their own (share_groups.h).
 //   - The guest's callers take turns with tokens of their own.
 
 // A call for several locks joins no cohort. It needs a token that no other lease has, and decides by itself
@@ -567,55 +535,6 @@ bool Admission::pass_on(SessionEntry& entry, TokenIs token, bool at_once) {
   if (!slot.session.pass_on({next.setup, next.order}, token, at_once, now)) return false;
   answer(next, sessions_.pass_on(entry, next, now));
   return true;
-}
-
-// ---- readers and permits ---------------------------------------------------------------------------------
-
-// The others must ask before `first` can release its share, or the nodes would hand the lock to a writer.
-void Admission::gather_readers(LocalQueue& queue, const SessionSlot& first) {
-  if (queue.waiting.empty()) return;
-  // A writer that replaces its request just misses a hand-over now and then, and returns to its earlier
-  // position. The others ask ahead of it, so that it cannot separate them from the first.
-  constexpr core::Arrival kLead = core::Micros{std::chrono::seconds(1)}.count();
-  core::Arrival arrival = first.session.arrival();
-  if (context_.config.cohorts && arrival > kLead) arrival -= kLead;
-  if (first.queue != nullptr) queue.group = {core::Sharing::readers, orders_, arrival};
-  scheduler_.begin_later([this, id = queue.id] { admit_joiners(id); });
-}
-
-// If a permit was free, more probably are. The others only make attempts, which overtake no waiting client.
-void Admission::gather_permits(LocalQueue& queue, const SessionSlot& first) {
-  const bool has_waited = first.session.queued() && !first.session.queue_was_empty();
-  if (has_waited || queue.waiting.empty()) return;
-  if (first.queue != nullptr) {
-    queue.group = {first.session.setup().sharing, orders_};
-    queue.history.max_joiners = std::min(queue.history.max_joiners + 1, LocalQueue::kMaxJoiners);
-  }
-  scheduler_.begin_later([this, id = queue.id] { admit_joiners(id); });
-}
-
-// Each joiner asks only once, so the one entry that the client has in the nodes' queues is enough.
-void Admission::admit_joiners(CallId id) {
-  LocalQueue* const queue = queues_.find(id);
-  if (queue == nullptr || !queue->may_admit() || sessions_.is_closed()) return;
-  const LocalQueue::Group& group = queue->group;
-  const int other_permits = static_cast<int>(group.sharing) - 1;
-  const int limit = core::has_permits(group.sharing) ? std::min(queue->history.max_joiners, other_permits)
-                                                     : LocalQueue::kMaxJoiners;
-  const core::Instant now = scheduler_.now();
-  Call* call = first_joiner(*queue, context_.window.time_needed(), now);
-  for (; call != nullptr && group.has(*call) && queue->joiners() < limit; call = call->following) {
-    if (call->session != nullptr) continue;
-    if (queue->joiners() >= SendWindow::kLight && !throttled_.has_room(*call, now)) return;
-    queue->add_joiner();
-    // Without cohorts, a reader overtakes no writer that came before it.
-    const bool has_position =
-        group.arrival != core::kNoArrival && (context_.config.cohorts || call->arrival != core::kNoArrival);
-    sessions_.step(sessions_.open(queue->name, *call, core::CallMode::attempt),
-                   {.kind = core::EventKind::begin,
-                    .arrival = std::max(group.arrival, call->arrival),
-                    .contended = has_position});
-  }
 }
 
 // ---- the guest -------------------------------------------------------------------------------------------

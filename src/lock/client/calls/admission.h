@@ -14,6 +14,7 @@
 #include "lock/client/calls/local_queues.h"
 #include "lock/client/calls/next_call.h"
 #include "lock/client/calls/sessions.h"
+#include "lock/client/calls/share_groups.h"
 #include "lock/client/calls/throttled_queues.h"
 #include "lock/client/loop/slots.h"
 #include "lock/client/loop/work_list.h"
@@ -117,9 +118,6 @@ class Admission final : public Sessions::Listener {
   [[nodiscard]] bool pass_on(SessionEntry& entry, TokenIs token, bool at_once) override;
 
   void form_cohort(SessionSlot& slot, core::Instant now);
-  void gather_readers(LocalQueue& queue, const SessionSlot& first);
-  void gather_permits(LocalQueue& queue, const SessionSlot& first);
-  void admit_joiners(CallId id);
 
   Context& context_;
   Scheduler& scheduler_ = context_.scheduler;
@@ -128,6 +126,7 @@ class Admission final : public Sessions::Listener {
   Slots<Call> calls_;
   LocalQueues queues_;
   ThrottledQueues throttled_{context_};
+  ShareGroups shares_{context_, sessions_, queues_};
   WorkList<LocalQueue*> changed_;
   Contended contended_;
   std::uint64_t orders_ = 0;

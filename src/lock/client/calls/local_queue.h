@@ -70,15 +70,17 @@ class LocalQueue {
     std::optional<core::Instant> contended_at;
     // Set if the latest request was withdrawn because it suited no caller: its position in the nodes' queues.
     std::optional<core::Arrival> withdrawn;
-    // Since when each request has got a share of this kind without waiting.
-    struct Unhindered {
+    struct Share {
       core::Sharing sharing;
-      core::Instant since;
+      core::Instant granted;
     };
-    std::optional<Unhindered> unhindered;
+    std::optional<Share> latest_share;
     // How many may ask for permits at once. Attempts of many clients for the last permits split the votes.
     int max_joiners = kMaxJoiners;
     bool was_held = false;  // the latest session had the lock, so no other client can be holding it
+
+    // When a holder was last seen that is in the way of a call for this kind of lock.
+    [[nodiscard]] std::optional<core::Instant> holder_seen(core::Sharing wanted) const;
   };
   // The calls that were waiting when one of them got its share.
   struct Group {

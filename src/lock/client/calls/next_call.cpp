@@ -69,8 +69,8 @@ Call* call_for_new_request(const LocalQueue& queue, const ReadTiming& timing) {
 }
 
 // If more wait than can ask at once, the oldest are always about to time out.
-Call* first_joiner(const LocalQueue& queue, core::Micros time_needed, core::Instant now) {
-  const core::Micros needed = std::max(kMinTimeLeft, time_needed);
+Call* first_joiner(const LocalQueue& queue, core::Micros latency, core::Instant now) {
+  const core::Micros needed = std::max(kMinTimeLeft, 3 * latency);
   Call* call = queue.waiting.first();
   for (std::size_t left = queue.waiting.size(); left > LocalQueue::kMaxJoiners;
        --left, call = call->following)

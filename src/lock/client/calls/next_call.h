@@ -29,6 +29,6 @@ struct Reassignment {
 [[nodiscard]] Reassignment call_for_current_request(const LocalQueue& queue, const ReadTiming& timing);
 
 // Returns the first waiting call that may ask for a share together with its group, or null.
-Call* first_joiner(const LocalQueue& queue, core::Micros time_needed, core::Instant now);
+Call* first_joiner(const LocalQueue& queue, core::Micros latency, core::Instant now);
 
 }  // namespace redlock::client

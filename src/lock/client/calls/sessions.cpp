@@ -175,8 +175,8 @@ core::Instant Sessions::join(CallId lease, const core::CommonLease& common, std:
 
 // ---- the host's events ------------------------------------------------------------------------------------
 
-void Sessions::on_timer(std::uint32_t slot) {
-  slots_.each_at(slot, [&](Entry& entry) { step(entry, {}); });
+void Sessions::on_timer(std::uint32_t slot, core::Instant now) {
+  slots_.each_at(slot, [&](Entry& entry) { step(entry, {.nodes = down_ | context_.settling.at(now)}); });
 }
 
 const std::string* Sessions::key_of(RequestTag tag) {
@@ -223,6 +223,15 @@ void Sessions::on_subscription(core::Node node, bool subscribed) {
   slots_.each([&](Entry& entry) {
     if (entry.value.awaits_hand_over)
       step(entry, {.kind = EventKind::subscribed, .node = node, .subscribed = subscribed});
+  });
+}
+
+void Sessions::on_node_up(core::Node node) {
+  down_.remove(node);
+  slots_.each([&](Entry& entry) {
+    const core::Session& session = entry.value.session;
+    if (entry.value.holds() && session.extension().is_stalled())
+      step(entry, {.kind = EventKind::connected, .node = node});
   });
 }
 
@@ -339,10 +348,6 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
       break;
     case ActionKind::granted:
       log_.granted();
-      if (!context_.config.guard.on && !slot.session.queued()) {  // otherwise, verifications measure this
-        const core::Votes& votes = slot.session.votes();
-        context_.window.on_round_trip(votes.tally().granted(), core::elapsed(votes.t0(), now));
-      }
       listener_.on_granted(entry, now);
       break;
     case ActionKind::failed:

@@ -92,7 +92,7 @@ class Sessions {
   void forget(CallId lease);
 
   // ---- events
-  void on_timer(std::uint32_t slot);
+  void on_timer(std::uint32_t slot, core::Instant now);
   // `reply` must come from NodeGuard::check_vote(), or else it does not count.
   void on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text);
   // The key that the request was about. Null if the session that sent it has ended, or its key must not be
@@ -109,6 +109,8 @@ class Sessions {
   void on_node_time(core::Node node, core::Instant sent, core::Instant received, core::Micros node_time) {
     node_clocks_.sample(node, sent, received, node_time);
   }
+  void on_node_up(core::Node node);
+  void on_node_down(core::Node node) { down_.add(node); }
   void on_subscription(core::Node node, bool subscribed);
   // Call this if this machine's clock stood still, as in a paused virtual machine. All leases become lost,
   // and calls that wait in the nodes' queues discard the votes that they have.
@@ -162,6 +164,7 @@ class Sessions {
   std::map<Token, std::uint32_t>
       in_queue_;  // the slots of the sessions whose tokens have entered the nodes' queues
   core::ArrivalClock node_clocks_;
+  core::NodeSet down_;                       // their connection has ended
   core::Actions actions_;                    // the actions of the current step
   std::optional<core::Micros> common_wall_;  // see start_together()
   bool is_together_ = false;

@@ -10,6 +10,11 @@ const Call& newest_call(const LocalQueue& queue) {
   return *(queue.waiting.empty() ? queue.tries : queue.waiting).last();
 }
 
+std::optional<core::Micros> wait_of(const Call& call) {
+  if (call.setup.mode == core::CallMode::try_lock) return call.try_timeout;
+  return call.deadline.at() ? std::optional(call.deadline.timeout()) : std::nullopt;
+}
+
 }  // namespace
 
 // A call that has some of its locks would keep them idle while it waits here.
@@ -17,12 +22,12 @@ bool ThrottledQueues::admit(LocalQueue& queue, const Call& call) {
   const bool has_begun = call.part.is_set() && (call.order == admitted_ || call.stage == Stage::collecting);
   if (has_begun) return true;
 
-  // The light loads of many clients add up, so they bypass the window only if the nodes keep up.
-  is_congested_ = call.deadline.at() && context_.window.is_congested(call.deadline.timeout());
-  const bool bypasses_window = context_.window.is_light() && !is_congested_;
-  if (&queue == std::exchange(chosen_, nullptr) ||
-      (empty() && (bypasses_window || has_room(newest_call(queue), context_.host.now())))) {
+  if (&queue == std::exchange(chosen_, nullptr) || (empty() && context_.window.has_room())) {
     admitted_ = call.part.is_set() ? call.order : 0;
+    // Several locks need a second round to agree on their fencing token.
+    const int rounds = call.part.is_set() && call.setup.fenced ? 2 : 1;
+    const auto wait = wait_of(call);
+    context_.window.expect(wait ? std::optional(*wait / rounds) : wait);
     return true;
   }
   add(queue, call);
@@ -57,9 +62,7 @@ void ThrottledQueues::remove(LocalQueue& queue) {
 
 // Each lane has waits that are four times as long as those of the one before.
 std::size_t ThrottledQueues::lane_of(const Call& call) {
-  const bool is_try = call.setup.mode == core::CallMode::try_lock;
-  if (!is_try && !call.deadline.at()) return kLanes - 1;
-  const core::Micros wait = is_try ? call.try_timeout : call.deadline.timeout();
+  const core::Micros wait = wait_of(call).value_or(core::Micros::max());
   std::size_t lane = 0;
   for (core::Millis limit{64}; limit < wait && lane + 1 < kLanes; limit *= 4) ++lane;
   return lane;
@@ -73,13 +76,14 @@ LocalQueue* ThrottledQueues::next() {
 
 LocalQueue* ThrottledQueues::find_next() {
   if (LocalQueue* const queue = find_remaining_part()) return queue;
+  if (!context_.window.has_room()) return nullptr;
 
   const core::Instant now = context_.host.now();
   for (std::size_t tried = 0; tried < kLanes; ++tried) {
     turn_ = (turn_ + 1) % kLanes;
-    LocalQueue* const first = first_in(lanes_.at(turn_), now);
-    if (first != nullptr && has_room(newest_call(*first), now)) return first;
+    if (LocalQueue* const first = first_in(lanes_.at(turn_), now)) return first;
   }
+  REDLOCK_ASSERT(empty());  // invariant W2 in send_window.h
   return nullptr;
 }
 
@@ -87,7 +91,7 @@ LocalQueue* ThrottledQueues::first_in(Lane& lane, core::Instant now) const {
   if (lane.queues.empty()) return nullptr;
   LocalQueue* const oldest = lane.queues.begin()->second;
   const core::Deadline& deadline = newest_call(*oldest).deadline;
-  lane.is_stale = !deadline.leaves(std::max(deadline.timeout() / 2, context_.window.time_needed()), now);
+  lane.is_stale = !deadline.leaves(std::max(deadline.timeout() / 2, 3 * context_.window.latency()), now);
   return lane.is_stale ? lane.queues.rbegin()->second : oldest;
 }
 
@@ -96,13 +100,6 @@ LocalQueue* ThrottledQueues::find_remaining_part() const {
   const Queues& queues = lanes_.at(turn_).queues;
   const auto found = queues.lower_bound({admitted_, 0});
   return found != queues.end() && found->first.first == admitted_ ? found->second : nullptr;
-}
-
-bool ThrottledQueues::has_room(const Call& call, core::Instant now) const {
-  if (!call.deadline.at()) return context_.window.has_room(std::nullopt);
-  // Several locks need a second round to agree on their fencing token.
-  const int rounds = call.part.is_set() && call.setup.fenced ? 2 : 1;
-  return context_.window.has_room(core::remaining(*call.deadline.at(), now) / rounds);
 }
 
 }  // namespace redlock::client

@@ -20,7 +20,7 @@ namespace redlock::client {
 
 class ThrottledQueues {
  public:
-  explicit ThrottledQueues(const Context& context) : context_(context) {}
+  explicit ThrottledQueues(Context& context) : context_(context) {}
 
   // Returns true if the idle queue may ask the nodes for `call` now. Otherwise, throttles it.
   [[nodiscard]] bool admit(LocalQueue& queue, const Call& call);
@@ -28,12 +28,7 @@ class ThrottledQueues {
   void remove(LocalQueue& queue);
   // Returns the queue whose turn has come, or null. admit() then accepts its call.
   [[nodiscard]] LocalQueue* next();
-  // Whether the window is large enough for a request that must be answered before this call's deadline.
-  [[nodiscard]] bool has_room(const Call& call, core::Instant now) const;
   [[nodiscard]] bool empty() const { return size_ == 0; }
-  [[nodiscard]] bool needs_measurement() const {
-    return !empty() || is_congested_ || !context_.window.is_light();
-  }
 
  private:
   using Position = std::pair<std::uint64_t, std::uint32_t>;  // the call's order, and the queue's slot
@@ -50,7 +45,7 @@ class ThrottledQueues {
   [[nodiscard]] LocalQueue* first_in(Lane& lane, core::Instant now) const;
   [[nodiscard]] LocalQueue* find_remaining_part() const;
 
-  const Context& context_;
+  Context& context_;
   std::array<Lane, kLanes> lanes_;
   // By the slots of the queues. Under overload, searching for them and allocating would cost much of the CPU.
   struct Place {
@@ -61,7 +56,6 @@ class ThrottledQueues {
   std::vector<Place> places_;
   std::size_t turn_ = 0;  // the lane that was served last
   std::size_t size_ = 0;
-  bool is_congested_ = false;           // for the latest call in admit()
   const LocalQueue* chosen_ = nullptr;  // by the latest next()
   // The order of the latest call that was admitted, if it is for several locks. All its parts may follow.
   std::uint64_t admitted_ = 0;

@@ -1,12 +1,15 @@
-// Limits the acquisitions in flight to what a majority of the nodes answers in time (rule L14 in
-// docs/internals/protocol.md). Otherwise every reply would come after its call's deadline, and extensions
-// would wait behind those requests until their leases expire.
+// Limits the acquisitions in flight while the nodes are overloaded (rule L14 in docs/internals/protocol.md).
+// Otherwise every reply would come after its call's deadline, and extensions would wait behind those requests
+// until their leases expire. docs/internals/waiting.md explains the rules. The invariants are:
 //
-// Only the first round of an acquisition counts, until its final reply: a call that gives up does not relieve
-// the nodes. Other requests are never held back. They lengthen the measured latency, and so shrink the
-// window.
+//   W1  An acquisition is in flight from its first round until a majority has sent a final reply. A call that
+//       gives up does not relieve the nodes. Other requests do not count, and never wait.
+//   W2  All calls share one limit, from 1 to kMax. They are throttled only while it is reached.
+//   W3  Only evidence of a queue on the nodes lowers the limit, and any other measured reply lets it grow.
+//   W4  The evidence is forgotten once the limit has not been reached for kMemory.
 #pragma once
 
+#include <deque>
 #include <optional>
 
 #include "lock/client/interface/host.h"
@@ -18,15 +21,9 @@ namespace redlock::client {
 
 class SendWindow {
  public:
-  // Fewer acquisitions in flight are a *light* load, which is measured and limited only on congested nodes.
-  static constexpr int kLight = 16;
-  // The window for nearby nodes before the first measurement, and at most. A longer queue gains nothing.
-  static constexpr int kInitial = 256;
-  static constexpr int kMaxQueued = 2048;
-  // Distant nodes get one more for each such part of their round trip, which allows 50,000 locks per second.
-  static constexpr core::Micros kSpacing{20};
   // With as many releases, this fills a connection's backlog.
   static constexpr int kMax = 8192;
+  static constexpr core::Micros kMemory{1000000};
 
   SendWindow(Host& host, int nodes) : host_(host), nodes_(core::NodeSet::first(nodes)) {}
 
@@ -37,68 +34,55 @@ class SendWindow {
   void on_sent(core::NodeSet nodes);
   void on_reply(core::Node node, const core::Reply& reply);
 
-  // Call this for each attempt and extension. Requests queue only for a fraction of the shortest TTL in use.
+  // Call these for each acquisition, and protect() also for each extension. They bound the queue on the
+  // nodes.
+  void expect(std::optional<core::Micros> wait);
   void protect(core::Millis ttl, core::Instant now);
-  // These nodes have answered something within `time`.
-  void on_round_trip(core::NodeSet nodes, core::Micros time);
-  void on_node_up(core::Node node);
-  void on_node_down(core::Node node) { round_trips_[node].reset(); }
-  // Measures the latency of the requests in flight, unless a measurement is under way.
-  void measure();
+  void on_node_up(core::Node node) { set_failed(node, false); }
 
-  [[nodiscard]] bool is_light() const { return busy_.empty() || has_fewer_than(kLight); }
-  // Whether the requests that were last measured queued for much of a call's `wait`.
-  [[nodiscard]] bool is_congested(core::Micros wait) const;
-  [[nodiscard]] bool has_room(std::optional<core::Micros> time_left) const {
-    return has_fewer_than(size(time_left));
-  }
-  [[nodiscard]] int size(std::optional<core::Micros> time_left) const;
-  // With less time left, a call would probably not be answered in time.
-  [[nodiscard]] core::Micros time_needed() const;
+  [[nodiscard]] int limit() const { return limit_ ? static_cast<int>(*limit_) : initial_limit(); }
+  [[nodiscard]] bool has_room() const { return in_flight() < limit(); }
+  // Of the latest request that was measured, or 0 under a light load.
+  [[nodiscard]] core::Micros latency() const { return trend_ ? trend_->latest : core::Micros{0}; }
 
  private:
-  // Measures how long a majority takes to answer all that was in flight at one moment.
-  struct Probe {
+  struct Request {
+    std::optional<core::Instant> sent;  // empty if its latency is not measured
+    double load = 0;  // the requests in flight when it was sent, or the limit if it reached that
+    bool reached_limit = false;
+  };
+  // The latencies of consecutive requests. A queue lengthens them step by step, whereas a stall, a slower
+  // route or a node that hangs does so at once. So the largest recent step does not count as queueing.
+  struct Trend {
+    core::Micros lowest;
+    core::Micros latest;
     core::Instant began;
-    int requests = 0;
-    core::PerNode<int> unanswered{};
-    core::NodeSet done{};
-  };
-  struct Sample {
-    int requests = 0;
-    core::Micros latency{0};
-  };
-  // Consecutive measurements of light loads that have shown about the same latency.
-  struct Plateau {
-    core::Micros latency{0};
-    int samples = 0;
-    int most_requests = 0;
+    core::Instant at;
+    core::Micros step{0};
 
-    [[nodiscard]] bool is_long() const;
-    [[nodiscard]] int half_load() const;
+    void add(core::Micros latency, core::Instant now);
+    [[nodiscard]] core::Micros queueing() const { return latest - lowest - step; }
   };
 
-  [[nodiscard]] int quorum() const { return core::quorum_of(nodes_.count()); }
-  [[nodiscard]] bool has_fewer_than(int requests) const;
-  template <class T, class Fn>
-  [[nodiscard]] T of_majority(Fn&& value_of) const;
-  [[nodiscard]] core::Micros shortest_round_trip() const;
-  void advance_probe(core::Node node);
-  void notice_longer_round_trip(const Sample& sample);
-  // `left` is the time that a call has left.
-  [[nodiscard]] int size_after(const std::optional<Sample>& sample, core::Micros left) const;
+  [[nodiscard]] int in_flight() const { return static_cast<int>(requests_.size()); }
+  [[nodiscard]] int initial_limit() const;
+  [[nodiscard]] bool majority_has_fewer_than(int requests) const;
+  void set_failed(core::Node node, bool has_failed);
+  void on_answered();
+  void adapt(const Request& request, core::Instant now);
 
   Host& host_;
   core::NodeSet nodes_;
-  core::PerNode<int> in_flight_{};
-  core::NodeSet busy_;    // at least kLight requests are in flight
+  core::PerNode<int> unanswered_{};
   core::NodeSet failed_;  // the latest request got no answer, so an empty queue says nothing about them
-  // The shortest on the current connection, since the last plateau.
-  core::PerNode<std::optional<core::Micros>> round_trips_{};
-  Plateau plateau_;
-  std::optional<Probe> probe_;
-  std::optional<Sample> sample_;
-  std::optional<Sample> previous_sample_;
+  std::deque<Request> requests_;  // in flight, the oldest first
+  // Set once the initial limit is reached or lowered. Its fraction lets many clients grow by less than one
+  // each.
+  std::optional<double> limit_;
+  bool was_lowered_ = false;
+  core::Instant reached_at_;
+  std::optional<Trend> trend_;  // since the limit was lowered, or the load was light
+  core::Micros mean_wait_{0};
   core::Millis shortest_ttl_{0};
   core::Instant protected_until_;
 };

@@ -34,6 +34,7 @@ void Acquisition::step(const Event& event, Instant now, Actions& out) {
       return on_reply(event, now, out);
     case EventKind::hand_over:
       if (state_ != State::queued || event.token != claim_.token) return;
+      try_limit_.on_vote();
       claim_.wait->on_hand_over(event.node, event.round, event.reply, now, out);
       return after_queue(now, out);
     case EventKind::subscribed:
@@ -41,7 +42,7 @@ void Acquisition::step(const Event& event, Instant now, Actions& out) {
         claim_.write_set.sent_again(NodeSet::of(event.node), claim_.wait->entry_ttl(), now);
       return;
     case EventKind::wake:
-      return on_wake(now, out);
+      return on_wake(event.nodes, now, out);
     case EventKind::cancel:
       if (state_ != State::failed) fail(ErrorCode::cancelled, now, out);
       return;
@@ -49,6 +50,7 @@ void Acquisition::step(const Event& event, Instant now, Actions& out) {
       out.push_back({.kind = ActionKind::extend_failed, .error = ErrorCode::lost});
       return;
     case EventKind::release:
+    case EventKind::connected:
       return;
     case EventKind::invalidate:
       if (state_ == State::queued || state_ == State::confirming) queue_again(HandOver::ours, now, out);
@@ -65,7 +67,7 @@ void Acquisition::begin(const Event& event, Instant now, Actions& out) {
   claim_.queued = (event.contended || event.is_held) && setup_.queue && !is_try();
   take_free_ = !event.is_held;
   arrival_ = event.arrival;
-  if (is_try()) try_limit_ = TryLimit(setup_.ttl, now);
+  if (is_try()) try_limit_ = TryLimit(setup_.ttl, setup_.min_validity, now);
   await_token(out);
 }
 
@@ -104,7 +106,7 @@ void Acquisition::on_reply(const Event& event, Instant now, Actions& out) {
   }
 }
 
-void Acquisition::on_wake(Instant now, Actions& out) {
+void Acquisition::on_wake(NodeSet absent, Instant now, Actions& out) {
   if (state_ == State::failed) return;
   if (state_ == State::attempting) {
     running<Attempt>().on_wake(now);
@@ -126,7 +128,7 @@ void Acquisition::on_wake(Instant now, Actions& out) {
     wake_extension(now, out);
     return after_confirming(now, out);
   }
-  if (state_ == State::attempting) return on_stall(now, out);
+  if (state_ == State::attempting) return on_stall(absent, now, out);
   if (state_ == State::backing_off && passed(retry_at_, now)) await_token(out);
 }
 
@@ -269,12 +271,12 @@ constexpr Micros kMinWaitIfSplit{5000};
 constexpr Round kMaxTryRounds{4};
 
 // Whether a new attempt may get the majority that `votes` lack, if the nodes in `more` grant it, or at least
-// learn that the lock is held.
-bool may_win_anew(const Votes& votes, NodeSet more, Instant now) {
+// learn that the lock is held. The `absent` nodes would not help.
+bool may_win_anew(const Votes& votes, NodeSet more, NodeSet absent, Instant now) {
   if (votes.tally().verdict() != Verdict::lost || votes.reason() == ErrorCode::contended) return false;
   const bool have_settled = votes.settles_in() >= Millis{0} && passed(votes.t0() + votes.settles_in(), now);
   const NodeSet spoiled = votes.with(Cause::unverified) | votes.with(Cause::disconnected);
-  return have_settled || votes.may_win_with(more | spoiled | votes.with(Cause::held));
+  return have_settled || votes.may_win_with(more | (spoiled - absent) | votes.with(Cause::held));
 }
 
 }  // namespace
@@ -302,7 +304,12 @@ void Acquisition::after_attempt(Instant now, Actions& out) {
         fail_attempt(ErrorCode::contended, now, out);
       return;
     case Verdict::lost:
-      if (may_have_votes() && waits_for_more_answers(std::clamp(took, kMinWait, kMaxWait), now)) return;
+      if (may_have_votes()) {
+        try_limit_.on_refusal();
+        const Micros time =
+            std::min(std::clamp(took, kMinWait, kMaxWait), remaining(try_limit_.at(now), now));
+        if (waits_for_more_answers(time, now)) return;
+      }
       return fail_attempt(running<Attempt>().reason(), now, out);
     case Verdict::won:
       break;
@@ -343,11 +350,13 @@ bool Acquisition::waits_for_more_answers(Micros time, Instant now) {
 
 // While an attempt waits for late nodes, the failed ones may recover. Those without our key are asked again.
 // The others need a new attempt, which begins only if they make the late nodes unnecessary.
-void Acquisition::on_stall(Instant now, Actions& out) {
+void Acquisition::on_stall(NodeSet absent, Instant now, Actions& out) {
   Attempt& attempt = running<Attempt>();
   if (const auto at = attempt.repeat_at(); !at || !passed(*at, now)) return;
-  const bool goes_on = !is_try() || has_tries_left();
-  if (goes_on && may_win_anew(attempt.votes(), {}, now)) return fail_attempt(attempt.reason(), now, out);
+  // A node that has not timed out yet may be about to, and would then be needed in the new attempt too.
+  const bool goes_on = (!is_try() || has_tries_left()) && attempt.votes().tally().pending().empty();
+  if (goes_on && may_win_anew(attempt.votes(), {}, absent, now))
+    return fail_attempt(attempt.reason(), now, out);
   const NodeSet failed = NodeSet::first(setup_.nodes) - claim_.write_set.touched();
   attempt.ask_again(failed, now, out);
   if (!failed.empty()) claim_.write_set.sent(failed, setup_.ttl, now);
@@ -359,12 +368,13 @@ bool Acquisition::has_tries_left() const {
 
 void Acquisition::fail_attempt(ErrorCode why, Instant now, Actions& out) {
   const Votes& votes = running<Attempt>().last_votes();
-  const bool may_win = may_win_anew(votes, votes.late(), now);
+  const bool may_win = may_win_anew(votes, votes.late(), {}, now);
   obstacle_ = Obstacle{why, may_win || why == ErrorCode::too_slow};
   round_trip_ = elapsed(votes.t0(), now);
   // The client may replace its slow connections one by one. Such rounds are long, so time limits them (L10).
   const bool is_slow_try = is_try() && !votes.with(Cause::timed_out).empty();
   if (is_try() && setup_.queue && why == ErrorCode::contended && !claim_.write_set.touched().empty()) {
+    if (votes.tally().granted().empty()) try_limit_.on_refusal();
     try_limit_.on_split_votes(votes, now);
     may_have_misled_ = votes.may_win_with(votes.late());
   } else if ((has_tries_left() || is_slow_try) && may_win) {
@@ -430,7 +440,13 @@ void Acquisition::after_queue(Instant now, Actions& out) {
   claim_.last = wait.last_round();
   round_trip_ = wait.round_trip();
   const bool has_majority = wait.votes().alike().nodes.count() >= quorum_of(setup_.nodes);
-  if (const auto seen = obstacle_in(wait.votes()); seen && !has_majority) obstacle_ = seen;
+  if (const auto seen = obstacle_in(wait.votes()); seen && !has_majority) {
+    // A hand-over without the guard's check shows no failure of its node. The next heartbeat brings the
+    // check.
+    const NodeSet unchecked = wait.votes().with(Cause::unverified) | wait.votes().with(Cause::held);
+    obstacle_ =
+        seen->code == ErrorCode::no_quorum && wait.votes().may_win_with(unchecked) ? kNoAnswer : *seen;
+  }
   if (wait.votes().tally().verdict() == Verdict::lost) {
     const Votes& votes = wait.votes();
     const ErrorCode why = votes.reason();

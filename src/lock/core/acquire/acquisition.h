@@ -129,7 +129,7 @@ class Acquisition {
 
   [[nodiscard]] LiveVotes live_votes() const;
   void on_reply(const Event& event, Instant now, Actions& out);
-  void on_wake(Instant now, Actions& out);
+  void on_wake(NodeSet absent, Instant now, Actions& out);
   void begin(const Event& event, Instant now, Actions& out);
   void await_token(Actions& out);
   void begin_attempt(const Event& event, Instant now, Actions& out);
@@ -145,7 +145,7 @@ class Acquisition {
   [[nodiscard]] bool is_split() const;
   [[nodiscard]] bool may_have_votes() const;
   [[nodiscard]] bool waits_for_more_answers(Micros time, Instant now);
-  void on_stall(Instant now, Actions& out);
+  void on_stall(NodeSet absent, Instant now, Actions& out);
   [[nodiscard]] bool has_tries_left() const;
   void fail_attempt(ErrorCode why, Instant now, Actions& out);
   [[nodiscard]] HandOver removal() const;

@@ -93,7 +93,7 @@ void Attempt::record_raise(Node node, Reply reply, Instant now) {
 
 void Attempt::on_wake(Instant now) {
   if (verdict_ == Verdict::pending && passed(deadline(), now)) {
-    too_late_ = !is_stalled();
+    too_late_ = !is_stalled() || raising();  // in the second round, the keys of others are not the cause
     verdict_ = Verdict::lost;
   }
 }

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "lock/core/vote/stall.h"
 #include "lock/core/vote/validity.h"
 #include "lock/core/vote/votes.h"
 
@@ -17,10 +18,16 @@ class TryLimit {
  public:
   // No limit, for requests that are no tries.
   TryLimit() = default;
-  TryLimit(Millis ttl, Instant now)
-      : ttl_(ttl), latest_(now + wait_basis(ttl * kMaxTtls)), until_(*latest_) {}
+  TryLimit(Millis ttl, Millis min_validity, Instant now)
+      : ttl_(ttl),
+        without_vote_(now + stall_timeout(ttl, min_validity)),
+        latest_(now + wait_basis(ttl * kMaxTtls)),
+        until_(*latest_) {}
 
   void end_by(Instant at, Instant now) { until_ = sooner(until_, at, now); }
+  // Call this if a majority has refused the try, and it only waits because a late node may have voted for it.
+  void on_refusal() { lacks_vote_ = true; }
+  void on_vote() { lacks_vote_ = false; }
   // Call this when the try joins the queue. `votes` are those of its attempt.
   void on_split_votes(const Votes& votes, Instant now) {
     t0_ = votes.t0();
@@ -32,6 +39,7 @@ class TryLimit {
   // A node that is slower than the majority may be needed, so its round trips count, too. If it has
   // only just slowed down, it times out before it answers.
   void on_reply(Node node, const Reply& reply, Instant now) {
+    if (reply.kind == ReplyKind::granted) on_vote();
     awaited_.remove(node);
     if (!unanswered_.has(node) || !reply.final()) return;
     unanswered_.remove(node);
@@ -39,7 +47,8 @@ class TryLimit {
   }
 
   [[nodiscard]] Instant at(Instant now) const {
-    return awaited_.empty() ? sooner(until_, *latest_, now) : *latest_;
+    const Instant latest = lacks_vote_ ? sooner(without_vote_, *latest_, now) : *latest_;
+    return awaited_.empty() ? sooner(until_, latest, now) : latest;
   }
   [[nodiscard]] bool has_passed(Instant now) const { return latest_ && passed(at(now), now); }
 
@@ -49,6 +58,7 @@ class TryLimit {
     v(*latest_);
     v(until_);
     v(awaited_);
+    if (lacks_vote_) v(without_vote_);
     v(unanswered_);
     if (!unanswered_.empty()) v(t0_);
   }
@@ -65,6 +75,8 @@ class TryLimit {
   void allow_round_trips(Instant now) { until_ = later(until_, now + kRoundTrips * elapsed(t0_, now), now); }
 
   Millis ttl_{0};
+  bool lacks_vote_ = false;
+  Instant without_vote_;
   std::optional<Instant> latest_;
   Instant until_;
   Instant t0_;          // of the attempt

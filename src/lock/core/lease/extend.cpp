@@ -66,7 +66,10 @@ Instant Extend::next_wake(Instant now) const {
 NodeSet Extend::ask_again(Instant now, Actions& out) {
   if (const auto at = repeat_at(); !at || !passed(*at, now)) return {};
   repeat_after_ = next_repeat(elapsed(t0(), now), ttl_);
-  const NodeSet nodes = failed();
+  return ask(failed(), out);
+}
+
+NodeSet Extend::ask(NodeSet nodes, Actions& out) {
   asked_again_ = asked_again_ | nodes;
   if (!nodes.empty()) out.push_back(send_action(nodes, round(), request_, ttl_));
   return nodes;
@@ -88,6 +91,7 @@ void Extend::decide(Instant now) {
       return;
     case Verdict::lost:
       if (votes_.may_win_with(votes_.late() | votes_.with(Cause::disconnected))) return;
+      if (!taken() && votes_.may_win_with(votes_.late() | asked_again_)) return;
       // This round can no longer get a majority. A client that adopts a lease must also learn whether the
       // lease is over. The nodes that have not answered yet may show that, so wait for them.
       if (!old_end_ && !taken() && taken(tally.pending().count())) return;

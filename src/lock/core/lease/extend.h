@@ -41,6 +41,8 @@ class Extend {
   void on_wake(Instant now);
   // Call this after on_wake(). If a repeat is due, asks the failed nodes again, and returns them.
   NodeSet ask_again(Instant now, Actions& out);
+  // The same for a node that has just reconnected. The votes grow older while it waits for the next repeat.
+  NodeSet ask_reconnected(Node node, Actions& out) { return ask(failed() & NodeSet::of(node), out); }
 
   [[nodiscard]] Outcome outcome() const { return outcome_; }
   [[nodiscard]] Instant deadline(Instant now) const;
@@ -76,6 +78,7 @@ class Extend {
   friend bool operator==(const Extend&, const Extend&) = default;
 
  private:
+  NodeSet ask(NodeSet nodes, Actions& out);
   void decide(Instant now);
   [[nodiscard]] NodeSet failed() const;
   [[nodiscard]] std::optional<Instant> repeat_at() const;

@@ -45,6 +45,9 @@ void HeldLease::step(const Event& event, Instant now, Actions& out) {
     case EventKind::hand_over:
       if (event.token == claim_.token) record_vote(event, event.reply, now);
       return;
+    case EventKind::connected:
+      if (!is_extending()) return;
+      return claim_.sent_again(extension_.ask_reconnected(event.node, out), extension_.ttl(), now);
     case EventKind::subscribed:
     case EventKind::cancel:
     case EventKind::precede:

@@ -64,7 +64,8 @@ enum class EventKind : std::uint8_t {
   hand_over,   // `node` handed its key to `token`. `round` is the latest heartbeat that the node had received
                // (a heartbeat renews our queue entry). `reply` is a grant, but may be marked as not counted
   subscribed,  // `node` can send us hand-over messages from now on; without `subscribed`: no longer
-  wake,        // time has passed; does no harm if it comes too early
+  connected,   // `node` has a new connection
+  wake,        // time has passed; does no harm if it comes too early. `nodes` are known not to vote now
   cancel,      // end the wait; has no effect on a lease that is held
   extend,      // the caller wants to extend the lease to `ttl`
   release,     // end the lease; `at_once`: ignore min_hold

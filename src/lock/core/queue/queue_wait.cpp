@@ -10,6 +10,8 @@ namespace {
 // How long a client keeps votes that do not win the lock, on a fast network. Then it gives the keys up, so
 // that others can win.
 constexpr Micros kTooLong{2000000};
+// How long it keeps them beside a holder, which needs them for its extension as soon as another node fails.
+constexpr Micros kBesideHolder{300000};
 // Limits how often the interval between heartbeats doubles. By then it exceeds the regular one.
 constexpr int kMaxEarlyBeats = 8;
 
@@ -63,12 +65,14 @@ Micros QueueWait::too_long() const {
                                    : kTooLong + wait_basis(request_.ttl) / 2;
 }
 
-// The holder needs time to extend the lease. But the reply to a new heartbeat must always be good enough,
-// also after a second round for the fencing token, unless no lease could be that short.
+// The holder needs time to extend the lease, even if the network has become slower. But the reply to a new
+// heartbeat must always be good enough, also after a second round for the fencing token, unless no lease
+// could be that short.
 Micros QueueWait::least_validity() const {
   const Micros spent = round_trip() * (unstored_since_ ? 5 : 3) / 2;
+  const Micros wanted = std::max(4 * round_trip(), Micros{request_.ttl} / 3);
   const Micros left_after_heartbeat = Micros{request_.ttl} - drift(request_.ttl) - spent;
-  return std::max(std::min(4 * round_trip(), left_after_heartbeat), kSignalMargin);
+  return std::max(std::min(wanted, left_after_heartbeat), kSignalMargin);
 }
 
 void QueueWait::plan(Instant now) {
@@ -117,7 +121,8 @@ bool QueueWait::on_subscribed(Node node, bool subscribed, Actions& out) {
 Instant QueueWait::deadline(Instant now) const {
   const auto& since = unstored_since_ ? unstored_since_ : split_since_;
   if (!since || passed(*since + too_long(), now)) return heartbeats_.next_at();
-  return sooner(heartbeats_.next_at(), *since + too_long(), now);
+  const Micros limit = unstored_since_ || passed(*since + kBesideHolder, now) ? too_long() : kBesideHolder;
+  return sooner(heartbeats_.next_at(), *since + limit, now);
 }
 
 // The time at which we joined the queue. Once it is known, it never changes, so that all nodes keep our entry
@@ -276,10 +281,14 @@ SplitVotes QueueWait::split_votes(Instant now) const {
   const bool names_owners = !has_permits(setup_.sharing);
   // If a majority includes nodes without a vote, its owner may still wait.
   const NodeSet voting = others() - votes_.tally().unknown();
+  // Earlier answers may name a holder whose release is just reaching the nodes.
+  const bool is_confirmed = passed(*split_since_, votes_.t0() + round_trip()) &&
+                            view_.somebody_has(quorum(), voting, heartbeats_.latest(), now);
   return {
       .reaches_too_few = down > setup_.nodes - quorum(),
       .early_beats = early_beats_,
       .is_overdue = passed(*split_since_ + too_long(), now),
+      .holder_may_need_keys = is_confirmed && passed(*split_since_ + kBesideHolder, now),
       .has_chosen_permit = has_chosen_permit(),
       .heartbeat_is_due = passed(heartbeats_.next_at(), now),
       .other_has_majority = names_owners && view_.somebody_has(quorum(), voting, heartbeats_.previous(), now),

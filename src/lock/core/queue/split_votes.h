@@ -2,6 +2,7 @@
 // few votes therefore asks who has the other keys. resolve() returns the first row that applies:
 //   situation                            | outcome
 //   too few nodes answer us              | back_off: other clients may reach more nodes
+//   a holder is confirmed after 0.3 s    | withdraw
 //   we have not asked yet                | waiting, since more votes may arrive
 //   we have different permits            | waiting, while the nodes exchange them; then pause
 //   another client has a majority        | waiting, since we are probably next; after 2 s withdraw
@@ -27,8 +28,9 @@ enum class WaitOutcome : std::uint8_t {
 
 struct SplitVotes {
   bool reaches_too_few = false;
-  int early_beats = 0;      // heartbeats sent since the last new vote
-  bool is_overdue = false;  // the 2 s are over; on a slow network, that takes longer
+  int early_beats = 0;                // heartbeats sent since the last new vote
+  bool is_overdue = false;            // the 2 s are over; on a slow network, that takes longer
+  bool holder_may_need_keys = false;  // the 0.3 s are over, and a majority has answered since our vote
   bool has_chosen_permit = false;
   bool heartbeat_is_due = false;
   bool other_has_majority = false;
@@ -52,6 +54,7 @@ struct SplitVotes {
   };
 
   if (split.reaches_too_few) return WaitOutcome::back_off;
+  if (split.other_has_majority && split.holder_may_need_keys) return WaitOutcome::withdraw;
   if (split.early_beats == 0) return WaitOutcome::waiting;
   // Without a pause, the nodes would give us the same permits again.
   if (split.has_chosen_permit)

@@ -55,7 +55,7 @@ class ClientParts : public testing::Test {
   // Lets the watchdog send an extension.
   Sent watchdog() {
     host.stop(4s, 4s);
-    event([&] { sessions.on_timer(lease.value().slot); });
+    event([&] { sessions.on_timer(lease.value().slot, host.time); });
     return host.sent.back();
   }
   bool awaits_hand_over(const Sent& one) {

@@ -258,17 +258,25 @@ TEST_F(SharedGrants, ACallThatHasOnlyWaitedForFreeSharesBlamesTheNodes) {  // L1
   }
 }
 
-TEST_F(SharedGrants, ACallThatHasWaitedForOneOfFewPermitsBlamesTheOtherCallers) {  // L13
-  for (const int permits : {SendWindow::kLight, SendWindow::kLight + 1}) {
+TEST_F(SharedGrants, ACallBlamesTheOtherCallersOnlyIfThePermitsAreTooFewForAll) {  // L13
+  for (const int permits : {9, 10}) {
     make_without_queues();
-    for (int i = 0; i < 50; ++i) call({}, core::permits(permits));
+    for (int i = 0; i < 9; ++i) call({}, core::permits(permits));
     const Caller& last = call({.wait = 100ms}, core::permits(permits));
-    answer_round();
     nodes->advance(90ms);
     answer_round();
     nodes->advance(10ms);
-    EXPECT_EQ(error_of(last), permits == SendWindow::kLight ? ErrorCode::contended : ErrorCode::too_slow);
+    EXPECT_EQ(error_of(last), permits == 9 ? ErrorCode::contended : ErrorCode::too_slow);
   }
+}
+
+TEST_F(SharedGrants, AReaderIsNotInTheWayOfTheNext) {  // L13
+  read();
+  const Caller& next = read({.wait = 100ms});
+  nodes->advance(90ms);
+  answer_round();
+  nodes->advance(10ms);
+  EXPECT_EQ(error_of(next), ErrorCode::too_slow);
 }
 
 TEST_F(SharedGrants, ARefusedRequestShowsThatTheSharesWereNotFree) {  // L13

@@ -18,7 +18,8 @@ class Throttling : public AnsweringNodes {
     }
     nodes->finish_iteration();
   }
-  void fill_window() { burst(SendWindow::kInitial); }
+  // With this TTL, the initial limit is 256.
+  void fill_window() { burst(256, {.ttl = 1280ms}); }
   [[nodiscard]] std::size_t in_flight() const { return nodes->outstanding(core::node_at(0)); }
   // The locks that have been requested since the window was filled.
   [[nodiscard]] std::string asked() const {
@@ -69,9 +70,11 @@ TEST_F(Throttling, CallsPastHalfTheirWaitGoLastAndTheNewestFirst) {
   start("c", {.wait = 100ms});
   nodes->advance(60ms);
   start("d", {.wait = 100ms});
+  each(kGranted);
+  start("e", {.wait = 100ms});
   start("c", {.wait = 100ms});
   serve();
-  EXPECT_EQ(asked(), "cdba");
+  EXPECT_EQ(asked(), "dceba");
 }
 
 TEST_F(Throttling, ACallThatHasMostlyWaitedForAHolderReportsThat) {
@@ -167,7 +170,7 @@ TEST_F(Throttling, OnlyAcquisitionsTakeAndMakeRoom) {
 }
 
 TEST_F(Throttling, ALargeWindowFillsOverSeveralIterations) {
-  burst(600);
+  burst(600, {.ttl = 1280ms});
   for (int i = 0; i < 3 * 256; ++i) nodes->answer(core::node_at(i % 3), kGranted);
   nodes->one_iteration_end();
   EXPECT_EQ(in_flight(), 256U);
@@ -175,62 +178,12 @@ TEST_F(Throttling, ALargeWindowFillsOverSeveralIterations) {
   EXPECT_EQ(in_flight(), 344U);
 }
 
-TEST_F(Throttling, SlowRepliesShrinkAWindowThatWasNeverFull) {
-  get("a");
-  burst(100);
-  pass(1250ms);
-  burst(100);
-  EXPECT_EQ(in_flight(), 50U) << "they may queue for 1/16 of the TTL";
-}
-
-TEST_F(Throttling, TheSmallestWindowGrowsAgain) {
-  get("a");
+TEST_F(Throttling, CallsWithAnyWaitShareTheLimit) {
   fill_window();
-  burst(10, {.wait = 1s});
-  nodes->advance(990ms);
-  for (const std::size_t window : {1U, 2U, 3U}) {
-    answer_round();
-    EXPECT_EQ(in_flight(), window);
-  }
-}
-
-TEST_F(Throttling, ALightLoadIsLimitedUntilTheNodesKeepUpAgain) {
-  for (const bool has_recovered : {false, true}) {
-    make_without_queues();
-    get("a");
-    burst(SendWindow::kLight);
-    pass(1s);
-    if (has_recovered) {
-      start("b", {.wait = 300ms});
-      serve();
-    }
-    burst(10, {.wait = 300ms});
-    EXPECT_EQ(in_flight(), has_recovered ? 10U : 3U);
-  }
-}
-
-TEST_F(Throttling, DistantNodesGetALargerWindowUntilTheyReconnect) {
-  for (const bool reconnects : {false, true}) {
-    make_without_queues();
-    start("a");
-    pass(200us);
-    for (int i = 0; reconnects && i < 3; ++i) {
-      nodes->event([i](Client& client) { client.on_node_down(core::node_at(i)); });
-      nodes->node_up(core::node_at(i));
-    }
-    burst(300);
-    EXPECT_EQ(in_flight(), reconnects ? 256U : 266U);
-  }
-}
-
-TEST_F(Throttling, AWaitForAHolderIsNoRoundTrip) {
-  taken = {'a'};
-  get("a");
-  pass(100ms);
-  set_free('a');
-  serve();
-  burst(300);
-  EXPECT_EQ(in_flight(), 256U);
+  start("a", {.wait = 10ms});
+  nodes->advance(9ms);
+  each(kGranted);
+  EXPECT_EQ(asked(), "a");
 }
 
 TEST_F(Throttling, ANodeThatReturnsMakesRoom) {

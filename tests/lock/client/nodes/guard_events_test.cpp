@@ -299,13 +299,16 @@ TEST_F(GuardEvents, TheGuestsVotesAreJudgedAndOnlyAPeekKeepsWhatASettlingNodeSai
   EXPECT_EQ(seen(Guest::kPeek, replica), Seen(false, 1h, ""));
 }
 
-TEST_F(GuardEvents, TheGuestsVotesWaitForListsOnlyUntilAVerificationFails) {
+TEST_F(GuardEvents, TheGuestsVotesWaitForListsForASecond) {
   join(0, listed(0));
   caller.acquire("x");  // its request has the same numbers as the guest's
   host.finish_iteration();
   reply_to_guest(0, Guest::kVote, kGranted, reading(0));
   EXPECT_TRUE(guest.replies.empty());
-  verify(0, nullptr);
+  verify(1, nullptr);
+  EXPECT_TRUE(guest.replies.empty()) << "a distant node may still report its list";
+  host.stop(1s, 1s);
+  verify(1, nullptr);
   EXPECT_EQ(guest.replies.at(0).first.cause, Cause::unverified);
 }
 

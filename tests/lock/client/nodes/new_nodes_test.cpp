@@ -70,18 +70,5 @@ TEST_F(NewNodes, TheErrorSuspectsThatUnverifiedNodesAreReplicas) {
   EXPECT_TRUE(redlock::test::mentions(caller.error.value().detail, {"replicas"}));
 }
 
-TEST_F(NewNodes, TheirRoundTripEnlargesTheSendWindow) {  // L14
-  for (int node = 0; node < 3; ++node) {
-    core::Reading slow = reading(node);
-    slow.sent = slow.received - 200us;
-    verify(node, slow);
-  }
-  Caller caller(host);
-  hold(caller);
-  for (int i = 0; i < 300; ++i) caller.acquire(std::to_string(i));
-  host.finish_iteration();
-  EXPECT_EQ(host.outstanding(core::node_at(0)), 266U);
-}
-
 }  // namespace
 }  // namespace redlock::client::test

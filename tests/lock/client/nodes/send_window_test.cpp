@@ -1,4 +1,5 @@
-// How many acquisitions may be in flight (rule L14).
+// How many acquisitions may be in flight (rule L14). The simulator's floods and routine operation test the
+// whole; these tests show each rule of the window alone.
 #include "lock/client/nodes/send_window.h"
 
 #include <gtest/gtest.h>
@@ -8,32 +9,47 @@
 namespace redlock::client::test {
 namespace {
 
+// The TTL is 1.6 s, so the first evidence is a rise by 100 ms with work for 400 ms in flight. Calls wait for
+// 600 ms, of which a sixth is the same.
 class SendWindowTest : public testing::Test {
  protected:
   static constexpr core::NodeSet kAll = core::NodeSet::first(3);
   static constexpr core::Reply kDown{core::ReplyKind::unknown, Cause::not_connected};
+  static constexpr int kInitial = 320;
 
-  void send(int requests) {
-    window.protect(16s, host.time);
-    for (int i = 0; i < requests; ++i) window.on_sent(kAll);
-    if (!window.is_light()) window.measure();
+  SendWindowTest() { window.protect(1600ms, host.time); }
+
+  void send(int requests, core::Millis ttl = 1600ms) {
+    for (int i = 0; i < requests; ++i) {
+      window.expect(600ms);
+      window.protect(ttl, host.time);
+      window.on_sent(kAll);
+    }
   }
   void reply(int node, int requests, const core::Reply& reply = kGranted) {
     for (int i = 0; i < requests; ++i) window.on_reply(core::node_at(node), reply);
   }
-  void measure(int requests, core::Micros latency) {
-    send(requests);
-    host.advance(latency);
-    for (int node = 0; node < 3; ++node) reply(node, requests);
+  // All nodes answer so many requests, each after `pause`.
+  void serve(int requests, core::Micros pause = 0us) {
+    for (int i = 0; i < requests; ++i) {
+      host.advance(pause);
+      for (int node = 0; node < 3; ++node) reply(node, 1);
+    }
   }
-
-  // Fills the window with calls that have `left`, as many callers would.
-  void fill(core::Micros left, core::Micros latency) {
-    const int requests = window.size(left);
-    send(requests);
-    window.measure();
-    host.advance(latency);
-    for (int node = 0; node < 3; ++node) reply(node, requests);
+  // A burst shows nodes that need 4 ms for each request.
+  void overload() {
+    send(255);
+    serve(255, 4ms);
+    ASSERT_LT(window.limit(), 30);
+  }
+  // Keeps the window full for so many round trips.
+  void fill(int rounds, core::Micros round_trip) {
+    for (int round = 0; round < rounds; ++round) {
+      const int requests = window.limit();
+      send(requests);
+      host.advance(round_trip);
+      serve(requests);
+    }
   }
 
   FakeHost host{3};
@@ -41,147 +57,135 @@ class SendWindowTest : public testing::Test {
 };
 
 TEST_F(SendWindowTest, OnlyFinalRepliesOfAMajorityMakeRoom) {
-  send(SendWindow::kInitial - 1);
-  EXPECT_TRUE(window.has_room({}));
+  send(kInitial - 1);
+  EXPECT_TRUE(window.has_room());
   send(1);
-  reply(0, SendWindow::kInitial);
-  reply(1, SendWindow::kInitial, kTimedOut);
-  EXPECT_FALSE(window.has_room({}));
+  reply(0, kInitial);
+  reply(1, kInitial, kTimedOut);
+  EXPECT_FALSE(window.has_room());
   reply(1, 1);
-  EXPECT_TRUE(window.has_room({}));
-}
-
-TEST_F(SendWindowTest, NodesAreCongestedIfRequestsQueueForAQuarterOfTheWait) {
-  EXPECT_FALSE(window.is_congested(1ms));
-  window.on_round_trip(kAll, 50ms);
-  measure(SendWindow::kLight, 150ms);
-  EXPECT_TRUE(window.is_congested(399ms));
-  EXPECT_FALSE(window.is_congested(400ms));
+  EXPECT_TRUE(window.has_room());
 }
 
 TEST_F(SendWindowTest, ANodeThatIsDownMakesNoRoomButAnOutageHoldsNothingBack) {
-  send(SendWindow::kInitial);
-  reply(0, SendWindow::kInitial, kDown);
+  send(kInitial);
+  reply(0, kInitial, kDown);
   reply(1, 1);
-  EXPECT_FALSE(window.has_room({}));
+  EXPECT_FALSE(window.has_room());
   reply(1, 1, kDown);
-  EXPECT_TRUE(window.has_room({}));
+  EXPECT_TRUE(window.has_room());
 }
 
-TEST_F(SendWindowTest, RequestsQueueForAThirdOfTheTimeThatTheCallHasLeft) {
-  measure(100, 200ms);
-  EXPECT_EQ(window.size(300ms), 50);
-  EXPECT_EQ(window.size(60ms), SendWindow::kLight);
-  EXPECT_EQ(window.size(30ms), 10);
-  EXPECT_EQ(window.size(0ms), 1);
-  EXPECT_EQ(window.size({}), 500);
-}
-
-TEST_F(SendWindowTest, OneBurstOfRepliesFromSlowNodesOnlyDoublesIt) {
-  measure(100, 200ms);
-  measure(100, 1ms);
-  EXPECT_EQ(window.size(200ms), 200);
-  EXPECT_EQ(window.size({}), 500) << "the slow measurement allows as much";
-  send(200);
-  host.advance(2ms);
-  EXPECT_EQ(window.size(200ms), 200) << "the next measurement has only begun";
-  for (int node = 0; node < 3; ++node) reply(node, 200);
-  EXPECT_EQ(window.size(200ms), SendWindow::kMaxQueued);
-}
-
-TEST_F(SendWindowTest, AShortLeaseShrinksItUntilThatLeaseHasExpired) {
-  window.protect(1600ms, host.time);
-  measure(100, 200ms);
-  EXPECT_EQ(window.size({}), 50);
+TEST_F(SendWindowTest, TheInitialLimitFollowsTheShortestTtl) {
   host.advance(2s);
-  send(0);
-  EXPECT_EQ(window.size({}), 500);
+  send(1, 10s);
+  EXPECT_EQ(window.limit(), 2000);
+  send(1, 2s);
+  EXPECT_EQ(window.limit(), 400);
+  send(1, 100ms);
+  EXPECT_EQ(window.limit(), 256);
 }
 
-TEST_F(SendWindowTest, AVerySmallWindowGrowsGradually) {
-  send(4);
-  window.measure();
-  for (int node = 0; node < 3; ++node) reply(node, 4);
-  EXPECT_EQ(window.size(1s), 6);
+TEST_F(SendWindowTest, WithALongTtlARiseByTheCallsWaitIsEvidence) {
+  host.advance(2s);
+  send(200, 30s);
+  serve(150, 4ms);
+  EXPECT_EQ(window.limit(), 6000);
+  serve(50, 4ms);
+  EXPECT_LT(window.limit(), 30);
 }
 
-TEST_F(SendWindowTest, ItShrinksWhileRepliesAreOverdue) {
-  measure(100, 1ms);
-  send(100);
-  host.advance(200ms);
-  EXPECT_EQ(window.size(300ms), 50);
+TEST_F(SendWindowTest, ALimitThatHasGrownStaysWhileTheLoadNeedsIt) {
+  fill(2, 10ms);
+  send(2 * kInitial);
+  host.advance(2s);
+  send(1);
+  EXPECT_EQ(window.limit(), 4 * kInitial);
 }
 
-TEST_F(SendWindowTest, ASlowMinorityDoesNotShrinkIt) {
-  send(100);
-  reply(0, 100);
-  host.advance(100ms);
-  reply(1, 100);
+TEST_F(SendWindowTest, AQueueThatBuildsUpLowersTheLimitToWhatTheNodesAnswerInASixthOfTheWait) {
+  send(255);
+  serve(25, 4ms);
+  EXPECT_EQ(window.limit(), kInitial);
+  serve(230, 4ms);
+  EXPECT_NEAR(window.limit(), 25, 1);
+}
+
+TEST_F(SendWindowTest, ARiseIsNoEvidenceWhileTheRequestsInFlightEndangerNoLease) {
+  send(200);
+  serve(200, 2ms);
+  EXPECT_EQ(window.limit(), kInitial);
+}
+
+TEST_F(SendWindowTest, AStallIsNoEvidence) {
+  send(255);
+  serve(20, 10us);
   host.advance(5s);
-  reply(2, 100);
-  EXPECT_EQ(window.size(1500ms), 500);
+  serve(235, 10us);
+  EXPECT_EQ(window.limit(), kInitial);
 }
 
-TEST_F(SendWindowTest, DistantNodesGetAWholeBurstEvenAfterALightLoad) {
-  window.on_round_trip(core::NodeSet::first(1), 1ms);
-  window.on_round_trip(kAll, 100ms);
-  EXPECT_GT(window.size(300ms), 5000);
-  measure(50, 101ms);
-  EXPECT_EQ(window.size(400ms), 5000);
-  measure(4000, 400ms);
-  EXPECT_EQ(window.size(400ms), 2000);
+TEST_F(SendWindowTest, ANearNodeThatHangsIsNoEvidence) {
+  send(255);
+  for (const int node : {0, 1}) reply(node, 100);
+  reply(1, 155);
+  host.advance(500ms);
+  reply(2, 255);
+  EXPECT_EQ(window.limit(), kInitial);
 }
 
-TEST_F(SendWindowTest, ItRecoversAfterTheNetworkHasBecomeSlower) {
-  window.on_round_trip(kAll, 1ms);
-  measure(SendWindow::kLight, 5s);
-  ASSERT_EQ(window.size(180ms), 1);
-
-  for (int round = 0; round < 100; ++round) fill(180ms, 120ms);
-  EXPECT_FALSE(window.is_congested(200ms));
-  EXPECT_GT(window.size(200ms), 100);
-
-  window.on_round_trip(kAll, 1ms);
-  EXPECT_TRUE(window.is_congested(200ms)) << "a faster reply shows that it was queueing after all";
-}
-
-TEST_F(SendWindowTest, ItHalvesALightLoadToFindThatTheNetworkHasBecomeSlower) {
-  window.on_round_trip(kAll, 1ms);
-  measure(SendWindow::kLight, 80ms);
-  ASSERT_EQ(window.size(200ms), SendWindow::kLight);
-
-  for (int round = 0; round < 20; ++round) fill(200ms, 80ms);
-  EXPECT_GT(window.size(200ms), 1000);
-}
-
-TEST_F(SendWindowTest, TheQueueOfOtherClientsIsNotTheRoundTrip) {
-  window.on_round_trip(kAll, 1ms);
-  measure(SendWindow::kLight, 200ms);
-  for (int round = 0; round < 20; ++round) {
-    fill(200ms, round % 4 == 0 ? 150ms : 200ms);
-    EXPECT_TRUE(window.is_congested(200ms));
+TEST_F(SendWindowTest, APastStallHidesNoLaterQueue) {
+  send(20);
+  serve(10);
+  host.advance(1s);
+  for (int i = 0; i < 500; ++i) {
+    send(1);
+    serve(1, 10ms);
   }
+  send(245);
+  serve(255, 4ms);
+  EXPECT_LT(window.limit(), kInitial);
 }
 
-TEST_F(SendWindowTest, ItsOwnSteadyQueueOnVerySlowNodesIsNotTheRoundTrip) {
-  window.on_round_trip(kAll, 1ms);
-  measure(SendWindow::kLight, 800ms);
-  for (int round = 0; round < 50; ++round) {
-    const core::Micros latency = window.size(600ms) * 50ms;
-    EXPECT_LE(latency, 400ms);
-    fill(600ms, latency);
-  }
+TEST_F(SendWindowTest, RequestsFromBeforeAReductionDoNotLowerTheLimitAgain) {
+  send(255);
+  serve(60, 4ms);
+  const int limit = window.limit();
+  serve(195, 20ms);
+  EXPECT_EQ(window.limit(), limit);
 }
 
-TEST_F(SendWindowTest, NeitherConnectingNorAFewSlowRequestsAreMeasured) {
-  measure(SendWindow::kLight - 1, 5s);
-  send(100);
-  host.advance(5s);
-  for (int node = 0; node < 3; ++node) {
-    window.on_node_up(core::node_at(node));
-    reply(node, 100);
-  }
-  EXPECT_EQ(window.size(1s), SendWindow::kInitial);
+TEST_F(SendWindowTest, AFullWindowDoublesUntilThereIsEvidence) {
+  fill(2, 10ms);
+  EXPECT_EQ(window.limit(), 4 * kInitial);
+  fill(10, 10ms);
+  EXPECT_EQ(window.limit(), SendWindow::kMax);
+}
+
+TEST_F(SendWindowTest, ALoweredLimitGrowsSlowlyAtFirstButRecoversOnASlowerNetwork) {
+  overload();
+  fill(3, 400ms);
+  EXPECT_LT(window.limit(), 40);
+  fill(10, 400ms);
+  EXPECT_GT(window.limit(), 1000);
+}
+
+TEST_F(SendWindowTest, ALimitIsForgottenASecondAfterItWasLastReached) {
+  overload();
+  fill(1, 1ms);
+  host.advance(998ms);
+  send(1);
+  EXPECT_LT(window.limit(), 30);
+  host.advance(2ms);
+  send(1);
+  EXPECT_EQ(window.limit(), kInitial);
+}
+
+TEST_F(SendWindowTest, ALimitIsNotForgottenWhileTheQueueDrains) {
+  send(255);
+  serve(255, 20ms);
+  send(1);
+  EXPECT_LT(window.limit(), 10);
 }
 
 }  // namespace

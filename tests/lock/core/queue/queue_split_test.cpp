@@ -175,7 +175,7 @@ TEST(QueueSplit, ADeadNodeDoesNotPreventGivingBack) {  // L5
   EXPECT_EQ(driver.wait.outcome(), Outcome::give_back);
 }
 
-TEST(QueueSplit, TheEarliestGivesUpAfterTwoSeconds) {  // L5
+TEST(QueueSplit, TheEarliestGivesUpAfterTwoSecondsAndSoonerBesideAHolder) {  // L5
   // If node 4 is silent, the client with nodes 2 and 3 may hold the lock, and need our nodes.
   for (const bool is_silent : {false, true}) {
     WaitDriver stuck(5);
@@ -197,14 +197,14 @@ TEST(QueueSplit, TheEarliestGivesUpAfterTwoSeconds) {  // L5
   WaitDriver behind(3);
   behind.all(Round{3}, queued(30s, 40), 1ms, 3);
   behind.hand_over(0, Round{3}, 10ms);
-  for (Micros now = 15ms; now < 2s; now += 100ms) {
+  for (Micros now = 15ms; now < 310ms; now += 100ms) {
     EXPECT_EQ(behind.wait.outcome(), Outcome::waiting) << "another client has the lock, and our turn is next";
     if (!behind.wake(now)) continue;
     behind.reply(0, behind.wait.last_round(), test::granted(), now + 1ms);
     for (int node = 1; node < 3; ++node)
       behind.reply(node, behind.wait.last_round(), queued(30s, 40), now + 1ms);
   }
-  behind.wake(2010ms);
+  behind.wake(310ms);
   EXPECT_EQ(behind.wait.outcome(), Outcome::withdraw) << "our key may be one that the holder lost";
 }
 
@@ -281,7 +281,8 @@ TEST(QueueSplit, GivesKeysBackToAPossibleHolderOnlyOnce) {  // L5
 
 TEST(QueueSplit, ForgetsAHolderThatTheLastTwoHeartbeatsDidNotShow) {
   WaitDriver driver(3);
-  driver.answer({test::granted(), queued(30s, 5), queued(30s, 5)}, 1ms);
+  driver.all(Round{3}, queued(30s, 5), 0ms, 3);
+  driver.hand_over(0, Round{3}, 1ms);
   for (const Micros now : {1s, 2s}) {
     const bool is_known = now == 1s;
     ASSERT_TRUE(driver.wake(now));

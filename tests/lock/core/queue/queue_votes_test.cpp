@@ -108,8 +108,9 @@ TEST(QueueVotes, ADroppedVoteNoLongerOverridesOtherMessagesOfItsNode) {
   EXPECT_EQ(driver.wait.votes().vote(node_at(0)), Vote::granted);
 }
 
-TEST(QueueVotes, MustLastForFourRoundTripsOrAsLongAsANewHeartbeatWould) {  // L10
-  for (const auto& [round_trip, too_late] : {std::pair{100ms, 3558ms}, std::pair{900ms, 1350ms}}) {
+TEST(QueueVotes, MustLastForAThirdOfTheTtlAndFourRoundTripsOrAsLongAsANewHeartbeatWould) {  // L10
+  for (const auto& [round_trip, too_late] :
+       {std::pair<Micros, Micros>{100ms, 2624667us}, {400ms, 2358ms}, {900ms, 1350ms}}) {
     for (const Micros early : {0us, 1us}) {
       WaitDriver driver(3);
       driver.all(Round{3}, queued(30s, 5), round_trip, 3);

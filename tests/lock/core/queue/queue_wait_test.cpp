@@ -74,17 +74,10 @@ TEST(QueueWait, ALaterAnswerEndsAVote) {  // S1
 
 TEST(QueueWait, AVoteThatEndsWithinTheSignalMarginDoesNotWin) {  // S2, L4
   for (const Micros early : {0us, kSignalMargin, kSignalMargin + 1us}) {
-    const Millis ttl{1000};
+    const Millis ttl{5};  // a third of it is less than the margin
     WaitDriver driver(3, false, kNoArrival, ttl);
     driver.all(Round{3}, queued(30s, 5), 0us, 3);
-    driver.hand_over(0, Round{3}, 1ms);
-    for (Micros now = 20ms; now < 900ms; now += 20ms) {
-      if (!driver.wake(now)) continue;
-      driver.reply(0, driver.wait.last_round(), test::timed_out(),
-                   now + 1ms);  // the vote stays valid until its own end
-      for (int node = 1; node < 3; ++node) driver.reply(node, driver.wait.last_round(), queued(30s, 5), now);
-    }
-    driver.hand_over(1, driver.wait.last_round(), ttl - drift(ttl) - early);
+    for (const int node : {0, 1}) driver.hand_over(node, Round{3}, ttl - drift(ttl) - early);
     EXPECT_EQ(driver.wait.outcome() == Outcome::won, early > kSignalMargin);
   }
 }

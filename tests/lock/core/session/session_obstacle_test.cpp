@@ -74,6 +74,31 @@ TEST(SessionObstacle, AMajorityThatIsLateToStoreTheFencingTokenIsAStall) {
   EXPECT_EQ(call.session.obstacle(), kNodesLate);
 }
 
+TEST(SessionObstacle, ASecondRoundThatRunsOutDoesNotBlameTheKeyOfAMinority) {  // L13
+  WaitingCall call(
+      {.nodes = 3, .ttl = 10s, .mode = CallMode::try_lock, .queue = true, .fenced = true, .max_ttl = 30s});
+  call.begin();
+  call.attempt();
+  call.reply_of(Round{1}, 2, held());
+  call.reply_of(Round{1}, 0, test::counted(70));
+  call.reply_of(Round{1}, 1, test::counted(90));
+  call.reply_of(Round{2}, 0, timed_out());
+  EXPECT_EQ(call.wake_at(7500ms).back(), "failed too_slow");
+}
+
+TEST(SessionObstacle, HandOversThatAwaitTheirCheckAreAStall) {  // L13
+  WaitingCall call;
+  call.join();
+  call.answer({queued(30s, 5), queued(30s, 5), queued(30s, 5)});
+  for (const int node : {0, 1})
+    call.step({.kind = EventKind::hand_over,
+               .node = node_at(node),
+               .round = call.session.round(),
+               .reply = test::uncounted(Cause::unverified),
+               .token = call.session.token()});
+  EXPECT_EQ(call.session.obstacle(), kNodesLate);
+}
+
 TEST(SessionObstacle, AHeartbeatWithoutAResultKeepsTheLastOne) {
   WaitingCall call;
   call.join();

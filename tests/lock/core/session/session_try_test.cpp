@@ -46,6 +46,14 @@ TEST(SessionTry, FailsAtOnceIfEveryNodeRefuses) {
   EXPECT_EQ(call.reply(4, held()), (Lines{"failed contended"}));
 }
 
+TEST(SessionTry, WithoutAVoteItWaitsForSlowNodesForThreeQuartersOfTheTtl) {  // L2
+  Try call;
+  call.now = 7490ms;
+  for (int node = 0; node < 3; ++node) call.reply(node, held());
+  EXPECT_EQ(call.deadline(), 7500ms);
+  EXPECT_EQ(call.wake_at(7500ms).back(), "failed contended");
+}
+
 TEST(SessionTry, RepeatsAFewTimesIfTheGuardDiscardsTheVotes) {  // I3
   const Reply discarded{
       .kind = ReplyKind::granted, .cause = Cause::unverified, .standing = Standing::rejected()};
@@ -134,8 +142,8 @@ TEST(SessionTry, SetsNoTimerToThePastWhileItWaitsForASilentNode) {  // L4
 
   call.now = 7490ms;  // shortly before the try's limit
   for (int node = 0; node < 4; ++node) call.reply(node, held());
-  EXPECT_EQ(call.deadline(), 7540ms);
-  EXPECT_EQ(call.wake_at(7540ms).back(), "want_attempt");
+  EXPECT_EQ(call.deadline(), 7500ms);
+  EXPECT_EQ(call.wake_at(7500ms).back(), "failed contended");
 }
 
 TEST(SessionTry, WaitsForASilentNodeNoLongerThanTheOthersTook) {
