@@ -11,8 +11,8 @@ using core::Micros;
 namespace {
 
 constexpr Micros kFloodBegins = 1s;
-constexpr Micros kFloodMeasured = 5s;  // twenty processes send seconds of work before their first measurement
-constexpr Micros kFloodEnds = 8s;
+constexpr Micros kMeasuredFor = 3s;  // at the end of the flood
+constexpr int kMinPercent = 80;      // of the nodes' capacity that must become grants
 constexpr Micros kRecovery = 500ms;  // after the last call of the flood has timed out
 
 }  // namespace
@@ -21,7 +21,7 @@ Swarm Swarm::draw_flood(std::uint64_t seed) {
   Swarm s = draw_overload(seed);
   s.overload = false;
   s.service_time = Dice(seed ^ 0xF100DULL).between(1000us, 2500us);
-  s.faults_stop = 12s;
+  s.faults_stop = 16s;
   s.backlog = 16384;
   return s;
 }
@@ -42,7 +42,8 @@ void Flood::plan() {
   kind_ = dice_.pick(kinds);
   wait_ = dice_.pick(waits);
   const auto services = dice_.between(1, dice_.chance(200000) ? 20 : 4);
-  min_percent_ = services <= 4 ? 80 : 50;
+  // Twenty processes send seconds of work before a reply shows each of them the overload.
+  ends_ = services <= 4 ? 8s : 12s;
   const auto load = dice_.between(2, 4);
   const core::Millis leader_ttl = services == 1 ? 1s : services <= 4 ? 4s : 10s;
   const bool has_slow_node = dice_.chance(300000);
@@ -58,17 +59,17 @@ void Flood::plan() {
   for (const auto& server : servers_) server->service_time = world_.swarm.service_time;
   if (has_slow_node) {
     servers_.front()->service_time *= 2;
-    world_.queue.at(kFloodEnds, [this] { servers_.front()->service_time /= 20; });
+    world_.queue.at(ends_, [this] { servers_.front()->service_time /= 20; });
   }
 
   const Micros gap_at_capacity = time_per_order() * services;
   for (int service = 0; service < services; ++service) {
     Process& process = add_process_();
     process.post(kFloodBegins / 2, [this, &process, leader_ttl] {
-      call(process, {new_name(), {.ttl = leader_ttl}}, kFloodEnds + wait_);
+      call(process, {new_name(), {.ttl = leader_ttl}}, ends_ + wait_);
     });
-    plan_orders(process, kFloodBegins, kFloodEnds, gap_at_capacity / load);
-    plan_orders(process, kFloodEnds, kFloodEnds + wait_ + 2 * kRecovery, gap_at_capacity * 3);
+    plan_orders(process, kFloodBegins, ends_, gap_at_capacity / load);
+    plan_orders(process, ends_, ends_ + wait_ + 2 * kRecovery, gap_at_capacity * 3);
   }
 }
 
@@ -108,7 +109,7 @@ void Flood::call(Process& process, const core::LockRequest& request, Micros hold
                            request.options.try_timeout.value_or(request.options.wait.value_or(wait_)), began,
                            now);
     }
-    if (now >= kFloodMeasured && now < kFloodEnds) ++served_;
+    if (now >= ends_ - kMeasuredFor && now < ends_) ++served_;
     tokens->assign(grant->tokens().begin(), grant->tokens().end());
     for (std::size_t i = 0; i < tokens->size(); ++i)
       observer_.granted(process, request.names()[i].str(),
@@ -138,14 +139,14 @@ void Flood::check_failure(ErrorCode why, Micros wait, Micros began, Micros now) 
   };
   if (why != ErrorCode::too_slow) report("L13");
   if (std::chrono::abs(now - began - wait) > 5ms) report("L2");
-  if (began > kFloodEnds + wait_ + kRecovery) report("L14");
+  if (began > ends_ + wait_ + kRecovery) report("L14");
 }
 
 void Flood::check() {
   if (!world_.swarm.is_flood()) return;
-  const auto percent = 100 * served_ * time_per_order() / (kFloodEnds - kFloodMeasured);
+  const auto percent = 100 * served_ * time_per_order() / kMeasuredFor;
   world_.trace(world_.queue.now(), "flood served percent", percent);
-  if (percent < min_percent_)
+  if (percent < kMinPercent)
     observer_.violation("L14: the grants used " + std::to_string(percent) + "% of the nodes' capacity");
 }
 

@@ -41,7 +41,7 @@ class Flood {
   Kind kind_ = Kind::exclusive;
   core::Millis wait_{0};  // the longest
   bool mixes_waits_ = false;
-  int min_percent_ = 0;  // of the nodes' capacity that must become grants
+  core::Micros ends_{0};
   int names_ = 0;
   int busy_ = 0;    // calls that wait for their locks or have them
   int served_ = 0;  // while the flood is measured
