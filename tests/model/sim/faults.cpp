@@ -206,8 +206,8 @@ void Faults::silence() {
 void Faults::lose_minority() {
   const Swarm& swarm = world_.swarm;
   if (swarm.minority == Swarm::Minority::healthy) return;
-  minority_fails_at_ = dice_.skewed(swarm.faults_stop / 2);
-  world_.queue.at(minority_fails_at_, [this, &swarm, left = swarm.faults_stop - minority_fails_at_] {
+  const Micros from = dice_.skewed(swarm.faults_stop / 2);
+  world_.queue.at(from, [this, &swarm, left = swarm.faults_stop - from] {
     for (std::size_t i = 0; i < (servers_.size() - 1) / 2; ++i)
       swarm.minority == Swarm::Minority::hung ? servers_[i]->stop(left)
                                               : servers_[i]->crash(left, Server::Memory::kept);

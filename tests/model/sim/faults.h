@@ -27,8 +27,6 @@ class Faults {
   void plan();
   // The faults that happened, each by its kind and its number, such as crash.0.
   [[nodiscard]] const std::vector<std::string>& happened() const { return happened_; }
-  // When a minority of the nodes hangs or dies in a run with slow nodes, or never.
-  [[nodiscard]] core::Micros minority_fails_at() const { return minority_fails_at_; }
 
  private:
   struct Kind;
@@ -70,7 +68,6 @@ class Faults {
   std::function<void()> add_process_;
   Dice dice_;  // random numbers of the fault that is being drawn
   std::vector<std::string> happened_;
-  core::Micros minority_fails_at_ = core::Micros::max();
 };
 
 }  // namespace redlock::sim

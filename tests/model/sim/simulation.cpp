@@ -71,8 +71,7 @@ class Simulation {
     world_.queue.run_until(world_.queue.now() + world_.swarm.delay_max * 2);
     observer_.check_leftovers(servers_);
     observer_.check_history();
-    for (auto& violation :
-         observer_.liveness().violations(truth_, faults_.minority_fails_at(), agent_history_.exemptions))
+    for (auto& violation : observer_.liveness().violations(truth_, agent_history_.exemptions))
       observer_.violation(std::move(violation));
     contention_.check();
     overload_.check();

@@ -30,17 +30,12 @@ void LivenessChecker::granted(Id id, const Process& process, core::Instant valid
   call.granted = process.truth();
   // A key that is handed over for 4 s is first extended after 250 ms.
   const Micros delay = world_.swarm.wait_queue && call.options.ttl > 4s ? 250ms : 0ms;
-  const Micros validity = process.clocks().when(valid_until) - process.truth();
-  call.is_short = validity < delay + world_.swarm.lag_max;
-  // A waiter withdraws after four heartbeats (split_votes.h), and then the holder has to extend its lease.
-  call.is_exposed = validity < 5 * world_.swarm.lag_max;
+  call.is_short = process.clocks().when(valid_until) - process.truth() < delay + world_.swarm.lag_max;
 }
 
-// An extension that is repeated on a new connection still counts from its first request.
-void LivenessChecker::extended(Id id, const Process& process, core::Instant valid_until) {
-  Call& call = calls_[id];
-  call.is_short = call.is_exposed = false;
-  if (process.clocks().when(valid_until) - process.truth() >= world_.swarm.lag_max) call.replacements = 0;
+void LivenessChecker::extended(Id id) {
+  calls_[id].is_short = false;
+  calls_[id].replacements = 0;
 }
 
 void LivenessChecker::replaced_connection(const Process& process) {
@@ -137,8 +132,7 @@ std::pair<Micros, Micros> LivenessChecker::waited_in_vain(const Call& call) cons
   return longest;
 }
 
-std::vector<std::string> LivenessChecker::violations(const GroundTruth& truth, Micros minority_fails_at,
-                                                     Exemptions& exemptions) const {
+std::vector<std::string> LivenessChecker::violations(const GroundTruth& truth, Exemptions& exemptions) const {
   std::vector<std::string> found;
   if (!world_.swarm.is_slow()) return found;
   for (const Call& call : calls_) {
@@ -149,11 +143,7 @@ std::vector<std::string> LivenessChecker::violations(const GroundTruth& truth, M
     if (call.granted) exemptions.count(Exemption::short_grant, call.is_lost && call.is_short ? 1 : 0);
     const bool was_cut = call.replacements > 0 && call.replacements <= world_.swarm.nodes;
     if (call.granted) exemptions.count(Exemption::replaced_connection, call.is_lost && was_cut ? 1 : 0);
-    const bool is_unexplained = call.is_lost && !call.is_short && !was_cut;
-    const bool lost_voters = call.began <= minority_fails_at && minority_fails_at <= call.ended;
-    const bool lacked_votes = is_unexplained && call.is_exposed && lost_voters && !rivals_of(call).empty();
-    if (call.granted) exemptions.count(Exemption::rival_votes, lacked_votes ? 1 : 0);
-    if (is_unexplained && !lacked_votes) report("L9", "lost its lease");
+    if (call.is_lost && !call.is_short && !was_cut) report("L9", "lost its lease");
     if (call.options.wait == 0ms) exemptions.count(Exemption::rival_keys, 0);
     if (call.error && !is_excused(call, exemptions))
       report(call.error == ErrorCode::contended ? "L13" : "L10",

@@ -28,14 +28,13 @@ class LivenessChecker {
   Id began(const Process& process, const std::string& name, const AcquireOptions& options);
   void failed(Id id, const Process& process, ErrorCode why);
   void granted(Id id, const Process& process, core::Instant valid_until);
-  void extended(Id id, const Process& process, core::Instant valid_until);
+  void extended(Id id);
   void ended(Id id, const Process& process, bool is_lost);
   // The process has given up a connection that was slower than a new one, and with it the replies on their
   // way.
   void replaced_connection(const Process& process);
 
-  [[nodiscard]] std::vector<std::string> violations(const GroundTruth& truth, core::Micros minority_fails_at,
-                                                    Exemptions& exemptions) const;
+  [[nodiscard]] std::vector<std::string> violations(const GroundTruth& truth, Exemptions& exemptions) const;
 
  private:
   struct Call {
@@ -48,11 +47,10 @@ class LivenessChecker {
     std::optional<core::Micros> granted{};
     core::Micros ended = core::Micros::max();  // when the call failed or its lease ended
     std::optional<ErrorCode> error{};
-    bool connected = false;   // meanwhile
-    bool is_short = false;    // the lease was granted for less than a round trip, and not extended since
-    bool is_exposed = false;  // the same, for the round trips until a waiter withdraws its votes
+    bool connected = false;  // meanwhile
+    bool is_short = false;   // the lease was granted for less than a round trip, and not extended since
     bool is_lost = false;
-    int replacements = 0;  // of a connection, since the grant or the latest extension that left a round trip
+    int replacements = 0;  // of a connection, since the grant or the latest extension
   };
   // What became of the calls that competed with a try.
   enum class Rivalry : std::uint8_t {

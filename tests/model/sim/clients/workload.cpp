@@ -116,7 +116,7 @@ client::LeaseEvents Workload::events_for(std::size_t who) {
   client::LeaseEvents events;
   events.extended = [this, who, call](core::Instant end) {
     observer_.cohorts().told(call, "extension");
-    observer_.liveness().extended(actors_[who].watched, process_, end);
+    observer_.liveness().extended(actors_[who].watched);
     observer_.extended(process_, actors_[who].token, end);
   };
   events.lost = [this, who, call](const Error&) {
@@ -247,7 +247,7 @@ void Workload::extend(std::size_t who) {
       actor.call, ttl,
       [this, id, token = actor.token, watched = actor.watched](expected<core::Instant, Error> end) {
         answered(id);
-        if (end) observer_.liveness().extended(watched, process_, *end);
+        if (end) observer_.liveness().extended(watched);
         if (end) observer_.extended(process_, token, *end);
       });
   in_call_ = false;

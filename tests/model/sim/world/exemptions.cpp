@@ -56,9 +56,6 @@ constexpr std::array kExemptionRules{
     ExemptionRule{"L9 short-grant", "leases", 0.012},
     // A lease expires after its process replaced a slow connection because a new one answered faster.
     ExemptionRule{"L9 replaced-link", "leases", 0.004},
-    // A lease that was granted for less than five round trips expires before its first extension, because
-    // nodes fail meanwhile, and another caller may still have had votes on the remaining ones.
-    ExemptionRule{"L9 rival-votes", "leases", 0.0002},
     // A try fails because of the keys of a call that gives up for another reason, or because nodes slow down
     // during split votes. Tries all refuse each other only without the wait queue, or at their limit of 30 s.
     ExemptionRule{"L10 rival-keys", "tries", 0.05},

@@ -26,7 +26,6 @@ enum class Exemption : std::uint8_t {
   former_ttl,
   short_grant,
   replaced_connection,
-  rival_votes,
   rival_keys,
   split_votes
 };
