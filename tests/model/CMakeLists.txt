@@ -59,7 +59,11 @@ redlock_simulation(sim_slow_long seeds 1500 --slow --from 501)
 redlock_simulation(sim_contention main 40 --contention)
 redlock_simulation(sim_overload main 300 --overload)
 redlock_simulation(sim_flood main 30 --flood)
-foreach(mode agents libraries resumes durable cluster one-shard isolation cohorts overload adoptions)
+redlock_simulation(sim_routine main 300 --routine)
+redlock_simulation(sim_routine_agents main 100 --routine --agents)
+redlock_simulation(sim_rival_votes main 1 --slow --from 190172045706205) # nodes fail while a waiter has a key that the holder needs
+redlock_simulation(sim_replaced_link main 1 --slow --from 190172045700220) # an extension is repeated on a new connection
+foreach(mode agents libraries resumes durable cluster one-shard isolation cohorts overload adoptions routine)
   redlock_simulation(sim_${mode}_long seeds 1000 --${mode} --from 301)
 endforeach()
 foreach(mode contention flood)

@@ -38,11 +38,14 @@ void Relay::run() {
   };
   while (!stopping_) {
     std::vector<pollfd> polled{{listener_, POLLIN, 0}, wake_.polled()};
-    for (const auto& connection : connections) {
+    bool has_delayed = false;
+    for (auto& connection : connections) {
+      has_delayed |= send_due(connection.requests, connection.server);
+      has_delayed |= send_due(connection.replies, connection.client);
       polled.push_back({connection.client, POLLIN, 0});
       polled.push_back({connection.server, POLLIN, 0});
     }
-    await_any(polled);
+    await_any(polled, has_delayed ? 1 : -1);
     if (polled[1].revents != 0) wake_.clear();
     const bool cut_now = cut_now_.exchange(false);
     if (silent_now_.exchange(false))
@@ -79,7 +82,7 @@ bool Relay::pass(Connection& connection, bool to_client) {
   char chunk[16 << 10];
   std::size_t count = receive(to_client ? connection.server : connection.client, chunk).size();
   if (count == 0) return false;
-  if (connection.silent) return true;
+  if (connection.silent || delay(connection, to_client, {chunk, count})) return true;
   if (connection.left) {
     count = std::min(count, *connection.left);
     *connection.left -= count;
@@ -89,6 +92,31 @@ bool Relay::pass(Connection& connection, bool to_client) {
   if (!connection.left || *connection.left > 0) return true;
   ++cuts_;
   return false;
+}
+
+// Returns false if the bytes need not wait.
+bool Relay::delay(Connection& connection, bool to_client, std::string_view bytes) const {
+  if (to_client) {
+    if (options_.reply_delay)
+      connection.replies.push_back({Clock::now() + options_.reply_delay(), std::string(bytes)});
+    return options_.reply_delay != nullptr;
+  }
+  if (options_.request_bytes_per_second == 0) return false;
+  constexpr std::size_t kSegment = 1000;
+  for (std::size_t at = 0; at < bytes.size(); at += kSegment) {
+    const std::string_view segment = bytes.substr(at, kSegment);
+    const auto begins = connection.requests.empty() ? Clock::now() : connection.requests.back().due;
+    const std::chrono::microseconds takes(std::ssize(segment) * 1000000 / options_.request_bytes_per_second);
+    connection.requests.push_back({begins + takes, std::string(segment)});
+  }
+  return true;
+}
+
+// Returns whether more is left. A failure shows when the socket is read.
+bool Relay::send_due(std::deque<Delayed>& delayed, Socket socket) {
+  for (; !delayed.empty() && delayed.front().due <= Clock::now(); delayed.pop_front())
+    send_all(socket, delayed.front().bytes);
+  return !delayed.empty();
 }
 
 }  // namespace redlock::test

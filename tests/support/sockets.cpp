@@ -102,8 +102,8 @@ void close_socket(Socket socket) {
   closesocket(socket);
 }
 
-void await_any(std::vector<pollfd>& sockets) {
-  poll(sockets.data(), sockets.size(), -1);
+void await_any(std::vector<pollfd>& sockets, int timeout_ms) {
+  poll(sockets.data(), sockets.size(), timeout_ms);
 }
 
 SocketSignal::SocketSignal() {

@@ -35,7 +35,7 @@ std::string_view receive(Socket socket, std::span<char> buffer);
 bool is_readable(Socket socket);
 void close_socket(Socket socket);
 
-void await_any(std::vector<pollfd>& sockets);
+void await_any(std::vector<pollfd>& sockets, int timeout_ms = -1);
 
 // Lets any thread end await_any().
 class SocketSignal {
