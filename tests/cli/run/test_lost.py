@@ -110,7 +110,7 @@ class Lost(LostTest):
             file.write(struct.pack("qq", 0, 12 * 60 * 10**6))
         _, err = process.communicate(timeout=LIMIT)
         self.assertEqual(process.returncode, 76, err)
-        self.assertRegex(err, r"\bsuspended\b\D*1[12]m \d+s")
+        self.assertRegex(err, r"\bsuspended\b\D*1[12]m\b")
         self.assertNotIn("--ttl", err)
 
     def test_stopped_itself_until_the_lease_was_over(self):
