@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "lock/os/socket.h"
+#include "lock/os/system.h"
 
 namespace redlock::postgresql {
 namespace {
@@ -10,6 +10,13 @@ namespace {
 // How long an address may take to accept the connection if there are others to try. The caller limits the
 // whole attempt, by default to a second.
 constexpr std::uint64_t kAddressMs = 300;
+
+// Does what libpq's tcp_user_timeout would do, on the systems that have it.
+void limit_retransmissions([[maybe_unused]] const PGconn* connection) {
+#ifdef TCP_USER_TIMEOUT
+  os::set_option(PQsocket(connection), IPPROTO_TCP, TCP_USER_TIMEOUT, 10000);
+#endif
+}
 
 }  // namespace
 
@@ -78,7 +85,7 @@ void Connector::advance() {
   const auto next = PQconnectPoll(connection_);
   if (PQstatus(connection_) != CONNECTION_STARTED) timer_.stop();
   if (next == PGRES_POLLING_OK) {
-    if (parameters_.limits_retransmissions) os::limit_retransmissions(PQsocket(connection_));
+    if (parameters_.limits_retransmissions) limit_retransmissions(connection_);
     return finish(std::exchange(connection_, nullptr));
   }
   if (next != PGRES_POLLING_FAILED &&

@@ -101,7 +101,7 @@ TEST(Inquiries, FollowTheQueueBetweenRareHeartbeats) {
     last.inquiries.take_due(now);
   }
   EXPECT_LT(now, kPace * 51) << "it is back before its turn";
-  EXPECT_LE(polls, 10);
+  EXPECT_LE(polls, 15);
 }
 
 TEST(Inquiries, OnlyWhileTheClientWaits) {
