@@ -155,6 +155,11 @@ void Routine::end(Instance& instance, RoutineCall& call) {
   close_if_drained(instance);
 }
 
+// A long queue of long holders would outlast the simulation.
+Micros Routine::end_of_hold(const RoutineCall& call, Micros hold) const {
+  return call.answered + (call.answered < world_.swarm.faults_stop + 30s ? hold : 0us);
+}
+
 // ---- the library
 
 void Routine::acquire(Instance& instance, RoutineCall& call, Micros hold) {
@@ -174,7 +179,7 @@ void Routine::acquire(Instance& instance, RoutineCall& call, Micros hold) {
       observer_.granted(process, request.names()[i].str(),
                         {grant->call, (*tokens)[i], grant->valid_until, grant->fencing, {}},
                         request.options.min_validity, request.sharing);
-    process.post(call.answered + hold, [&, this, tokens, lease = grant->call] {
+    process.post(end_of_hold(call, hold), [&, this, tokens, lease = grant->call] {
       for (const Token token : *tokens) observer_.release_called(process, token);
       process.client().release(lease, [&, this](Released, const client::Reports&) { end(instance, call); });
     });
@@ -197,7 +202,7 @@ void Routine::take(Instance& instance, RoutineCall& call, Micros hold) {
   command(instance, call, verify::Command::Kind::take, [&, this, hold](bool is_granted) {
     call.answered = instance.process->truth();
     call.is_granted = is_granted;
-    is_granted ? keep(instance, call, call.answered + hold) : end(instance, call);
+    is_granted ? keep(instance, call, end_of_hold(call, hold)) : end(instance, call);
   });
 }
 

@@ -54,6 +54,7 @@ class Routine {
   [[nodiscard]] core::LockRequest draw_request(const Traffic& traffic);
   void arrive(std::size_t service, core::Micros at, const core::LockRequest& request, core::Micros hold);
   void end(Instance& instance, RoutineCall& call);
+  [[nodiscard]] core::Micros end_of_hold(const RoutineCall& call, core::Micros hold) const;
 
   void acquire(Instance& instance, RoutineCall& call, core::Micros hold);
   void take(Instance& instance, RoutineCall& call, core::Micros hold);

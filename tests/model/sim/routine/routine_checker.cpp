@@ -59,16 +59,20 @@ class RoutineChecker {
     return 2ms + 100us * (last - first);
   }
 
-  [[nodiscard]] Micros time_needed(const RoutineCall& call, std::size_t other_shares) const {
+  [[nodiscard]] Micros time_needed(const RoutineCall& call,
+                                   const std::vector<const RoutineCall*>& other_shares) const {
     const core::LockRequest& request = call.request;
     const Period period{call.began, call.answered};
     const Micros trip = network_.round_trip(period);
     const Micros stalls = network_.stalls({call.began - trip, call.answered});
     const Micros earlier = call.began - stalls - 2 * network_.longest_round_trip();
     // A fencing token may need a second round, and a common one for several locks a third.
-    std::int64_t trips = 1 + (request.options.fencing ? std::ssize(request.names()) : 0);
+    // That also holds for the shares that a call must wait for.
+    const auto is_fenced = [](const RoutineCall* one) { return one->request.options.fencing; };
+    const bool waits_for_token = is_fenced(&call) || std::ranges::any_of(other_shares, is_fenced);
+    std::int64_t trips = 1 + (waits_for_token ? std::ssize(request.names()) : 0);
     // A client asks for one share, and then for up to 64 at once. A call may just miss such a group.
-    if (other_shares > 0) trips *= 4 + static_cast<std::int64_t>(other_shares / 64);
+    if (!other_shares.empty()) trips *= 4 + std::ssize(other_shares) / 64;
     // A connection takes two round trips. The simulated client retries one that meets a stall, after a pause.
     const Period before{earlier - swarm_.reconnect_max, call.answered};
     const Micros pause = network_.stalls(before) > 0us ? swarm_.reconnect_max : 0us;
@@ -92,8 +96,8 @@ class RoutineChecker {
     if (!is_true) return report("L13", call, failure);
     const bool was_refused = tries && call.error == ErrorCode::contended;
     if (!was_refused && call.answered < call.began + wait) return report("L10", call, failure + " early");
-    if (is_free && wait >= time_needed(call, rivals.size()))
-      report("L10", call, failure + ", but needed only " + verify::seconds(time_needed(call, rivals.size())));
+    if (is_free && wait >= time_needed(call, rivals))
+      report("L10", call, failure + ", but needed only " + verify::seconds(time_needed(call, rivals)));
   }
 
   // Only a client that has or may have the lock is a reason to refuse it.
