@@ -88,9 +88,18 @@ bool AcquireJob::on_take(const Round& round, bool last) {
   const bool gives_up = verdict == TakeVerdict::held_by_another || obstructed_ >= kMaxObstructed;
   withdraw([this, gives_up, refusal] {
     if (gives_up) return finish(refusal);
-    restart();
+    lock_.leads(obstacle_) ? repair_obstacle(refusal) : restart();
   });
   return true;
+}
+
+// This agent has granted the lock that is in the way, and a node with one of its keys has failed since.
+// Further takes would occupy the free nodes, and keep the holder's next command waiting.
+void AcquireJob::repair_obstacle(const Outcome& refusal) {
+  const auto done = [this, refusal](const expected<Outcome, std::string>& repaired) {
+    repaired.value_or(Outcome{}).made ? finish(refusal) : restart();
+  };
+  include(std::make_shared<RepairJob>(lock_, RepairJob::Aim::repeat, obstacle_, done));
 }
 
 // Returns the nodes that certainly do not have our key. The answers do not show that if the take was

@@ -14,9 +14,8 @@ namespace {
 constexpr Micros kRoundTimeout{1'000'000};
 constexpr int kMinRetries = 8;
 // If the answers of a majority do not decide the round, the job waits for the other nodes as long as the
-// majority took, within these limits.
+// majority took, and at least this long.
 constexpr Micros kMinGrace{2'000};
-constexpr Micros kMaxGrace{50'000};
 
 }  // namespace
 
@@ -47,7 +46,7 @@ void Job::judge() {
   if (has_quorum && !last_at_) {
     const Micros took = core::elapsed(round->t0, now);
     nodes_.sample(took);
-    last_at_ = now + std::clamp(took, kMinGrace, kMaxGrace) * (1 + retries_ / 2);
+    last_at_ = now + std::max(took, kMinGrace) * (1 + retries_ / 2);
   }
   if (has_quorum && core::passed(*last_at_, now) && needs_slow_nodes(*round))
     last_at_ = round->t0 + kRoundTimeout;

@@ -24,5 +24,39 @@ TEST_F(KeeperDistantNodes, ALeftoverKeyOnANearNodeDoesNotRefuseATake) {
   EXPECT_EQ(is_taken, true);
 }
 
+TEST_F(KeeperDistantNodes, ATakeWaitsForTheLastNodeAsLongAsForTheMajority) {
+  nodes.front().execute(now(), core::AcquireRequest{{9, 9}, 10s}, kKey);
+  hung = NodeSet::first(kNodes);
+  std::optional<bool> is_taken;
+  run(first, [&] {
+    first.locks().make({Change::Kind::take, "n", "a", 10s},
+                       [&](const auto& outcome) { is_taken = outcome.value().made; });
+  });
+  pass(200ms);
+  hung = NodeSet::of(core::node_at(2));
+  pass(150ms);
+  hung = {};
+  pass(1ms);
+  EXPECT_EQ(is_taken, true);
+  EXPECT_EQ(requests_of(first), kNodes) << "others would be refused by keys that are then withdrawn";
+}
+
+TEST_F(KeeperDistantNodes, ARivalsTakeRepairsTheLockThatItsOwnAgentHasGranted) {
+  first.unreachable = NodeSet::of(core::node_at(2));
+  const Token token = take(first, "a").token;
+  first.unreachable = NodeSet::of(core::node_at(0));
+  EXPECT_FALSE(take(first, "b").made);
+  EXPECT_EQ(keys_of(token), kNodes);
+}
+
+TEST_F(KeeperDistantNodes, ALockThatWasReleasedElsewhereIsNotRepaired) {
+  const Token token = take(first, "a").token;
+  second.unreachable = NodeSet::of(core::node_at(1));
+  ASSERT_TRUE(release(second, token).made);
+  first.unreachable = NodeSet::of(core::node_at(0));
+  EXPECT_TRUE(take(first, "b").made);
+  EXPECT_EQ(keys_of(token), 0);
+}
+
 }  // namespace
 }  // namespace redlock::keeper
