@@ -47,7 +47,8 @@ void ShareGroups::on_joiner_failed(SessionSlot& joiner, ErrorCode why, core::Ins
   call.session = nullptr;
   queue.group.last_order = 0;
   queue.history.max_joiners = queue.joiners() / 2;
-  if (why == ErrorCode::contended) queue.history.contended_at = now;
+  if (why == ErrorCode::contended && joiner.session.votes().count(Cause::held) > 0)
+    queue.history.contended_at = now;
   queue.remove_joiner();
 }
 
@@ -66,10 +67,8 @@ void ShareGroups::gather_readers(LocalQueue& queue, const SessionSlot& first, st
 void ShareGroups::gather_permits(LocalQueue& queue, const SessionSlot& first, std::uint64_t last_order) {
   const bool has_waited = first.session.queued() && !first.session.queue_was_empty();
   if (has_waited) return;
-  if (first.queue != nullptr) {
-    queue.group = {first.session.setup().sharing, last_order};
-    queue.history.max_joiners = std::min(queue.history.max_joiners + 1, LocalQueue::kMaxJoiners);
-  }
+  if (first.queue != nullptr) queue.group = {first.session.setup().sharing, last_order};
+  queue.history.max_joiners = std::min(queue.history.max_joiners + 1, LocalQueue::kMaxJoiners);
   context_.scheduler.begin_later([this, id = queue.id] { admit_joiners(id); });
 }
 

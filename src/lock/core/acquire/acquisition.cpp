@@ -91,9 +91,6 @@ void Acquisition::on_reply(const Event& event, Instant now, Actions& out) {
       return after_attempt(now, out);
     case State::queued:
       claim_.wait->on_reply(event.node, event.round, event.reply, now, out);
-      // With a majority of the votes, we wait only for the nodes, as when they must store a fencing token.
-      if (!event.reply.final() && votes().alike().nodes.count() >= quorum_of(setup_.nodes))
-        obstacle_ = kNoAnswer;
       return after_queue(now, out);
     case State::confirming:
       running<Extend>().on_reply(event.node, event.round, event.reply, now);
@@ -274,7 +271,8 @@ constexpr Round kMaxTryRounds{4};
 // learn that the lock is held. The `absent` nodes would not help.
 bool may_win_anew(const Votes& votes, NodeSet more, NodeSet absent, Instant now) {
   if (votes.tally().verdict() != Verdict::lost || votes.reason() == ErrorCode::contended) return false;
-  const bool have_settled = votes.settles_in() >= Millis{0} && passed(votes.t0() + votes.settles_in(), now);
+  const bool have_settled = votes.settles_in() >= Millis{0} && passed(votes.t0() + votes.settles_in(), now) &&
+                            (votes.with(Cause::settling) & absent).empty();
   const NodeSet spoiled = votes.with(Cause::unverified) | votes.with(Cause::disconnected);
   return have_settled || votes.may_win_with(more | (spoiled - absent) | votes.with(Cause::held));
 }
@@ -370,6 +368,11 @@ void Acquisition::fail_attempt(ErrorCode why, Instant now, Actions& out) {
   const Votes& votes = running<Attempt>().last_votes();
   const bool may_win = may_win_anew(votes, votes.late(), {}, now);
   obstacle_ = Obstacle{why, may_win || why == ErrorCode::too_slow};
+  // Neither a replaced connection nor different permits show why a call that goes on may run out of time
+  // (L13).
+  const bool was_interrupted = why == ErrorCode::no_quorum && may_win && !retrying_;
+  if (was_interrupted || (why == ErrorCode::contended && votes.count(Cause::held) == 0))
+    obstacle_ = kNoAnswer;
   round_trip_ = elapsed(votes.t0(), now);
   // The client may replace its slow connections one by one. Such rounds are long, so time limits them (L10).
   const bool is_slow_try = is_try() && !votes.with(Cause::timed_out).empty();
@@ -439,8 +442,11 @@ void Acquisition::after_queue(Instant now, Actions& out) {
   const QueueWait& wait = *claim_.wait;
   claim_.last = wait.last_round();
   round_trip_ = wait.round_trip();
-  const bool has_majority = wait.votes().alike().nodes.count() >= quorum_of(setup_.nodes);
-  if (const auto seen = obstacle_in(wait.votes()); seen && !has_majority) {
+  if (wait.votes().alike().nodes.count() >= quorum_of(setup_.nodes)) {
+    // We wait only for the nodes, as when they must store a fencing token.
+    obstacle_ = kNoAnswer;
+  } else if (const auto seen = obstacle_in(wait.votes());
+             seen && (seen->code != ErrorCode::contended || wait.has_met_rival())) {
     // A hand-over without the guard's check shows no failure of its node. The next heartbeat brings the
     // check.
     const NodeSet unchecked = wait.votes().with(Cause::unverified) | wait.votes().with(Cause::held);
@@ -547,7 +553,6 @@ void Acquisition::queue_again(HandOver removal, Instant now, Actions& out) {
 // continues to wait at the same position after a random pause. During the pause, another client can collect a
 // majority for one of them.
 void Acquisition::queue_after_a_pause(Instant now, Actions& out) {
-  obstacle_ = Obstacle{ErrorCode::contended};
   arrival_ = claim_.wait->arrival();
   take_free_ = true;
   claim_.clean(HandOver::ours, setup_.ttl, out);

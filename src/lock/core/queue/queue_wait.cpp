@@ -211,6 +211,12 @@ void QueueWait::record_refusal(Node node, Round heartbeat, const Reply& reply, I
   votes_.record(node, said, false, now);
 }
 
+bool QueueWait::has_met_rival() const {
+  const NodeSet refused = votes().with(Cause::held);
+  const auto is_free = [this](Node node) { return view_.has_free_key(NodeSet::of(node), votes().round()); };
+  return refused.where(is_free) != refused || view_.has_earlier_waiter(refused, votes().round());
+}
+
 void QueueWait::drop_vote(Node node) {
   voted_.remove(node);
   counters_.forget(node);

@@ -113,6 +113,8 @@ class QueueWait {
     return split_since_ && early_beats_ > 0 &&
            view_.possible_holder(quorum(), others(), heartbeats_.latest(), now) != 0;
   }
+  // Whether a refusal among votes() shows a key or a waiter of another client, and not just a free key.
+  [[nodiscard]] bool has_met_rival() const;
   [[nodiscard]] bool mostly_unsubscribed() const { return subscribed_.count() < quorum(); }
   // When we joined the queue. None if fewer than a majority of the nodes have reported it.
   [[nodiscard]] Arrival arrival() const;
