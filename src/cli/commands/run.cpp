@@ -59,21 +59,23 @@ void warn_of_background(const Child& child, const std::string& name, bool lost, 
 }
 
 // Names only the first few processes, since a server may have hundreds of workers.
-std::string leftovers_text(std::vector<std::string> processes) {
+std::string list_of(const std::vector<Descendant>& processes) {
   constexpr std::size_t kMaxNamed = 5;
-  if (const std::size_t count = processes.size(); count > kMaxNamed) {
-    processes.resize(kMaxNamed);
-    processes.push_back(fmt::format("and {} more", count - kMaxNamed));
-  }
-  return fmt::format(
-      "the command ended abnormally; terminating its remaining processes before releasing the lock{}{}",
-      processes.empty() ? "" : ": ", fmt::join(processes, ", "));
+  std::string text;
+  for (std::size_t i = 0; i < std::min(processes.size(), kMaxNamed); ++i)
+    text += (i == 0 ? ": " : ", ") + processes[i].text;
+  return processes.size() > kMaxNamed ? fmt::format("{}, and {} more", text, processes.size() - kMaxNamed)
+                                      : text;
 }
 
-std::string notice_text(Supervisor::Notice notice, const Child& child) {
+std::string notice_text(Supervisor::Notice notice, const std::vector<Descendant>& terminated) {
   switch (notice) {
     case Supervisor::Notice::leftovers:
-      return leftovers_text(child.describe_all());
+      return "the command ended abnormally; terminating its remaining processes before releasing the lock" +
+             list_of(terminated);
+    case Supervisor::Notice::background:
+      return "terminating the command's background processes too, so that none outlives the lock" +
+             list_of(terminated);
     case Supervisor::Notice::shell:
       return "the command is a shell that has not exited within --shell-timeout, so its descendants now get "
              "SIGTERM too; to stop without this delay, start the service with exec";
@@ -142,8 +144,8 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
                     name)));
   }
   Terminal terminal;
-  const auto notify = [&](Supervisor::Notice notice) {
-    output.note(fmt::format("'{}': {}", name, notice_text(notice, *child)));
+  const auto notify = [&](Supervisor::Notice notice, const std::vector<Descendant>& terminated) {
+    output.note(fmt::format("'{}': {}", name, notice_text(notice, terminated)));
   };
   Supervisor supervisor(lease,
                         {arguments.plan, arguments.max_hold, arguments.background, Terminal::wanted_at_once(),

@@ -134,6 +134,12 @@ std::optional<Child::Change> Child::change() {
   return change;
 }
 
+bool Child::is_running() const {
+  siginfo_t exit{};
+  return !ended_ && ::waitid(P_PID, static_cast<id_t>(pid_), &exit, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+         exit.si_pid == 0;
+}
+
 bool Child::signal(int number) const {
   return group_gone_ || ::kill(-pid_, number) == 0 || errno != EPERM;
 }
@@ -142,9 +148,10 @@ void Child::signal_leader(int number) const {
   if (!ended_) ::kill(pid_, number);
 }
 
+// The tree is read first, since it falls apart as its processes exit.
 void Child::signal_all(int number) const {
-  signal(number);
   tree_.signal(number, pid_);
+  signal(number);
 }
 
 bool Child::has_other_groups() const {

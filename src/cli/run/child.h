@@ -43,14 +43,17 @@ class Child {
   // wait.
   std::optional<Change> change();
   [[nodiscard]] bool ended() const { return ended_; }
+  // Unlike ended(), this also notices an exit that change() has not reported yet.
+  [[nodiscard]] bool is_running() const;
   // Sends the signal to all processes of the group, even if the leader has ended. Returns false if none got
   // the signal, because all of them belong to another user.
   bool signal(int number) const;
   void signal_leader(int number) const;
   // Also signals the other groups of its descendants.
   void signal_all(int number) const;
-  // The processes that signal_all() would reach, each as "NAME (PID)".
-  [[nodiscard]] std::vector<std::string> describe_all() const { return tree_.describe(); }
+  // The processes that signal_all() would reach.
+  [[nodiscard]] std::vector<Descendant> describe_all() const { return tree_.describe(ended_ ? 0 : pid_); }
+  void find_job_sessions() const { tree_.find_job_sessions(); }
   // Whether any such group has a process. Call it only once group_gone().
   [[nodiscard]] bool has_other_groups() const;
   // Reaps processes that the command left behind and that have ended. Call it whenever a child has ended.

@@ -24,6 +24,7 @@ namespace redlock::cli {
 namespace {
 
 constexpr std::size_t kMaxTreeSize = 32768;
+constexpr std::size_t kMaxProcessesOfHost = 1U << 20;
 
 template <class... Ids>
 Descriptor open_in_proc(fmt::format_string<Ids&...> path, Ids... ids) {
@@ -36,6 +37,20 @@ long long leading_number(std::string_view text) {
   long long number = 0;
   std::from_chars(text.data(), text.data() + text.size(), number);
   return number;
+}
+
+// Calls `visit` for each entry whose name is an id.
+template <class Visit>
+void for_each_id_in(const Descriptor& directory, Visit visit) {
+  alignas(dirent64) std::array<char, 4096> buffer{};
+  for (long size = 0;
+       (size = ::syscall(SYS_getdents64, directory.number(), buffer.data(), buffer.size())) > 0;) {
+    for (long at = 0; at < size;) {
+      const auto* const entry = reinterpret_cast<const dirent64*>(buffer.data() + at);
+      if (const auto id = leading_number(entry->d_name)) visit(static_cast<pid_t>(id));
+      at += entry->d_reclen;
+    }
+  }
 }
 
 // /proc may be missing, or show the ids of another PID namespace.
@@ -51,6 +66,7 @@ struct ProcessStatus {
   pid_t group;
   pid_t session;
   long long started;
+  long long ignored_signals;  // bit 0 stands for signal 1
 };
 
 // The fields are numbered as in proc(5). The second is the program's name, which may contain anything.
@@ -61,14 +77,14 @@ std::optional<ProcessStatus> read_status(pid_t process) {
   std::string_view rest = buffer.data();
   rest.remove_prefix(rest.rfind(')') + 1);
   const bool is_zombie = rest.starts_with(" Z");
-  std::array<long long, 23> fields{};
+  std::array<long long, 34> fields{};
   for (std::size_t number = 3; number < fields.size(); ++number) {
     rest.remove_prefix(rest.find(' ') + 1);
     fields.at(number) = leading_number(rest);
   }
   const auto id = [&](std::size_t number) { return static_cast<pid_t>(fields.at(number)); };
   const bool has_other_threads = fields[20] > 1;
-  return ProcessStatus{is_zombie && !has_other_threads, id(4), id(5), id(6), fields[22]};
+  return ProcessStatus{is_zombie && !has_other_threads, id(4), id(5), id(6), fields[22], fields[33]};
 }
 
 void add_once(std::vector<pid_t>& ids, pid_t id) {
@@ -92,6 +108,9 @@ ProcessTree::ProcessTree(bool with_daemons)
   ignored_.reserve(kMaxTreeSize);
   processes_.reserve(kMaxTreeSize);
   groups_.reserve(kMaxTreeSize);
+  job_sessions_.reserve(kMaxTreeSize);
+  lists_children_ = open_in_proc("/proc/{}/task/{}/children", root_, root_).valid();
+  if (!lists_children_) parents_.reserve(kMaxProcessesOfHost);
   ignore(::getpgrp());
   remember_children();  // those of the shell that exec'ed this process
   for (const Process& sibling : processes_) ignore(::getpgid(sibling.id));
@@ -105,38 +124,53 @@ bool ProcessTree::is_orphaned() const {
   return ::getpid() != root_ && ::getppid() != root_;
 }
 
-void ProcessTree::add_children(pid_t parent, pid_t thread) {
+void ProcessTree::add_child(pid_t child, Children& children) {
+  children = {.count = children.count + 1, .last = child};
+  const bool is_new = std::ranges::count(processes_, child, &Process::id) == 0;
+  if (is_new && processes_.size() < processes_.capacity()) processes_.push_back({child});
+}
+
+void ProcessTree::add_children_of_thread(pid_t parent, pid_t thread, Children& children) {
   const Descriptor list = open_in_proc("/proc/{}/task/{}/children", parent, thread);
   std::array<char, 4096> buffer{};
   pid_t child = 0;
   for (ssize_t size = 0; (size = ::read(list.number(), buffer.data(), buffer.size())) > 0;) {
     for (const char c : std::string_view(buffer.data(), static_cast<std::size_t>(size))) {
-      if (c != ' ') {
+      if (c == ' ') {
+        add_child(std::exchange(child, 0), children);
+      } else {
         child = 10 * child + (c - '0');
-        continue;
       }
-      const bool is_new = std::ranges::count(processes_, child, &Process::id) == 0;
-      if (is_new && processes_.size() < processes_.capacity()) processes_.push_back({child});
-      child = 0;
     }
   }
 }
 
-void ProcessTree::add_children_of_threads(pid_t parent) {
-  const Descriptor threads = open_in_proc("/proc/{}/task", parent);
-  alignas(dirent64) std::array<char, 4096> buffer{};
-  for (long size = 0;
-       (size = ::syscall(SYS_getdents64, threads.number(), buffer.data(), buffer.size())) > 0;) {
-    for (long at = 0; at < size;) {
-      const auto* const entry = reinterpret_cast<const dirent64*>(buffer.data() + at);
-      if (const auto thread = leading_number(entry->d_name)) add_children(parent, static_cast<pid_t>(thread));
-      at += entry->d_reclen;
-    }
+// The other threads of `run` start only password commands.
+ProcessTree::Children ProcessTree::add_children(pid_t parent) {
+  Children children;
+  if (!lists_children_) {
+    for (const auto& [process, its_parent] : parents_)
+      if (its_parent == parent) add_child(process, children);
+  } else if (parent == root_) {
+    add_children_of_thread(root_, root_, children);
+  } else {
+    for_each_id_in(open_in_proc("/proc/{}/task", parent),
+                   [&](pid_t thread) { add_children_of_thread(parent, thread, children); });
   }
+  return children;
+}
+
+void ProcessTree::read_all_parents() {
+  parents_.clear();
+  for_each_id_in(open_in_proc("/proc"), [this](pid_t process) {
+    const auto status = read_status(process);
+    if (status && parents_.size() < parents_.capacity()) parents_.emplace_back(process, status->parent);
+  });
 }
 
 void ProcessTree::remember_children() {
-  if (has_proc_ && !is_orphaned()) add_children(root_, root_);
+  if (has_proc_ && !lists_children_) read_all_parents();
+  if (has_proc_ && !is_orphaned()) add_children(root_);
   for (Process& process : processes_) {
     const auto status = read_status(process.id);
     if (status && process.started == 0) process.started = status->started;
@@ -145,15 +179,18 @@ void ProcessTree::remember_children() {
   std::erase_if(processes_, [](const Process& process) { return process.id == 0; });
 }
 
-// Returns whether the children of the process belong to the tree. If it has just exited, they may have moved
-// to `run` unseen, so it counts until `run` has reaped it.
-bool ProcessTree::visit(Process& process) {
+// If the process has just exited, its children may have moved to `run` unseen, so it counts until `run` has
+// reaped it.
+void ProcessTree::visit(Process& process) {
   const auto status = read_status(process.id);
-  if (!status || status->group <= 1 || std::ranges::count(ignored_, status->group) > 0) return false;
+  if (!status || status->group <= 1 || std::ranges::count(ignored_, status->group) > 0) return;
   process.started = status->started;
-  const bool is_meant = with_daemons_ || status->session == session_;
-  if (is_meant && (!status->has_exited || status->parent == root_)) add_once(groups_, status->group);
-  return true;
+  const Children children = add_children(process.id);
+  const bool is_daemon =
+      status->session != session_ && std::ranges::count(job_sessions_, status->session) == 0;
+  if (is_daemon && !with_daemons_) return;
+  if (!status->has_exited || status->parent == root_) add_once(groups_, status->group);
+  if (children.count == 1 && ::getsid(children.last) == children.last) add_once(job_sessions_, children.last);
 }
 
 const std::vector<pid_t>& ProcessTree::groups() {
@@ -162,22 +199,31 @@ const std::vector<pid_t>& ProcessTree::groups() {
   std::erase_if(groups_,
                 [=](pid_t group) { return !keeps_groups || (::kill(-group, 0) != 0 && errno == ESRCH); });
   remember_children();
-  for (std::size_t next = 0; next < processes_.size();) {  // the list grows meanwhile
-    Process& process = processes_[next++];
-    if (visit(process)) add_children_of_threads(process.id);
-  }
+  for (std::size_t next = 0; next < processes_.size();)
+    visit(processes_[next++]);  // the list grows meanwhile
   return groups_;
 }
 
-std::vector<std::string> ProcessTree::describe() {
+void ProcessTree::find_job_sessions() {
+  job_sessions_.clear();
+  groups();
+}
+
+std::vector<Descendant> ProcessTree::describe(pid_t command) {
+  constexpr long long kBackgroundSignals = 1 << (SIGHUP - 1) | 1 << (SIGINT - 1);
+  const auto own = read_status(root_);
+  const long long signals = kBackgroundSignals & ~(own ? own->ignored_signals : 0);
   const std::vector<pid_t>& found = groups();
-  std::vector<std::string> described;
+  std::vector<Descendant> described;
   for (const Process& process : processes_) {
     const auto status = read_status(process.id);
     if (!status || status->has_exited || std::ranges::count(found, status->group) == 0) continue;
     std::string name;
     std::getline(std::ifstream(fmt::format("/proc/{}/comm", process.id)), name);
-    described.push_back(fmt::format("{} ({})", printable(name), process.id));
+    const bool was_left = command != 0 && status->parent == root_;
+    described.push_back({.text = fmt::format("{} ({})", printable(name), process.id),
+                         .is_in_background = process.id != command &&
+                                             (was_left || (status->ignored_signals & signals) != 0)});
   }
   return described;
 }

@@ -99,6 +99,10 @@ class Supervision {
   [[nodiscard]] Millis next_check(const Facts& facts) const;
   // When the warden must send its signals if this process does not run again.
   [[nodiscard]] Deadlines warden_deadlines(const Facts& facts) const;
+  // Whether the command runs, and has got no signal that may have ended some of its processes.
+  [[nodiscard]] bool is_undisturbed() const {
+    return command_ != Command::exited && forwarded_.none() && !terminating();
+  }
   // Whether the lock may be released.
   [[nodiscard]] bool finished() const { return finished_; }
   [[nodiscard]] const Outcome& outcome() const { return outcome_; }

@@ -8,9 +8,10 @@
 #include <sys/timerfd.h>
 
 #include <algorithm>
-#include <ctime>
 #include <stop_token>
 #include <utility>
+
+#include "cli/run/clock.h"
 
 namespace redlock::cli {
 
@@ -22,13 +23,6 @@ using std::chrono::milliseconds;
 // same moment. A difference below this limit means nothing.
 constexpr milliseconds kMinSleep{1000};
 
-milliseconds now(clockid_t clock = CLOCK_BOOTTIME) {
-  timespec time{};
-  ::clock_gettime(clock, &time);
-  return std::chrono::duration_cast<milliseconds>(std::chrono::seconds(time.tv_sec) +
-                                                  std::chrono::nanoseconds(time.tv_nsec));
-}
-
 // Returns how long the machine was suspended since its start. Only CLOCK_BOOTTIME counts that time.
 milliseconds slept() {
   return now() - now(CLOCK_MONOTONIC);
@@ -37,7 +31,7 @@ milliseconds slept() {
 }  // namespace
 
 Supervisor::Supervisor(const MultiLease& lease, const Supervision::Limits& limits, Child& child,
-                       Signals& signals, Terminal& terminal, std::function<void(Notice)> notify)
+                       Signals& signals, Terminal& terminal, Notify notify)
     : lease_(lease),
       child_(child),
       signals_(signals),
@@ -58,6 +52,7 @@ Supervisor::Outcome Supervisor::run() {
   for (check(); !state_.finished(); check()) {
     if (!state_.outcome().told && !state_.outcome().killed) slept_while_valid = slept();
     wait();
+    if (state_.is_undisturbed() && child_.is_running()) child_.find_job_sessions();
     while (const auto signal = signals_.next())
       execute(state_.on_signal(*signal, signals_.typed(*signal), observe()));
   }
@@ -99,13 +94,11 @@ void Supervisor::execute(const Supervision::Actions& actions) {
         child_.start();
         break;
       case Kind::signal_group:
-        child_.signal(signal);
+      case Kind::signal_all:
+        send({kind, signal});
         break;
       case Kind::signal_command:
         child_.signal_leader(signal);
-        break;
-      case Kind::signal_all:
-        child_.signal_all(signal);
         break;
       case Kind::give_terminal:
         terminal_.hand_to(child_.group());
@@ -119,19 +112,37 @@ void Supervisor::execute(const Supervision::Actions& actions) {
         execute(state_.on_resumed(observe()));
         break;
       case Kind::report_stuck:
-        notify_(Notice::stuck);
+        notify_(Notice::stuck, {});
         break;
       case Kind::report_another_user:
-        notify_(Notice::another_user);
+        notify_(Notice::another_user, {});
         break;
       case Kind::report_leftovers:
-        notify_(Notice::leftovers);
+        has_named_processes_ = true;
+        notify_(Notice::leftovers, child_.describe_all());
         break;
       case Kind::report_shell:
-        notify_(Notice::shell);
+        notify_(Notice::shell, {});
         break;
     }
   }
+}
+
+// A user may expect background processes to outlive the command, so they are named. That happens after the
+// signal, which a blocked stderr must not delay.
+void Supervisor::send(const Supervision::Action& action) {
+  std::vector<Descendant> named;
+  if (!has_named_processes_ && (action.signal == SIGTERM || action.signal == SIGKILL))
+    named = child_.describe_all();
+  std::erase_if(named, [](const Descendant& process) { return !process.is_in_background; });
+  if (action.kind == Supervision::Action::Kind::signal_all) {
+    child_.signal_all(action.signal);
+  } else {
+    child_.signal(action.signal);
+  }
+  if (named.empty()) return;
+  has_named_processes_ = true;
+  notify_(Notice::background, named);
 }
 
 void Supervisor::check() {

@@ -3,7 +3,7 @@
 //
 // While another client might have the lock, none of them runs. If this process is killed or
 // stopped, a helper process ensures that (warden.h). There are limits:
-// - A process in a new session (setsid) gets signals only with --background or --campaign.
+// - A daemon (process_tree.h) gets signals only with --background or --campaign.
 // - A process of another user cannot be ended. Then the lease is kept for as long as the process lives.
 #pragma once
 
@@ -28,17 +28,20 @@ class Supervisor {
     another_user,  // the lease is kept for a command that cannot be ended
     stuck,         // the same
     leftovers,     // the remaining processes of a crashed command are about to be terminated
+    background,    // background processes are terminated together with the command
     shell          // the shell timeout is over
   };
+  using Notify = std::function<void(Notice, const std::vector<Descendant>& terminated)>;
 
   Supervisor(const MultiLease& lease, const Supervision::Limits& limits, Child& child, Signals& signals,
-             Terminal& terminal, std::function<void(Notice)> notify);
+             Terminal& terminal, Notify notify);
   // Starts the command and returns after its end.
   Outcome run();
 
  private:
   [[nodiscard]] Supervision::Facts observe();
   void execute(const Supervision::Actions& actions);
+  void send(const Supervision::Action& action);
   void check();
   void set_warden_deadlines();
   void wait();
@@ -47,11 +50,12 @@ class Supervisor {
   Child& child_;
   Signals& signals_;
   Terminal& terminal_;
-  std::function<void(Notice)> notify_;
+  Notify notify_;
   Supervision state_;
   Descriptor timer_;
   Descriptor lost_;
   Warden::Sent warden_sent_;  // outlives the warden
+  bool has_named_processes_ = false;
 };
 
 }  // namespace redlock::cli

@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -13,7 +14,9 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
+#include <new>
 
+#include "cli/run/clock.h"
 #include "cli/system/fork.h"
 #include "lock/os/thread.h"
 
@@ -47,6 +50,14 @@ milliseconds left_on(const Descriptor& timer) {
                                          std::chrono::nanoseconds(spec.it_value.tv_nsec));
 }
 
+milliseconds raw_time_until(milliseconds deadline) {
+  return std::max(deadline - now(CLOCK_MONOTONIC_RAW), milliseconds(0));
+}
+
+bool is_due(const pollfd& timer, milliseconds raw_deadline) {
+  return timer.revents != 0 || raw_time_until(raw_deadline) == milliseconds(0);
+}
+
 bool group_lives(pid_t group) {
   return ::kill(-group, 0) == 0 || errno != ESRCH;
 }
@@ -60,6 +71,11 @@ expected<std::unique_ptr<Warden>, int> Warden::start(pid_t group, const Setup& s
     *timer = Descriptor(::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC));
     if (!timer->valid()) return unexpected<int>(errno);
   }
+  void* const shared =
+      ::mmap(nullptr, sizeof(RawDeadlines), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (shared == MAP_FAILED) return unexpected<int>(errno);
+  static_assert(std::atomic<milliseconds>::is_always_lock_free);
+  warden->raw_deadlines_ = new (shared) RawDeadlines;
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends) != 0)
     return unexpected<int>(errno);
@@ -91,6 +107,7 @@ expected<std::unique_ptr<Warden>, int> Warden::start(pid_t group, const Setup& s
 
 Warden::~Warden() {
   for (const Descriptor& end : kill_on_close_) ::fcntl(end.number(), F_SETFL, 0);
+  if (raw_deadlines_ != nullptr) ::munmap(raw_deadlines_, sizeof(RawDeadlines));
   if (pid_ <= 0) return;
   ::kill(pid_, SIGKILL);
   while (::waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
@@ -98,6 +115,11 @@ Warden::~Warden() {
 }
 
 void Warden::set(std::optional<milliseconds> term_at, milliseconds kill_at) const {
+  const milliseconds raw_now =
+      now(CLOCK_MONOTONIC_RAW);  // read first, so that a pause makes no deadline late
+  const milliseconds offset = raw_now - now(CLOCK_BOOTTIME);
+  raw_deadlines_->kill = kill_at + offset;
+  raw_deadlines_->term = term_at ? *term_at + offset : milliseconds::max();
   set_timer(kill_timer_, std::max(kill_at, milliseconds(1)), TFD_TIMER_ABSTIME);
   set_timer(term_timer_, term_at ? std::max(*term_at, milliseconds(1)) : milliseconds(0), TFD_TIMER_ABSTIME);
 }
@@ -145,15 +167,18 @@ void Warden::watch(pid_t group, const Setup& setup, ProcessTree& tree) {
     signal_all(SIGCONT);  // a stopped process handles SIGTERM only once it continues
   };
   for (int looks = 0; line.fd >= 0 || ((!tree.groups().empty() || has_group) && looks < kLooksAfterKill);) {
-    if (::poll(events.data(), events.size(), line.fd >= 0 ? kOrphanPollMs : kGroupPollMs) < 0) continue;
+    milliseconds timeout{line.fd >= 0 ? kOrphanPollMs : kGroupPollMs};
+    if (term.fd >= 0) timeout = std::min(timeout, raw_time_until(raw_deadlines_->term));
+    if (kill.fd >= 0) timeout = std::min(timeout, raw_time_until(raw_deadlines_->kill));
+    if (::poll(events.data(), events.size(), static_cast<int>(timeout.count())) < 0) continue;
     tree.remember_children();
     has_group = has_group && group_lives(group);
     if (kill.fd < 0) {
       tree.signal(SIGKILL, group);  // a process may have left its group just before the signal
       ++looks;
     }
-    if (kill.revents != 0) send(kill, SIGKILL);
-    if (term.revents != 0 && kill.fd >= 0) send(term, SIGTERM);
+    if (is_due(kill, raw_deadlines_->kill)) send(kill, SIGKILL);
+    if (is_due(term, raw_deadlines_->term) && kill.fd >= 0) send(term, SIGTERM);
     if (kill.fd < 0) term.fd = -1;
     if (line.revents == 0) continue;
     line.fd = -1;

@@ -5,10 +5,14 @@
 // SIGTERM when the first fires, and SIGKILL when the second does. If `run` dies, the warden sends SIGTERM at
 // once, and SIGKILL after the grace at the latest. If both processes die, the kernel sends SIGKILL to the
 // command's own group.
+//
+// NTP may slow the timers' clock down by a tenth. So the warden also compares the deadlines with
+// CLOCK_MONOTONIC_RAW, which no timer can use. As for a lease, the clock that runs out first decides.
 #pragma once
 
 #include <sys/types.h>
 
+#include <atomic>
 #include <chrono>
 #include <memory>
 #include <optional>
@@ -54,6 +58,11 @@ class Warden {
   }
 
  private:
+  struct RawDeadlines {
+    std::atomic<std::chrono::milliseconds> term{std::chrono::milliseconds::max()};
+    std::atomic<std::chrono::milliseconds> kill{std::chrono::milliseconds::max()};
+  };
+
   Warden() = default;
   [[noreturn]] void watch(pid_t group, const Setup& setup, ProcessTree& tree);
   void close_other_descriptors(bool keeps_connections) const;
@@ -61,6 +70,7 @@ class Warden {
   pid_t pid_ = -1;
   Descriptor term_timer_;
   Descriptor kill_timer_;
+  RawDeadlines* raw_deadlines_ = nullptr;  // in memory that both processes share
   // A socket pair: [0] for `run`, [1] for the warden. The warden reports on it which signals it has sent, and
   // sees it close when `run` dies.
   Descriptor channel_[2];

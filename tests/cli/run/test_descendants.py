@@ -4,9 +4,27 @@ import contextlib
 import os
 import signal
 import subprocess
+import unittest
 from pathlib import Path
 
 from support import LIMIT, OwnNodesTest, eventually, main
+
+
+# Makes /proc look like that of a kernel without CONFIG_PROC_CHILDREN.
+HIDE_CHILDREN = r"""
+#include <errno.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+int open(const char* path, int flags, int mode) {
+  if (strstr(path, "/children")) return errno = ENOENT, -1;
+  return syscall(SYS_openat, -100 /* AT_FDCWD */, path, flags, mode);
+}
+int open64(const char* path, int flags, int mode) { return open(path, flags, mode); }
+int __open_2(const char* path, int flags) { return open(path, flags, 0); }
+"""
+DAEMON = 'start() { setsid -f "$@"; exec sleep 600; }; start'
+SU = "setsid --fork --wait"  # like `su -c`, which needs root
 
 
 def is_running(process: int) -> bool:
@@ -66,14 +84,36 @@ class Descendants(OwnNodesTest):
         done = self.redlock("run", "--background", "job", "--", "sh", "-c", "(sleep 0.5; echo finished) & exit 137")
         self.assertEqual((done.returncode, done.stdout, done.stderr), (137, "finished\n", ""))
 
+    def test_a_session_that_its_parent_waits_for_ends_after_sigterm(self) -> None:
+        run = self.start_job(SU)
+        run.terminate()
+        self.assert_ends(run, 143)
+
+    def test_such_a_session_ends_with_the_lease(self) -> None:
+        self.assert_ends(self.start_job(SU, "--max-hold", "3s"), 76)
+
+    def test_the_warden_ends_such_a_session(self) -> None:
+        self.start_job(SU).kill()
+        eventually(lambda: not is_running(self.job), "the job ends")
+
+    def test_run_names_the_background_processes_that_a_signal_ends(self) -> None:
+        for number in (signal.SIGINT, signal.SIGTERM):
+            script = "nohup sh -c 'echo $$; exec sleep 600 >&- 2>&-' & exec sleep 600"
+            run = self.start("run", "job", "--", "sh", "-c", script)
+            server = int(run.stdout.readline())
+            run.send_signal(number)
+            self.assert_mentions(run.communicate(timeout=LIMIT)[1], "background", f"({server})")
+            self.assertFalse(is_running(server))
+
     def test_a_daemon_stays(self) -> None:
-        run = self.start_job("setsid")
+        run = self.start_job(DAEMON)
+        eventually(lambda: Path(f"/proc/{self.command}/comm").read_text() == "sleep\n", "its launcher exits")
         run.terminate()
         self.assertEqual(run.wait(LIMIT), 143)
         self.assertTrue(is_running(self.job))
 
     def test_a_daemon_of_a_campaign_ends(self) -> None:
-        run = self.start_job("setsid", "--campaign")
+        run = self.start_job(DAEMON, "--campaign")
         run.terminate()
         self.assert_ends(run, 143)
 
@@ -93,6 +133,16 @@ class Descendants(OwnNodesTest):
             standby.send_signal(number)
         self.expect(self.redlock("release", "job", token), 0)
         self.assertEqual(standby.wait(LIMIT), 0)
+
+
+@unittest.skipIf(os.environ["REDLOCK_TEST_SANITIZER"], "a sanitizer must be the first preloaded library")
+class DescendantsWithoutProcChildren(Descendants):
+    def setUp(self) -> None:
+        super().setUp()
+        subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-", "-o", self.path("hide.so")], input=HIDE_CHILDREN, text=True, check=True)
+
+    def env(self, **changes: str) -> dict[str, str]:
+        return super().env(LD_PRELOAD=self.path("hide.so"), **changes)
 
 
 if __name__ == "__main__":

@@ -25,9 +25,14 @@ std::vector<pid_t> signalled;
 bool groups_are_foreign = false;
 bool group_vanishes_once = false;
 bool interrupts_wait = false;
-// Shared with the wardens.
-std::atomic<bool>& run_has_died = *new (
-    ::mmap(nullptr, 1, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0)) std::atomic<bool>(false);
+
+template <class T>
+std::atomic<T>& shared_with_wardens() {
+  return *new (::mmap(nullptr, sizeof(T), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0))
+      std::atomic<T>();
+}
+std::atomic<bool>& run_has_died = shared_with_wardens<bool>();
+std::atomic<int>& hours_lost_to_ntp = shared_with_wardens<int>();
 
 int fail_with(int error) {
   errno = error;
@@ -51,6 +56,12 @@ extern "C" int kill(pid_t process, int signal) noexcept {
   if (signal == 0 && std::exchange(group_vanishes_once, false)) return fail_with(ESRCH);
   if (groups_are_foreign && process < 0) return fail_with(EPERM);
   return static_cast<int>(::syscall(SYS_kill, process, signal));
+}
+
+extern "C" int clock_gettime(clockid_t clock, timespec* time) noexcept {
+  const int result = static_cast<int>(::syscall(SYS_clock_gettime, clock, time));
+  if (clock == CLOCK_MONOTONIC_RAW) time->tv_sec += 3600L * hours_lost_to_ntp;
+  return result;
 }
 
 extern "C" pid_t getppid() noexcept {
@@ -104,6 +115,19 @@ TEST(Warden, SendsEachSignalOnceWhenItIsDueAndReportsIt) {
   run.set(std::nullopt, 0s);
   EXPECT_EQ(run.signals(), kKilled);
   EXPECT_TRUE(run.warden->sent().term && run.warden->sent().kill);
+}
+
+TEST(Warden, ItsSignalsAreOnTimeAlthoughNtpSlowsItsTimers) {
+  WatchedCommand run({});
+  run.set(1h, 2h);
+  ++hours_lost_to_ntp;
+  wait_until("SIGTERM is sent", [&] { return run.warden->sent().term; });
+  run.rest();
+  EXPECT_EQ(run.signals(), kTerminated);
+  ++hours_lost_to_ntp;
+  wait_until("SIGKILL is sent", [&] { return run.warden->sent().kill; });
+  run.rest();
+  EXPECT_EQ(run.signals(), kKilled);
 }
 
 TEST(Warden, ADeadlineBeforeTheBootIsDueAtOnce) {
