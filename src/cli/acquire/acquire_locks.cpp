@@ -55,7 +55,7 @@ void show_wait(Progress& progress, const std::string& title, std::int64_t second
 std::chrono::milliseconds limit_of_attempt(const ClientOptions& client, const AcquireArguments& arguments) {
   using std::chrono::milliseconds;
   const milliseconds wait = arguments.options.wait.value_or(milliseconds{0});
-  if (!arguments.try_once || wait == milliseconds{0}) return milliseconds::max();
+  if (!arguments.try_once || arguments.wait_for_nodes || wait == milliseconds{0}) return milliseconds::max();
   const milliseconds login = client.credentials ? client.credentials.options().timeout : milliseconds{0};
   return std::max(wait, client.connect_timeout + login);
 }
@@ -153,6 +153,12 @@ bool was_cut_short(const Waited& waited) {
   return waited.signal == 0 && !*waited.result && core::is_cut_short(waited.result->error());
 }
 
+// Whether the nodes have neither granted the lock nor reported a holder, but may do so later.
+bool is_undecided(const Waited& waited) {
+  return failed_with(waited, ErrorCode::settling) || failed_with(waited, ErrorCode::too_slow) ||
+         failed_with(waited, ErrorCode::no_quorum);
+}
+
 // Whether nodes settle or are slow, as opposed to being down.
 bool is_temporary(const Waited& waited) {
   if (failed_with(waited, ErrorCode::settling) || failed_with(waited, ErrorCode::too_slow)) return true;
@@ -168,11 +174,13 @@ bool is_temporary(const Waited& waited) {
 // Repeats single attempts until the nodes either grant the lock or report a holder. It never joins the queue:
 // there, each host of a scheduled job would get the lock in turn.
 Waited wait_out_settling(const ClientOptions& client, LockManager& manager, const AcquireArguments& arguments,
-                         Signals& signals, const Output& output) {
+                         std::chrono::steady_clock::time_point start, Signals& signals,
+                         const Output& output) {
   using Clock = std::chrono::steady_clock;
   constexpr int kRetryIntervalMs = 500;
   // Long enough for the nodes to restart once more. A server that keeps evicting keys would settle forever.
-  const auto deadline = Clock::now() + 2 * (client.max_ttl + client.guard.grace);
+  const auto deadline = arguments.wait_for_nodes ? start + *arguments.wait_for_nodes
+                                                 : Clock::now() + 2 * (client.max_ttl + client.guard.grace);
   Progress progress(output);
   progress.show("waiting for the nodes to be ready (^C to cancel)");
   while (true) {
@@ -180,10 +188,7 @@ Waited wait_out_settling(const ClientOptions& client, LockManager& manager, cons
     ::poll(&pending, 1, kRetryIntervalMs);
     if (const auto signal = end_requested(signals)) return {std::nullopt, *signal, {}};
     Waited waited = wait_for_lock(client, manager, arguments, signals, output);
-    const bool undecided = failed_with(waited, ErrorCode::settling) ||
-                           failed_with(waited, ErrorCode::too_slow) ||
-                           failed_with(waited, ErrorCode::no_quorum);
-    if (!undecided || Clock::now() >= deadline) return waited;
+    if (!is_undecided(waited) || Clock::now() >= deadline) return waited;
   }
 }
 
@@ -208,9 +213,9 @@ Acquired acquire_locks(const ClientOptions& client, const AcquireArguments& argu
     again = blames_password_command(waited.result->error());
     waited = wait_for_lock(client, *manager, look, signals, output);
   }
-  if (arguments.wait_settling && is_temporary(waited)) {
+  if (arguments.wait_for_nodes ? is_undecided(waited) : arguments.wait_settling && is_temporary(waited)) {
     if (on_wait) on_wait();
-    waited = wait_out_settling(client, *manager, look, signals, output);
+    waited = wait_out_settling(client, *manager, look, start, signals, output);
   }
   const bool none = waited.signal == 0 && !*waited.result && !is_hopeless(waited.result->error());
   if (waits && none && may_be_foreign(waited.result->error())) {

@@ -40,8 +40,7 @@ AcquireArguments read_acquire_arguments(const Input& input) {
   if (input.line.has("try") && input.line.text("wait")) reject("--try and --wait cannot be used together");
   lock.wait_settling = input.line.has("wait-settling");
   lock.try_once = lock.try_once || lock.wait_settling;
-  if (lock.wait_settling && input.line.text("wait"))
-    reject("--wait-settling and --wait cannot be used together; --wait already waits for quarantined nodes");
+  if (lock.wait_settling && input.line.text("wait")) lock.wait_for_nodes = input.settings.duration("wait");
   lock.options.ttl = input.ttl();
   lock.options.wait = input.settings.duration("wait");
   if (lock.try_once || lock.options.wait == std::chrono::milliseconds{0})

@@ -1,6 +1,7 @@
 // The arguments that `acquire` and `run` share.
 #pragma once
 
+#include <chrono>
 #include <optional>
 #include <string>
 #include <vector>
@@ -16,6 +17,8 @@ struct AcquireArguments {
   bool shared = false;           // acquire the lock as a reader; only for one name, like `permits`
   std::optional<int> permits{};  // acquire a permit; at most so many clients may hold one at a time
   bool wait_settling = false;    // with `try_once`: try again while the nodes settle
+  // With `wait_settling`: try again for so long, even if the nodes are down.
+  std::optional<std::chrono::milliseconds> wait_for_nodes{};
 
   // Returns the names as messages show them: "a, b", or "a, b, c, d and 96 more".
   [[nodiscard]] std::string title() const;

@@ -150,7 +150,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "fail if the lock is held, like --try, but wait for nodes that are settling (quarantined after a restart "
            "or failover)",
    .more = "Use this option for scheduled jobs: the quarantine starts only when a client connects, so --try can "
-           "fail even long after a restart. Nodes that are slow to reply are awaited too. The wait is limited to twice the sum of --max-ttl and --guard-grace."},
+           "fail even long after a restart. Nodes that are slow to reply are awaited too. The wait is limited to twice the sum of --max-ttl and --guard-grace. "
+           "With --wait, that is the limit instead, and nodes that are unreachable are awaited too."},
   {.name = "shared", .commands = "run acquire",
    .help = "acquire a shared (read) lock. Other --shared clients can hold it at the same time",
    .more = "Readers and writers wait in the same queue, in order of arrival."},
@@ -161,7 +162,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "fence", .commands = "run acquire", .field = "AcquireOptions::fencing",
    .help = "request a fencing token, a number that increases with each holder. 'redlock run' exports it as "
            "REDLOCK_FENCE; 'redlock acquire' prints it after the lock token",
-   .more = "The protected resource should reject fencing tokens lower than the highest it has seen. With --json, the token is in the fencing_token field."},
+   .more = "Store the token in the protected resource before you read from it. The resource should reject tokens lower than the highest it has seen. With --json, the token is in the fencing_token field."},
   {.name = "note", .kind = Kind::text, .value = "TEXT", .commands = "run acquire",
    .default_text = "none", .field = "AcquireOptions::note",
    .help = "description of the holder, shown by 'redlock inspect' and 'redlock list'",

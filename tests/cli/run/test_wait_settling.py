@@ -52,8 +52,16 @@ class WaitSettling(NewNodesTest):
         result = self.redlock("--quiet", "run", "job", "--", "true")
         self.assertEqual((result.returncode, result.stderr), (0, ""))
 
-    def test_it_cannot_be_combined_with_wait(self) -> None:
-        self.expect(self.redlock("acquire", "--wait-settling", "--wait", "1s", "job"), 64, "--wait-settling", "--wait ")
+    def test_with_wait_it_outlasts_nodes_that_are_down_but_no_holder(self) -> None:
+        for node in self.nodes:
+            node.kill()
+        self.expect(self.redlock("acquire", "--wait-settling", "--wait", "1s", "job"), 69)
+        waiter = self.start("run", "--wait-settling", "--wait", "10m", "job", "--", "sh", "-c", "echo ran; exec sleep 600")
+        time.sleep(1)
+        for node in self.nodes:
+            node.start()
+        self.assertEqual(waiter.stdout.readline(), "ran\n")
+        self.expect(self.redlock("acquire", "--wait-settling", "--wait", "10m", "job"), 75)
 
 
 if __name__ == "__main__":
