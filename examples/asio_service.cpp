@@ -2,7 +2,10 @@
 //   usage: asio_service URL...
 #include <redlock/asio.h>
 
+#include <algorithm>
+#include <array>
 #include <exception>
+#include <future>
 #include <iostream>
 
 namespace {
@@ -17,17 +20,19 @@ asio::awaitable<void> work(const redlock::Lease& lease) {
   std::cout << "sold one\n";
 }
 
-asio::awaitable<void> sell(redlock::LockManager& manager) {
+asio::awaitable<bool> sell(redlock::LockManager& manager) {
   const redlock::AsioLocks locks(co_await asio::this_coro::executor, manager);
   const auto sold = co_await locks.with_lock("stock:42", {.wait = 30s}, work);
   if (!sold) std::cerr << sold.error().message() << '\n';
+  co_return sold.has_value();
 }
 
-void report(const std::exception_ptr& thrown) {
+bool has_succeeded(std::future<bool>& sale) {
   try {
-    if (thrown) std::rethrow_exception(thrown);
+    return sale.get();
   } catch (const std::exception& error) {
     std::cerr << "the sale failed: " << error.what() << '\n';
+    return false;
   }
 }
 
@@ -40,6 +45,8 @@ int main(int argc, char** argv) {
     return 64;
   }
   asio::thread_pool pool(2);
-  for (int i = 0; i < 3; ++i) asio::co_spawn(pool, sell(*manager), report);
+  std::array<std::future<bool>, 3> sales;
+  for (auto& sale : sales) sale = asio::co_spawn(pool, sell(*manager), asio::use_future);
   pool.join();
+  return std::ranges::all_of(sales, has_succeeded) ? 0 : 75;
 }

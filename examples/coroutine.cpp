@@ -22,19 +22,28 @@ struct Detached {
   };
 };
 
+struct Sellers {
+  int at_work = 3;
+  int failed = 0;
+};
+
 // The pointers must be valid until the coroutine ends. Here they point to variables of main(), which live
 // longer.
-Detached sell(std::optional<redlock::AsyncClient>* client, int seller, int* at_work) {
+Detached sell(std::optional<redlock::AsyncClient>* client, int seller, Sellers* sellers) {
   auto lease = co_await (*client)->acquire("stock:42", {.wait = std::chrono::seconds(30)});
   if (lease) {
     std::cout << "seller " << seller << " has the lock for " << lease->valid_for().count() << " ms\n";
     const auto longer = co_await lease->extend();
-    if (!longer) std::cerr << longer.error().message() << '\n';
+    if (!longer) {
+      std::cerr << longer.error().message() << '\n';
+      ++sellers->failed;
+    }
     if (const auto released = co_await lease->release()) std::cout << to_string(*released) << '\n';
   } else {
     std::cerr << lease.error().message() << '\n';
+    ++sellers->failed;
   }
-  if (--*at_work == 0) client->reset();  // closes the client's handles, so that the loop ends
+  if (--sellers->at_work == 0) client->reset();  // closes the client's handles, so that the loop ends
 }
 
 }  // namespace
@@ -50,8 +59,9 @@ int main(int argc, char** argv) {
   }
   std::optional<redlock::AsyncClient> client(std::move(*made));
 
-  int at_work = 3;
-  for (int seller = 1; seller <= 3; ++seller) sell(&client, seller, &at_work);
+  Sellers sellers;
+  for (int seller = 1; seller <= 3; ++seller) sell(&client, seller, &sellers);
   uv_run(loop, UV_RUN_DEFAULT);
-  return uv_loop_close(loop) == 0 ? 0 : 70;
+  if (uv_loop_close(loop) != 0) return 70;
+  return sellers.failed == 0 ? 0 : 75;
 }

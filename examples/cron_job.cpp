@@ -16,7 +16,6 @@
 
 #include <chrono>
 #include <iostream>
-#include <stop_token>
 #include <string>
 #include <thread>
 
@@ -27,9 +26,9 @@ namespace {
 constexpr auto kTtl = 20s;
 
 // The job itself, in steps, so that it can stop when the lock is lost. Returns false if it stopped early.
-bool work(const std::stop_token& lost) {
+bool work(const redlock::Lease& lease) {
   for (int step = 0; step < 5; ++step) {
-    if (lost.stop_requested()) return false;
+    if (lease.lost().stop_requested()) return false;
     std::this_thread::sleep_for(20ms);
   }
   return true;
@@ -61,7 +60,7 @@ int main(int argc, char** argv) {
   }
 
   std::cout << "we do it" << std::endl;
-  if (!work(lease->lost())) {
+  if (!work(*lease)) {
     std::cerr << "the lock was lost before the job was done\n";
     return 76;
   }

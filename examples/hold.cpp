@@ -21,8 +21,12 @@ int main(int argc, char** argv) {
     std::cerr << lease.error().message() << '\n';
     return 75;
   }
-  const std::stop_token lost = lease->lost();
-  for (int step = 1; step <= 10 && !lost.stop_requested(); ++step) {
+  for (int step = 1; step <= 10; ++step) {
+    // Ask the lease each time: after a pause of this process, a stored stop token fires late.
+    if (lease->lost().stop_requested()) {
+      std::cerr << "the lock was lost before the work was done\n";
+      return 76;
+    }
     std::cout << "step " << step << ", the lock is ours for " << lease->valid_for().count() << " ms\n";
     std::this_thread::sleep_for(100ms);
   }

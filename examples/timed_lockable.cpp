@@ -22,7 +22,11 @@ int main(int argc, char** argv) {
   try {
     {
       const std::scoped_lock both(from, to);  // no deadlock, even if others lock them in the opposite order
-      if (!from.lost().stop_requested() && !to.lost().stop_requested()) std::cout << "moved 10 from 1 to 2\n";
+      if (from.lost().stop_requested() || to.lost().stop_requested()) {
+        std::cerr << "a lock was lost before the transfer\n";
+        return 76;
+      }
+      std::cout << "moved 10 from 1 to 2\n";
     }
     const std::unique_lock one(from, 5s);
     std::cout << (one.owns_lock() ? "account 1 is ours\n" : "somebody else has account 1\n");

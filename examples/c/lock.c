@@ -30,5 +30,6 @@ int main(int argc, char** argv) {
   }
   if (redlock_release_blocking(manager, lock) != REDLOCK_OK) return fail(manager);
   redlock_close(manager);
+  if (left_ms == 0) fprintf(stderr, "the lock is lost\n");
   return left_ms == 0;
 }

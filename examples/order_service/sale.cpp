@@ -13,6 +13,9 @@ namespace {
 constexpr auto kDeduct =
     "UPDATE stock SET quantity = quantity - ?, fence = ? WHERE product = ? AND quantity >= ? AND fence <= ?";
 
+// Runs before the stock is read. From then on, an earlier holder's write is either visible or refused.
+constexpr auto kStoreToken = "UPDATE stock SET fence = ? WHERE product = ? AND fence < ?";
+
 struct Stock {
   std::int64_t quantity = 0;
   std::int64_t fence = 0;
@@ -94,13 +97,15 @@ void check_stock(Database& database, const Order& order) {
 
 Answer sell(Database& database, const Order& order, redlock::MultiLease& lock, const Safeguards& with,
             std::chrono::milliseconds pause) {
+  const auto token = static_cast<std::int64_t>(lock.fencing_token().value_or(0));
+  if (with.fencing && token != 0)
+    for (const Item& item : order.items) database.run(kStoreToken, {token, item.product, token});
   check_stock(database, order);  // nobody else can change the stock now, as long as we hold the lock
   // After a crash, this tells which orders were on their way.
   log("selling to " + order.customer + " (request " + order.request_no + ')');
   std::this_thread::sleep_for(pause / 2);
 
   Transaction transaction(database, with.transaction);
-  const auto token = static_cast<std::int64_t>(lock.fencing_token().value_or(0));
   const std::int64_t id = new_order(database, order);
   Json items = Json::array();
   Json left = Json::object();

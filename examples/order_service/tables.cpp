@@ -11,7 +11,7 @@ void create_tables(Database& database) {
   const std::string id(database.dialect().id);
   const std::string serial_key(database.dialect().serial_key);
   const std::vector<std::string> tables{
-      // fence: the largest fencing token that wrote the row
+      // fence: the largest fencing token of any holder so far
       "stock (product " + id + " PRIMARY KEY, quantity BIGINT NOT NULL, fence BIGINT NOT NULL)",
       // created: milliseconds since 1970
       "orders (id " + serial_key + ", customer " + id + " NOT NULL, created BIGINT NOT NULL)",

@@ -5,6 +5,9 @@
 // token with each write (AcquireOptions::fencing, Lease::fencing_token()). The resource refuses a token that
 // is smaller than one it has already seen.
 //
+// Store the token in the resource BEFORE YOU READ. Otherwise the resource may accept a former holder's write
+// after your read, and you then overwrite it with a result that is based on outdated data.
+//
 // For one lock, the token grows with each holder. Tokens are positive and below 2^53, so they fit into a
 // 64-bit integer, a double and JSON. Tokens of different locks cannot be compared, so protect each resource
 // with one lock only.
@@ -22,6 +25,7 @@ namespace redlock::fencing {
 // For a resource in Redis: a script that runs the given command, unless the given token is outdated.
 //
 //   EVAL script 1 FENCE_KEY TOKEN COMMAND ARG...
+//   EVAL script 1 stock:42:fence 1790000000000000 GET stock:42        (read through the script, too)
 //   EVAL script 1 stock:42:fence 1790000000000000 SET stock:42 sold
 //
 // FENCE_KEY is a key that stores the largest token so far. Use one key for each resource, on the resource's
@@ -47,9 +51,9 @@ return redis.call(unpack(ARGV, 2))
 inline constexpr std::string_view kSqlTable =
     "CREATE TABLE IF NOT EXISTS redlock_fence (resource TEXT PRIMARY KEY, token BIGINT NOT NULL)";
 
-// Run this as the first statement of every transaction that writes to the resource. $1 is the name of the
-// resource, and $2 is the token. Normally the statement changes one row. If it changes none, the resource has
-// seen a larger token, and you must roll back the transaction.
+// Run this as the first statement of every transaction that reads or writes the resource. $1 is the name of
+// the resource, and $2 is the token. Normally the statement changes one row. If it changes none, the resource
+// has seen a larger token, and you must roll back the transaction.
 //
 // The row stays locked until the transaction ends. So no other holder's check can run between this check and
 // your writes.

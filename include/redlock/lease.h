@@ -63,8 +63,8 @@ class REDLOCK_API Lease {
   // next caller of the same client, which slows a hot lock down (docs/use/library.md).
   [[nodiscard]] Token token() const;
   // The lease's fencing token. The lease has one if it was acquired with options.fencing, or adopted with a
-  // fencing token. It is larger than that of every earlier holder. Send it to the resource with each write;
-  // see fencing.h.
+  // fencing token. It is larger than that of every earlier holder. Store it in the resource before you read,
+  // and send it with each write; see fencing.h.
   [[nodiscard]] std::optional<std::uint64_t> fencing_token() const;
 
   // Time until the lease ends; 0 once it is over or lost. Time during which the machine is suspended counts,

@@ -47,6 +47,11 @@ namespace detail {
 struct LockMode;
 class ManagerCore;
 class Simulation;
+
+// What with_lock() passes to a function. One that accepts both gets the stop token.
+template <class Fn>
+using WorkArgument =
+    std::conditional_t<std::is_invocable_v<Fn, std::stop_token>, std::stop_token, const Lease&>;
 }  // namespace detail
 
 class REDLOCK_API LockManager {
@@ -108,14 +113,18 @@ class REDLOCK_API LockManager {
   // options.fencing.
   [[nodiscard]] expected<Lease, Error> adopt(const Detached& lease, AcquireOptions options = {});
 
-  // Calls fn(std::stop_token lost) while it holds the lock, and then releases the lock as Lease::release()
-  // does. If fn throws, the lock is released in the same way, and the exception propagates.
+  // Calls fn(const Lease&) while it holds the lock, and then releases the lock as Lease::release() does. If
+  // fn throws, the lock is released in the same way, and the exception propagates.
+  //
+  // A function that accepts a std::stop_token, such as a lambda with an `auto` parameter, gets lease.lost()
+  // instead. That token fires late after a pause of the process, so take the lease, and ask it before each
+  // write.
   //
   // Value: what fn returned. Errors: those of acquire, and `lost` if the lease ended before fn returned.
   // After `lost`, another client may have held the lock while fn was still running.
   template <class Fn>
   auto with_lock(std::string_view name, AcquireOptions options, Fn&& fn)
-      -> expected<std::invoke_result_t<Fn, std::stop_token>, Error>;
+      -> expected<std::invoke_result_t<Fn, detail::WorkArgument<Fn>>, Error>;
 
   using AcquireCallback = std::function<void(expected<Lease, Error>)>;
   using AcquireAllCallback = std::function<void(expected<MultiLease, Error>)>;
@@ -159,8 +168,8 @@ class REDLOCK_API LockManager {
 
 template <class Fn>
 auto LockManager::with_lock(std::string_view name, AcquireOptions options, Fn&& fn)
-    -> expected<std::invoke_result_t<Fn, std::stop_token>, Error> {
-  using Value = std::invoke_result_t<Fn, std::stop_token>;
+    -> expected<std::invoke_result_t<Fn, detail::WorkArgument<Fn>>, Error> {
+  using Value = std::invoke_result_t<Fn, detail::WorkArgument<Fn>>;
   auto lease = acquire(name, std::move(options));
   if (!lease) return unexpected<Error>(std::move(lease.error()));
   struct Release {
@@ -172,12 +181,19 @@ auto LockManager::with_lock(std::string_view name, AcquireOptions options, Fn&& 
   const auto over = [&] {
     return Error{ErrorCode::lost, "the lease ended before the work under it did", {}, {}};
   };
+  const auto argument = [&]() -> detail::WorkArgument<Fn> {
+    if constexpr (std::is_reference_v<detail::WorkArgument<Fn>>) {
+      return *lease;
+    } else {
+      return lease->lost();
+    }
+  };
   if constexpr (std::is_void_v<Value>) {
-    std::forward<Fn>(fn)(lease->lost());
+    std::forward<Fn>(fn)(argument());
     if (lease->valid_for().count() == 0) return unexpected<Error>(over());
     return {};
   } else {
-    Value value = std::forward<Fn>(fn)(lease->lost());
+    Value value = std::forward<Fn>(fn)(argument());
     if (lease->valid_for().count() == 0) return unexpected<Error>(over());
     return value;
   }

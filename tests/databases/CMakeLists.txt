@@ -39,3 +39,4 @@ redlock_python_test(database_poolers GROUP main SECONDS 15 FILE test_poolers.py 
 # How protected resources check fencing tokens.
 redlock_test(resources_test GROUP main LABELS redis postgresql mariadb threads FOLDERS resources LINK redlock_fixtures PkgConfig::redlock_sqlite3)
 target_compile_definitions(resources_test PRIVATE REDLOCK_DOCS="${PROJECT_SOURCE_DIR}/docs")
+redlock_python_test(fencing_recipes GROUP main SECONDS 60 FILE resources/test_recipes.py)

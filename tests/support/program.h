@@ -31,6 +31,7 @@ class Program {
   // The complete lines of standard output and standard error together.
   [[nodiscard]] std::vector<std::string> lines() const;
   [[nodiscard]] std::string output() const;
+  [[nodiscard]] pid_t pid() const { return pid_; }
 
  private:
   std::string path_;  // the file with its output

@@ -111,6 +111,38 @@ class Using(ProgramTest):
             self.assertEqual(done.stderr, "", "cron would send mail")
         self.assertEqual([line for line in output.splitlines() if line in self.COMMANDS], self.COMMANDS)
 
+    def acquire_recipe(self, options: str, **steps: str) -> int:
+        for step in ("prepare", "deploy"):
+            manual.stand_in(Path(self.directory), f"{step}.sh", steps.get(step, "true"))
+        command = ["sh", options, manual.ACQUIRE.block().code]
+        done = subprocess.run(command, cwd=self.directory, env=self.env(PATH=PATH), capture_output=True, timeout=LIMIT)
+        self.assert_free("deploy")
+        return done.returncode
+
+    def test_the_acquire_recipe_fails_if_a_step_fails_or_outlasts_the_lock(self) -> None:
+        expire = "; ".join(f"redis-cli -p {node.port} PEXPIRE lock:deploy 1" for node in self.cluster.nodes) + "; sleep 0.1"
+        for options in ("-c", "-ec"):
+            self.assertEqual(self.acquire_recipe(options), 0)
+            for step in ("prepare", "deploy"):
+                with self.subTest(options=options, step=step):
+                    self.assertEqual(self.acquire_recipe(options, **{step: "exit 3"}), 3)
+                    self.assertEqual(self.acquire_recipe(options, **{step: expire}), 76)
+
+    def test_the_cron_job_of_kubernetes_reports_success_only_for_work_that_is_done(self) -> None:
+        words = re.findall(r"command: \[(.*)\]", manual.text("deploy/helm/examples/cronjob.yaml"))[0].replace('"', "").split(", ")
+
+        def pod(script: str) -> "subprocess.Popen[str]":
+            manual.stand_in(Path(self.directory), "report", script)
+            return self.start(*words[1:], cwd=self.directory)
+
+        self.assertEqual(pod("exit 1").wait(LIMIT), 1)
+        evicted = pod("echo on; exec sleep 600")
+        self.assertEqual(evicted.stdout.readline(), "on\n")
+        self.assertEqual(pod("echo done").wait(LIMIT), 75)
+        evicted.terminate()
+        self.assertEqual(evicted.wait(LIMIT), 143)
+        self.assertEqual(pod("echo done").communicate(timeout=LIMIT)[0], "done\n")
+
     def test_a_script_that_restarts_itself_takes_no_inherited_lock_for_its_own(self) -> None:
         (block,) = (block for block in manual.RUN.blocks() if '"$0"' in block.code)
         manual.stand_in(Path(self.directory), "script", block.code.replace("./migrate.sh", 'echo "body:$#:$*"'))

@@ -45,19 +45,6 @@ TEST_F(MariadbResource, TransactionSeesALargerTokenThanItsOwn) {
   EXPECT_EQ(run(check("stock", "9007199254740990")), "9007199254740991\n");
 }
 
-TEST_F(MariadbResource, TokenMayBeAColumnOfTheResource) {
-  run(documented_.add_column);
-  run("INSERT INTO stock (item, amount) VALUES (42, 8)");
-  const auto update = [&](const std::string& amount, const std::string& token) {
-    return run("SET @amount = " + amount + ", @token = " + token + ", @item = 42; PREPARE s FROM '" +
-               documented_.update + "'; EXECUTE s USING @amount, @token, @item, @token; SELECT ROW_COUNT()");
-  };
-  EXPECT_EQ(update("7", "10"), "1\n");
-  EXPECT_EQ(update("6", "11"), "1\n");
-  EXPECT_EQ(update("5", "10"), "0\n");
-  EXPECT_EQ(run("SELECT amount, fence FROM stock"), "6\t11\n");
-}
-
 // A former holder checks its token while the next holder's transaction is open. It waits for the locked row,
 // and then sees the newer token, although its own transaction began earlier.
 TEST_F(MariadbResource, FormerHolderThatWaitedForTheRowSeesTheNewerToken) {

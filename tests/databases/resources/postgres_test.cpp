@@ -56,19 +56,6 @@ TEST_F(PostgresResource, TransactionWithAnOutdatedTokenIsRefused) {
   EXPECT_FALSE(accepted(run(check("stock", "9007199254740990"))));
 }
 
-TEST_F(PostgresResource, TokenMayBeAColumnOfTheResource) {
-  const auto documented = statements();
-  run(documented.add_column);
-  const auto execute = [&](const std::string& sql, const std::string& parameters) {
-    return last_line(run("PREPARE s(BIGINT, BIGINT, BIGINT) AS " + sql + "; EXECUTE s(" + parameters + ")"));
-  };
-  EXPECT_EQ(execute(documented.upsert, "7, 42, 10"), "INSERT 0 1");
-  EXPECT_EQ(execute(documented.update, "6, 42, 11"), "UPDATE 1");
-  EXPECT_EQ(execute(documented.update, "5, 42, 10"), "UPDATE 0");
-  EXPECT_EQ(execute(documented.upsert, "5, 42, 10"), "INSERT 0 0");
-  EXPECT_EQ(run("SELECT amount, fence FROM stock"), "6|11\n");
-}
-
 // A former holder writes while the next holder's transaction is open. Its write waits for the locked row, and
 // then checks the token again, so it is refused.
 TEST_F(PostgresResource, FormerHolderThatWaitedForTheRowIsRefused) {

@@ -1,5 +1,5 @@
 // Tests that SQLite refuses the late write of a former lock holder. The fencing token is in a table of its
-// own, or in a column. The SQL statements are those of docs/concepts/fencing.md, unchanged.
+// own. test_recipes.py runs the whole recipes of docs/concepts/fencing.md.
 #include <gtest/gtest.h>
 #include <sqlite3.h>
 
@@ -32,26 +32,14 @@ class SqliteResource : public testing::Test {
         << sqlite3_errmsg(database_);
     int at = 0;
     for (const auto& text : texts) sqlite3_bind_text(statement, ++at, text.c_str(), -1, SQLITE_TRANSIENT);
-    for (const auto number : numbers) sqlite3_bind_int64(statement, parameter(statement, ++at), number);
+    for (const auto number : numbers) sqlite3_bind_int64(statement, ++at, number);
     const int before = sqlite3_total_changes(database_);
     EXPECT_EQ(sqlite3_step(statement), SQLITE_DONE) << sqlite3_errmsg(database_);
     sqlite3_finalize(statement);
     return sqlite3_total_changes(database_) - before;
   }
-  std::int64_t value(const std::string& sql) {
-    sqlite3_stmt* statement = nullptr;
-    EXPECT_EQ(sqlite3_prepare_v2(database_, sql.c_str(), -1, &statement, nullptr), SQLITE_OK);
-    EXPECT_EQ(sqlite3_step(statement), SQLITE_ROW);
-    const std::int64_t found = sqlite3_column_int64(statement, 0);
-    sqlite3_finalize(statement);
-    return found;
-  }
 
  private:
-  // SQLite takes $2 for the name of a parameter, not for its position. So ask for the position.
-  static int parameter(sqlite3_stmt* statement, int number) {
-    return sqlite3_bind_parameter_index(statement, ("$" + std::to_string(number)).c_str());
-  }
   sqlite3* database_ = nullptr;
 };
 
@@ -65,17 +53,6 @@ TEST_F(SqliteResource, TransactionWithAnOutdatedTokenIsRefused) {
   EXPECT_EQ(run(fencing::kSqlCheck, {"other"}, {5}), 1) << "resources have nothing to do with each other";
   EXPECT_EQ(run(fencing::kSqlCheck, {"stock"}, {9007199254740991}), 1);
   EXPECT_EQ(run(fencing::kSqlCheck, {"stock"}, {9007199254740990}), 0);
-}
-
-TEST_F(SqliteResource, TokenMayBeAColumnOfTheResource) {
-  const auto documented = statements();
-  run(documented.add_column);
-  EXPECT_EQ(run(documented.upsert, {}, {7, 42, 10}), 1);
-  EXPECT_EQ(run(documented.update, {}, {6, 42, 11}), 1);
-  EXPECT_EQ(run(documented.update, {}, {5, 42, 10}), 0);
-  EXPECT_EQ(run(documented.upsert, {}, {5, 42, 10}), 0);
-  EXPECT_EQ(value("SELECT amount FROM stock WHERE item = 42"), 6);
-  EXPECT_EQ(value("SELECT fence FROM stock WHERE item = 42"), 11);
 }
 
 TEST(SqlStatements, DocumentationMatchesTheHeader) {

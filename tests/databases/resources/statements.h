@@ -10,7 +10,7 @@
 namespace redlock::test {
 
 struct Statements {
-  std::string table, check, read, add_column, update, upsert;  // empty if the section has no such statement
+  std::string table, check, read;  // empty if the section has no such statement
 };
 
 inline Statements statements(const std::string& section = "PostgreSQL and SQLite") {
@@ -42,8 +42,7 @@ inline Statements statements(const std::string& section = "PostgreSQL and SQLite
       if (each.starts_with(begin)) return each;
     return {};
   };
-  return {one("CREATE TABLE"), one("INSERT INTO redlock_fence"), one("SELECT token"),
-          one("ALTER TABLE"),  one("UPDATE stock SET amount"),   one("INSERT INTO stock")};
+  return {one("CREATE TABLE"), one("INSERT INTO redlock_fence"), one("SELECT token")};
 }
 
 }  // namespace redlock::test

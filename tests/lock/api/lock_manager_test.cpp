@@ -269,6 +269,15 @@ TEST_F(LockManagerTest, WithLockReturnsWhatTheWorkReturns) {
   EXPECT_TRUE(locks.acquire("a", {.wait = 20s}));
 }
 
+TEST_F(LockManagerTest, WithLockPassesTheLeaseUnlessTheWorkAcceptsAStopToken) {
+  auto locks = manager();
+  EXPECT_EQ(locks.with_lock("a", {}, [](const Lease& lease) { return lease.name(); }), "a");
+  EXPECT_EQ(locks.with_lock("a", {}, [](auto lost) { return lost.stop_requested(); }), false);
+  EXPECT_EQ(locks.with_lock("a", {}, [](auto&& lost) { return lost.stop_possible(); }), true);
+  EXPECT_EQ(locks.with_lock("a", {}, [](const auto&... lost) { return (lost.stop_possible() && ...); }),
+            true);
+}
+
 TEST_F(LockManagerTest, WithLockReportsThatTheLockWasLost) {
   auto locks = manager();
   const auto value = locks.with_lock("a", {.ttl = 1s, .max_hold = 100ms}, [](const std::stop_token& lost) {

@@ -241,20 +241,33 @@ class LockTest(ShopTest):
         self.assert_free(LOCK)
         self.assertEqual(self.product("fence"), 0)
 
-    def test_database_refuses_an_outdated_holder(self) -> None:
+    def change_product(self, assignment: str) -> None:
+        with contextlib.closing(sqlite3.connect(self.path("shop.db"))) as database, database:
+            database.execute(f"UPDATE products SET {assignment}")
+
+    def two_holders_read_the_last_item(self) -> tuple[Future[tuple[int, str]], Future[tuple[int, str]]]:
         """The first holder's agent hangs, so it cannot report the loss. Its payment ends before the second holder writes."""
         self.start_agent(other := support.free_port())
         self.open_shop(0.28 * EXPIRY, self.port, other)
         self.assertEqual(self.order(1), (200, "1"))  # an instance is slow at its first order
+        self.change_product("stock = 1")
         outdated = self.paying(0)
         self.agent.send_signal(signal.SIGSTOP)
         self.addCleanup(self.agent.send_signal, signal.SIGCONT)
         self.port = other
         self.assertEqual(self.redis("REDLOCK.RELEASE", LOCK, self.redis("GET", LOCK)), "1")
-        later = self.paying(1)
+        return outdated, self.paying(1)
+
+    def test_without_the_stored_token_both_holders_sell_the_last_item(self) -> None:
+        orders = self.two_holders_read_the_last_item()
+        self.change_product("fence = 0")
+        self.assertEqual([order.result() for order in orders], [(200, "2"), (200, "3")])
+
+    def test_database_refuses_an_outdated_holder(self) -> None:
+        outdated, later = self.two_holders_read_the_last_item()
         self.assertEqual(outdated.result(), (503, "a later holder has the product"))
         self.assertEqual(later.result(), (200, "2"))
-        self.assertEqual((self.shop.sold(), self.product("stock")), (2, 98))
+        self.assertEqual((self.shop.sold(), self.product("stock")), (2, 0))
 
 
 async def rush(shop: Shop) -> tuple[float, Counter[tuple[int, str]]]:

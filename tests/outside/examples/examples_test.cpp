@@ -1,7 +1,10 @@
 // Runs the examples that have no test of their own, to their end, against real servers. The program of the
 // README runs with the addresses of the test's nodes.
 #include <gtest/gtest.h>
+#include <sys/syscall.h>
 
+#include <csignal>
+#include <deque>
 #include <filesystem>
 #include <fstream>
 #include <set>
@@ -123,6 +126,61 @@ TEST_F(ExamplesTest, Sell) {
 }
 
 // New users often forget the URLs of the nodes. The examples must answer with exit code 64 and one line.
+TEST_F(ExamplesTest, NoExampleReportsSuccessWithoutItsLock) {
+  const std::string url = "redis://nobody:wrong@127.0.0.1:" + std::to_string(servers()[0].port());
+  for (const std::string name : {"asio_service", "coroutine", "hold", "own_loop", "timed_lockable",
+                                 "guide_order", "guide_mutex", "guide_kinds"})
+    EXPECT_NE(Program({REDLOCK_EXAMPLES "/" + name, url}).wait(), 0) << name;
+}
+
+TEST_F(ExamplesTest, SellFailsVisiblyWithoutItsStock) {
+  const TempDirectory place;
+  Program seller({REDLOCK_EXAMPLES "/sell", place / "missing", "1", "--without-lock"});
+  EXPECT_EQ(seller.wait(), 74) << seller.output();
+}
+
+// Stops a process in its next sleep, which for these programs lies between two looks at the lease.
+void stop_while_sleeping(Program& program) {
+  ASSERT_TRUE(eventually([&] {
+    program.signal(SIGSTOP);
+    long call = -1;
+    std::ifstream("/proc/" + std::to_string(program.pid()) + "/syscall") >> call;
+    if (call != SYS_clock_nanosleep) program.signal(SIGCONT);
+    return call == SYS_clock_nanosleep;
+  }));
+}
+
+// Each seller has a chance of one half to miss the pause if it relies on a stored stop token.
+TEST_F(ExamplesTest, PausedHoldersDoNoFurtherWork) {
+  const TempDirectory place;
+  std::deque<Program> sellers;
+  std::vector<std::string> stocks;
+  for (int database = 1; database <= 8; ++database) {
+    const std::string& stock = stocks.emplace_back(place / std::to_string(database));
+    std::ofstream(stock) << "1000\n";
+    const std::string nodes =
+        "REDLOCK_NODES=" + servers().urls()[0] + "/" + std::to_string(database) + "?dev=true";
+    stop_while_sleeping(sellers.emplace_back(
+        std::vector<std::string>{REDLOCK_EXAMPLES "/sell", stock, "1000"}, std::vector{nodes}));
+  }
+  std::vector<std::string> arguments = servers().urls();
+  arguments.insert(arguments.begin(), REDLOCK_EXAMPLES "/hold");
+  Program hold(arguments);
+  stop_while_sleeping(hold);
+  const auto steps = count(hold.output(), "step ");
+
+  ASSERT_TRUE(eventually([&] { return servers()[0].command({"EXISTS", "lock:stock:42"}) == "0"; }));
+  for (const std::string& stock : stocks) std::ofstream(stock) << "0\n";  // other sellers have sold the rest
+  for (Program& seller : sellers) {
+    seller.signal(SIGCONT);
+    seller.wait();
+  }
+  for (const std::string& stock : stocks) EXPECT_EQ(std::ifstream(stock).get(), '0');
+  hold.signal(SIGCONT);
+  EXPECT_EQ(hold.wait(), 76);
+  EXPECT_EQ(count(hold.output(), "step "), steps);
+}
+
 TEST_F(ExamplesTest, ExitWithUsageErrorWithoutNodes) {
   for (const char* name :
        {"hold", "own_loop", "coroutine", "timed_lockable", "leader", "cron_job", "trace"}) {

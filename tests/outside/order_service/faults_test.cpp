@@ -53,6 +53,7 @@ TEST_P(FaultsTest, HolderThatSleptPastItsLeaseSellsNothing) {
   ASSERT_TRUE(
       eventually([&] { return has_substr(sleeper.process().output(), "selling to c7 (request r1)"); }));
   sleeper.process().signal(SIGSTOP);
+  EXPECT_EQ(number("SELECT COUNT(*) FROM stock WHERE fence > 0"), 1) << "it stores its token before it reads";
   EXPECT_EQ(other.insist(kDeduct, request("r2")).status, 200);
   sleeper.process().signal(SIGCONT);
   customer.join();
@@ -62,6 +63,21 @@ TEST_P(FaultsTest, HolderThatSleptPastItsLeaseSellsNothing) {
   EXPECT_EQ(teapots(), 99);
   EXPECT_EQ(other.insist(kDeduct, request("r1")).status, 200);
   EXPECT_EQ(orders(), 2);
+}
+
+TEST_P(FaultsTest, OnlyFencingKeepsAPausedHolderFromSellingTheLastItemAgain) {
+  for (const auto& [without, sold] : {std::pair{"condition", 1}, {"condition,fencing", 2}}) {
+    ASSERT_EQ(run_service({"--database", url(), "--stock", "teapot=1", "init"}).code, 0);
+    const Instance other = instance({"--without", without});
+    Instance sleeper = instance({"--without", without, "--pause", "4000"});
+    std::jthread customer([&] { static_cast<void>(sleeper.post(kDeduct, request("r1"))); });
+    ASSERT_TRUE(eventually([&] { return has_substr(sleeper.log(), "selling to c7 (request r1)"); }));
+    sleeper.process().signal(SIGSTOP);
+    EXPECT_EQ(other.insist(kDeduct, request("r2")).status, 200);
+    sleeper.process().signal(SIGCONT);
+    customer.join();
+    EXPECT_EQ(orders(), sold) << "without " << without;
+  }
 }
 
 TEST_P(FaultsTest, EndingInstanceAnswersAllRequests) {
