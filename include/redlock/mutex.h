@@ -92,7 +92,7 @@ class REDLOCK_API Mutex {
   }
   // Releases the lock. Waits for a majority only until the node timeout (ClientOptions::min_node_timeout);
   // after that, the release goes on in the background. Does nothing if the lease was already lost, or if the
-  // calling thread does not hold the lock.
+  // calling thread does not hold the lock. If another thread does, this is reported once on stderr.
   void unlock() noexcept;
 
   // Fires when the calling thread's lease is lost. A thread that holds none, such as a worker of the holder,

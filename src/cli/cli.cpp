@@ -16,10 +16,12 @@
 #include "cli/parse/grammar.h"
 #include "cli/parse/pasted_text.h"
 #include "cli/settings/config_file.h"
+#include "cli/system/own_command.h"
 #include "cli/system/standard_error.h"
+#include "lock/config/check.h"
+#include "lock/config/node_mode.h"
 #include "lock/config/node_url_list.h"
 #include "lock/config/password_file.h"
-#include "lock/config/text/prefix.h"
 #include "lock/config/text/setting_name.h"
 #include "redlock/name.h"
 
@@ -104,6 +106,7 @@ void prepare_command(const Command& command, const CommandLine& line, Invocation
     invocation.json_log = log_format && log_format->text == "json";
     invocation.verbosity = line.count("verbose");
     invocation.client = client_options(command, line, settings);
+    own_command() = "redlock" + typed_client_options(line);
     if (const auto nodes = settings.find("nodes"))
       output.guessed_server = options::guessed_server(nodes->text);
   }
@@ -121,8 +124,9 @@ int dispatch(Invocation& invocation, Output& output) {
   for (const std::string& line : invocation.warnings) output.note(line);
   if (invocation.verbosity > 0 && !invocation.config_file.empty())
     output.note("using configuration file " + printable(invocation.config_file));
-  if (options::prefix_looks_pasted(client.prefix))
-    output.note(*options::prefix_warning(client.prefix) + " (-q hides this warning)");
+  for (const std::string& line :
+       options::pasted_text_warnings(client.prefix, options::valid_urls(client.nodes)))
+    output.note(line + " (-q hides this warning)");
   if ((client.nodes.size() % 2 == 0 && !client.nodes.empty()) || !client.tls.verify) {
     // Any other unusual prefix is probably intentional, so only -v and doctor report it.
     ClientOptions without_prefix = client;

@@ -25,6 +25,15 @@ TEST(Folded, BreaksBetweenClausesAndBeforeACommand) {
             "  to repair it, run:\n    redlock init --heal a");
 }
 
+TEST(Folded, NeverBreaksACommand) {
+  EXPECT_EQ(folded("to free it, use `redis-cli -p 1 DEL a; echo b: c` or wait", 20),
+            "to free it, use\n  `redis-cli -p 1 DEL a; echo b: c`\n  or wait");
+  const std::string command = "redlock init --heal a:1 --heal b:1";
+  EXPECT_EQ(folded("to repair it, run: " + command, 20), "to repair it, run:\n  " + command);
+  EXPECT_EQ(wrapped("to repair it, run: " + command, 20),
+            (std::vector<std::string>{"to repair it, run:", command}));
+}
+
 TEST(Folded, KeepsALongWordAndTheSpaceAfterAQuestion) {
   const std::string word(25, 'x');
   EXPECT_EQ(folded("a " + word + " ", 20), "a\n  " + word + " ");

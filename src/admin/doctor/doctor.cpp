@@ -62,6 +62,7 @@ std::vector<Finding> run_checks(const ClientOptions& options, const std::vector<
           check_access, check_keys, check_version, check_unknown})
       check(node, out);
   for (const NodeFacts& node : nodes) check_long_locks(node, out);
+  check_client_certificate(out);
   check_clocks(nodes, out);
   check_hosts(nodes, out);
   check_slots(nodes, out);

@@ -74,6 +74,7 @@ void check_clocks(const std::vector<NodeFacts>& nodes, Findings& out);
 void check_distance(const NodeFacts& node, Findings& out);
 void check_connections(const NodeFacts& node, Findings& out);
 void check_certificate(const NodeFacts& node, Findings& out);
+void check_client_certificate(Findings& out);
 void check_access(const NodeFacts& node, Findings& out);
 void check_keys(const NodeFacts& node, Findings& out);
 void check_unknown(const NodeFacts& node, Findings& out);

@@ -2,6 +2,7 @@
 // live too long for a lock.
 #include "admin/doctor/doctor_checks.h"
 
+#include "lock/net/socket/tls_context.h"
 #include "redlock/name.h"
 
 namespace redlock::admin {
@@ -76,21 +77,38 @@ void check_connections(const NodeFacts& node, Findings& out) {
           "raise maxclients and the server's open file limit, or share connections through 'redlock agent'");
 }
 
-void check_certificate(const NodeFacts& node, Findings& out) {
+namespace {
+
+// Returns a text such as "expires within 3 days", if it is time to warn.
+std::optional<std::string> imminent_expiry(std::optional<std::chrono::sys_seconds> expiry) {
   // Tools such as cert-manager and certbot renew a 90-day certificate 30 days before it expires.
   constexpr std::chrono::days kWarningPeriod{14};
-  if (!node.probe.certificate_expiry) return;
-  const auto left = *node.probe.certificate_expiry -
-                    std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
-  if (left > kWarningPeriod) return;
+  if (!expiry) return std::nullopt;
+  const auto left = *expiry - std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+  if (left > kWarningPeriod) return std::nullopt;
   const auto days = std::chrono::ceil<std::chrono::days>(left).count();
-  const std::string when = days <= 0   ? "has expired"
-                           : days == 1 ? "expires within a day"
-                                       : "expires within " + std::to_string(days) + " days";
-  out.add(Severity::warning, "certificate-expiring", node,
-          "the node's TLS certificate or its CA certificate " + when,
-          "renew the certificate and reload it on the node; clients reject an expired certificate when they "
-          "connect");
+  return days <= 0   ? "has expired"
+         : days == 1 ? "expires within a day"
+                     : "expires within " + std::to_string(days) + " days";
+}
+
+}  // namespace
+
+void check_certificate(const NodeFacts& node, Findings& out) {
+  if (const auto when = imminent_expiry(node.probe.certificate_expiry))
+    out.add(
+        Severity::warning, "certificate-expiring", node,
+        "the node's TLS certificate or its CA certificate " + *when,
+        "renew the certificate and reload it on the node; clients reject an expired certificate when they "
+        "connect");
+}
+
+void check_client_certificate(Findings& out) {
+  if (out.options.tls.certificate_file.empty()) return;
+  if (const auto when = imminent_expiry(net::TlsContext(out.options.tls).client_certificate_expiry()))
+    out.add(
+        Severity::warning, "certificate-expiring", "this client's TLS certificate " + *when,
+        "replace the file; clients read it for each new connection, and nodes reject an expired certificate");
 }
 
 // ---- permissions -----------------------------------------------------------------------------------------

@@ -3,6 +3,7 @@
 // loss, the finding says so.
 #include "admin/doctor/doctor_checks.h"
 
+#include "lock/config/text/visible_text.h"
 #include "lock/core/guard/eviction_advice.h"
 #include "lock/redis/info.h"
 
@@ -136,7 +137,7 @@ void check_state(const NodeFacts& node, Findings& out) {
       (probe.state == GuardState::not_listed || probe.state == GuardState::unreachable))
     return out.add(Severity::warning, "leaving", node, "the node is being replaced by " + probe.successor,
                    "wait for 'redlock replace' to finish; if it was interrupted, run: redlock replace " +
-                       probe.node + ' ' + probe.successor);
+                       options::shell_quoted(probe.node) + ' ' + options::shell_quoted(probe.successor));
   if (probe.unlisted) {
     const bool silent = probe.state == GuardState::unreachable;
     return out.add(

@@ -8,6 +8,8 @@
 #include "cli/display/lock_table.h"
 #include "cli/display/status_table.h"
 #include "cli/display/table.h"
+#include "cli/system/own_command.h"
+#include "lock/config/text/visible_text.h"
 #include "redlock/admin.h"
 #include "redlock/guard_admin.h"
 
@@ -25,8 +27,9 @@ WaitReason why_held(const admin::Inspection& lock, bool alone) {
             fmt::format(", which acquired it {} ago", time_text(age(*lock.info)))};
   const auto left = std::chrono::ceil<std::chrono::seconds>(*lock.time_left);
   return {held + " by another client",
-          fmt::format(" (time left: {}, unless extended); see 'redlock inspect {}'",
-                      left < std::chrono::minutes{1} ? long_time(left) : ttl_text(left), lock.name)};
+          fmt::format(" (time left: {}, unless extended); for details, run: {} inspect {}{}",
+                      left < std::chrono::minutes{1} ? long_time(left) : ttl_text(left), own_command(),
+                      lock.name.starts_with('-') ? "-- " : "", options::shell_quoted(lock.name))};
 }
 
 WaitReason why_not_ready(const admin::Status& status) {

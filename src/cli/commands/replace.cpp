@@ -16,6 +16,7 @@
 #include "cli/system/synchronized.h"
 #include "cli/system/text.h"
 #include "lock/config/redis_string.h"
+#include "lock/config/text/visible_text.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
 #include "redlock/replace.h"
@@ -56,8 +57,8 @@ std::string text_of(const ReplaceArguments& arguments, const admin::Replaced& re
   const bool is_slot = arguments.old_node.find("+cluster://") != std::string::npos;
   const std::string repair = fmt::format(
       "Agents with the new list will copy the long locks to {0}. Before you restart or replace another "
-      "node, wait for that: redlock probe {0} --wait 10m\n",
-      new_node);
+      "node, wait for that; with the new list, run: redlock probe {1} --wait 10m\n",
+      new_node, options::shell_quoted(new_node));
   return fmt::format("{} has replaced {}.\nUpdate the node list on all hosts, in any order{}.\n{}", new_node,
                      old_node, is_slot ? "" : ", and shut " + old_node + " down",
                      replaced.has_long_locks ? repair : "");

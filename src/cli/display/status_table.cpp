@@ -11,7 +11,9 @@
 
 #include "cli/display/lock_table.h"
 #include "cli/display/table.h"
+#include "cli/system/own_command.h"
 #include "lock/config/node_mode.h"
+#include "lock/config/text/visible_text.h"
 
 namespace redlock::cli {
 
@@ -195,20 +197,18 @@ std::string status_table(const admin::StatusWithMasters& found, std::size_t widt
 }
 
 std::optional<std::string> command_to_heal(const admin::Status& status) {
-  std::string options;
+  std::string heals;
   int ours = 0;
   for (const admin::NodeStatus& node : status.nodes) {
-    // A shell would take the brackets of an IPv6 address, or a question mark, for a pattern.
-    const char* const quote = node.node.find_first_of("[? ") == std::string::npos ? "" : "'";
     // Our list of nodes is wrong, so healing would not help.
     if (node.state == GuardState::mismatched && node.cause == Cause::not_listed) return std::nullopt;
-    if (node.state == GuardState::mismatched) options += " --heal " + (quote + node.node) + quote;
+    if (node.state == GuardState::mismatched) heals += " --heal " + options::shell_quoted(node.node);
     if (node.state == GuardState::ready || node.state == GuardState::settling ||
         node.state == GuardState::changed)
       ++ours;
   }
-  if (options.empty() || ours < status.quorum) return std::nullopt;
-  return "redlock init" + options;
+  if (heals.empty() || ours < status.quorum) return std::nullopt;
+  return own_command() + " init" + heals;
 }
 
 }  // namespace redlock::cli

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "cli/display/fold.h"
 #include "cli/system/text.h"
 
 namespace redlock::cli {
@@ -138,7 +139,8 @@ std::vector<std::string> wrapped(std::string_view text, std::size_t width) {
   std::vector<std::string> lines(1);
   for (const std::string_view word : split(text, ' ')) {
     std::string& line = lines.back();
-    if (line.empty() || columns_of(line) + 1 + columns_of(word) <= width)
+    const auto at = static_cast<std::size_t>(word.data() - text.data());
+    if (line.empty() || columns_of(line) + 1 + columns_of(word) <= width || is_in_command(text, at - 1))
       (line += line.empty() ? "" : " ") += word;
     else
       lines.emplace_back(word);

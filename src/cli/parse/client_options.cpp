@@ -17,6 +17,7 @@
 #include "lock/config/node_mode.h"
 #include "lock/config/node_url_list.h"
 #include "lock/config/password_file.h"
+#include "lock/config/text/visible_text.h"
 #include "redlock/node_url.h"
 
 namespace redlock::cli {
@@ -149,6 +150,19 @@ std::string option_for(std::string_view field) {
   std::string name(option != nullptr ? option->name : field);
   std::ranges::replace(name, '_', '-');
   return "--" + name;
+}
+
+std::string typed_client_options(const CommandLine& line) {
+  std::string text;
+  for (const Option& option : kOptions) {
+    const bool configures_client = option.field.starts_with("ClientOptions") || option.name == "config";
+    const auto value = line.text(option);
+    if (!option.commands.empty() || !configures_client || !value) continue;
+    text += " --" + std::string(option.name);
+    if (option.kind == Kind::flag) continue;
+    text += ' ' + options::shell_quoted(option.name == "password-command" ? "..." : mask_passwords(*value));
+  }
+  return text;
 }
 
 }  // namespace redlock::cli

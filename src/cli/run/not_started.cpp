@@ -15,23 +15,14 @@
 
 #include "cli/settings/settings.h"
 #include "cli/system/text.h"
+#include "lock/config/text/visible_text.h"
 #include "redlock/name.h"
 
 namespace redlock::cli {
 
 namespace {
 
-// Quotes an argument for a shell. One with characters that nobody can type becomes '...'.
-std::string shell_quoted(std::string_view argument) {
-  constexpr std::string_view kPlain =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+./:@%,=";
-  if (!argument.empty() && argument.find_first_not_of(kPlain) == std::string_view::npos)
-    return std::string(argument);
-  if (first_unprintable(argument)) return "'...'";
-  std::string text = "'";
-  for (const char each : argument) text += each == '\'' ? "'\\''" : std::string(1, each);
-  return text + "'";
-}
+using options::shell_quoted;
 
 // Returns the path of the command's file. If `command` is no path, searches the directories of PATH for a
 // file that permits the access `mode`. Returns an empty text if there is none.
@@ -99,7 +90,7 @@ Failure not_started(const std::string& command, int error) {
                   printable(command), std::strerror(error));
   const std::string path = file_of(command, F_OK);
   if (error == EACCES && std::filesystem::is_regular_file(path, ignored) && ::access(path.c_str(), X_OK) != 0)
-    line += fmt::format(". To make it executable: chmod +x {}", shell_quoted(path));
+    line += fmt::format(". To make it executable, run: chmod +x {}", shell_quoted(path));
   return {number(Exit::not_executable), "not_executable", std::move(line), {}};
 }
 

@@ -104,6 +104,11 @@ expected<std::vector<std::string>, std::string> parse_nodes(std::string_view whe
     const auto url = node.and_then(parse_node_url);
     const bool is_one_entry = entry.is_redis_string || entry.text.find_first_of(",;") == std::string::npos ||
                               options::kDatabaseUrls.is_connection_string(entry.text);
+    if (!url && !is_full && !nodes.empty() && nodes.front().starts_with("sqlite:"))
+      return invalid(
+          fmt::format("URL {}: unexpected text after the SQLite file; in its path, encode a space as %20 and "
+                      "a comma as %2C",
+                      number));
     if (!url)
       return invalid(named == 1 && is_one_entry ? url.error()
                                                 : fmt::format("URL {}: {}", number, url.error()));

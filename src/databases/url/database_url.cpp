@@ -14,6 +14,7 @@
 
 #include "databases/url/database_parameters.h"
 #include "lock/config/node_mode.h"
+#include "lock/config/text/visible_text.h"
 
 namespace redlock::options {
 namespace {
@@ -88,14 +89,13 @@ ParseError take_connections(std::string_view value, NodeUrl& url) {
   return url.connections == 0 ? "the parameter 'connections' must be a number from 1 to 1000" : ParseError();
 }
 
-ParseError take_node_mode(std::string_view name, std::string_view value, NodeUrl& url) {
-  const auto error = take_mode_parameter(name, value, url);
+ParseError take_node_mode(ModeReader& mode, std::string_view name, std::string_view value, NodeUrl& url) {
+  const auto error = mode.take(name, value, url);
   return error ? "the parameter '" + plain_name(name) + "' " + *error : error;
 }
 
 ParseError take_parameter(const std::string& name, std::string value, NodeUrl& url) {
   const bool postgresql = url.transport == Transport::postgresql;
-  if (is_mode_parameter(name)) return take_node_mode(name, value, url);
   if (name == "lock") return take_lock_kind(value, url);
   if (name == "connections") return take_connections(value, url);
   if (name == "user") {
@@ -126,6 +126,7 @@ ParseError take_parameter(const std::string& name, std::string value, NodeUrl& u
 ParseError parse_parameters(std::string_view query, NodeUrl& url) {
   const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '-'; };
   std::vector<std::string> seen;
+  ModeReader mode;
   for (const auto part : split_at(query, '&')) {
     const auto equals = std::min(part.find('='), part.size());
     std::string name(part.substr(0, equals));
@@ -136,7 +137,9 @@ ParseError parse_parameters(std::string_view query, NodeUrl& url) {
     if (auto error = decode(part.substr(equals + 1), "a parameter value", value)) return error;
     if (value.find('\0') != std::string::npos) return "a parameter value contains a NUL byte";
     if (std::find(seen.begin(), seen.end(), name) != seen.end()) return "a parameter is specified twice";
-    if (auto error = take_parameter(name, std::move(value), url)) return error;
+    if (auto error = is_mode_parameter(name) ? take_node_mode(mode, name, value, url)
+                                             : take_parameter(name, std::move(value), url))
+      return error;
     seen.push_back(std::move(name));
   }
   if (!url.session_locks && std::find(seen.begin(), seen.end(), "connections") != seen.end())
@@ -172,14 +175,13 @@ ParseError parse_server_url(std::string_view text, NodeUrl& url) {
 }
 
 // Returns the error for a relative path. Each working directory would have a file of its own, so two
-// processes could both get the lock. `path` is not decoded yet.
-ParseError relative(std::string_view path) {
-  const auto plain = [](std::string_view text) {
-    return std::all_of(text.begin(), text.end(), [](unsigned char c) {
-      return std::isalnum(c) != 0 ||
-             std::string_view("._-/").find(static_cast<char>(c)) != std::string_view::npos;
-    });
-  };
+// processes could both get the lock. `text` is the URL after its scheme.
+ParseError relative(std::string_view text) {
+  std::string_view path = text.substr(0, text.find('?'));
+  const bool is_plain = !path.empty() && std::ranges::all_of(path, [](unsigned char c) {
+    return std::isalnum(c) != 0 ||
+           std::string_view("._-/~").find(static_cast<char>(c)) != std::string_view::npos;
+  });
   std::error_code error;
   std::string directory;
   if (path.starts_with("~/")) {
@@ -190,9 +192,9 @@ ParseError relative(std::string_view path) {
     directory = std::filesystem::current_path(error).string();
   }
   const auto whole = (std::filesystem::path(directory) / path).lexically_normal().string();
-  const bool sure = directory.starts_with('/') && !path.empty() && plain(whole) && whole.size() < 150;
+  const bool is_sure = directory.starts_with('/') && is_plain && whole.size() < 150;
   return "the file path must be absolute so that all clients open the same file; for example, use " +
-         (sure ? "sqlite:" + whole : std::string(kFileForm));
+         quoted_file_url(is_sure ? whole : kFileForm.substr(kFileForm.find('/')), text);
 }
 
 ParseError parse_file_url(std::string_view text, NodeUrl& url) {
@@ -201,7 +203,7 @@ ParseError parse_file_url(std::string_view text, NodeUrl& url) {
   const auto query = std::min(text.find('?'), text.size());
   auto path = text.substr(0, query);
   if (path.empty()) return "missing file path; use " + std::string(kFileForm);
-  if (!path.starts_with('/')) return relative(path);
+  if (!path.starts_with('/')) return relative(text);
   if (path.find('#') != std::string_view::npos) return "unexpected # in the path (encode it as %23)";
   path.remove_prefix(std::min(path.find_first_not_of('/'), path.size()));
   if (auto error = decode(path, "the path", url.path)) return error;
@@ -211,13 +213,14 @@ ParseError parse_file_url(std::string_view text, NodeUrl& url) {
   if (url.path.size() > kMaxFileBytes) return "the path exceeds SQLite's limit of 500 bytes";
   // SQLite's own parameters are refused, since some of them, such as nolock, switch its locks off.
   if (query == text.size()) return std::nullopt;
+  ModeReader mode;
   for (const auto part : split_at(text.substr(query + 1), '&')) {
     if (part == "lock=table") continue;
     const auto equals = part.find('=');
     if (equals == std::string_view::npos || !is_mode_parameter(part.substr(0, equals)))
       return "only ?lock=table, ?dev=true or ?guard=off may follow the path; if the ? is part of the path, "
              "encode it as %3F";
-    if (auto error = take_node_mode(part.substr(0, equals), part.substr(equals + 1), url)) return error;
+    if (auto error = take_node_mode(mode, part.substr(0, equals), part.substr(equals + 1), url)) return error;
   }
   return std::nullopt;
 }
@@ -246,6 +249,20 @@ std::optional<Transport> take_transport(std::string_view& text) {
 }
 
 }  // namespace
+
+std::string quoted_file_url(std::string_view path, std::string_view typed) {
+  std::string url = "sqlite:";
+  for (const auto part : split_at(path.substr(1), '/')) url += '/' + encoded(part);
+  char separator = '?';
+  if (const auto query = typed.find('?'); query != std::string_view::npos)
+    for (const auto part : split_at(typed.substr(query + 1), '&')) {
+      const auto equals = std::min(part.find('='), part.size() - 1);
+      const bool is_mode =
+          is_mode_parameter(part.substr(0, equals)) && truth_of(lower(part.substr(equals + 1)));
+      if (is_mode || part == "lock=table") (url += std::exchange(separator, '&')) += part;
+    }
+  return shell_quoted(url);
+}
 
 bool has_three_slashes(std::string_view text) {
   return text.find_first_not_of('/') == 3;

@@ -95,8 +95,8 @@ ParseError ambiguous_file(std::string_view text, const NodeUrl& url) {
   if (!may_have_locks && fs::exists(absolute.parent_path(), error) && !may_be_on_volume(local, absolute))
     return std::nullopt;
   return "sqlite:/// is ambiguous, because SQLAlchemy reads the path as relative while most other libraries "
-         "read it as absolute; use sqlite:" +
-         printable(local.string()) + " or sqlite:" + printable(absolute.string());
+         "read it as absolute; use " +
+         quoted_file_url(local.string(), text) + " or " + quoted_file_url(absolute.string(), text);
 }
 
 // Also checks that the certificate files exist, since libpq would silently ignore a missing one.

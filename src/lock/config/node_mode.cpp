@@ -1,26 +1,34 @@
 #include "lock/config/node_mode.h"
 
 #include <algorithm>
-#include <cctype>
+#include <array>
+#include <utility>
 
-#include "redlock/name.h"
+#include "lock/config/text/prefix.h"
+#include "lock/config/text/visible_text.h"
 
 namespace redlock::options {
 namespace {
 
-std::string shell_word(const std::string& text) {
-  const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 || c == '.' || c == '-' || c == '_' || c == '/' || c == ':';
-  };
-  if (std::ranges::all_of(text, is_plain)) return text;
-  std::string quoted = "'";
-  for (const char c : printable(text)) quoted += c == '\'' ? std::string(R"('"'"')") : std::string(1, c);
-  return quoted + '\'';
+bool contains_mode(std::string_view text) {
+  const std::string plain = lower(text);
+  for (const std::string_view name : {"dev=", "guard="})
+    for (auto at = plain.find(name, 1); at != std::string::npos; at = plain.find(name, at + 1))
+      if (std::string_view("?&,; ").find(plain[at - 1]) != std::string_view::npos) return true;
+  return false;
+}
+
+bool has_misplaced_mode(const NodeUrl& url) {
+  const auto in_value = [](const auto& parameter) { return contains_mode(parameter.second); };
+  return std::ranges::any_of(url.parameters, in_value) ||
+         std::ranges::any_of(std::array{url.host, url.path, url.database_name, url.master, url.user,
+                                        url.password, url.sentinel_user, url.sentinel_password},
+                             contains_mode);
 }
 
 // Empty if the value is.
 std::string shell_option(const char* name, const std::string& value) {
-  return value.empty() ? "" : std::string(" ") + name + ' ' + shell_word(value);
+  return value.empty() ? "" : std::string(" ") + name + ' ' + shell_quoted(value);
 }
 
 std::string unmark_redis(const NodeUrl& url) {
@@ -39,7 +47,8 @@ std::string unmark_redis(const NodeUrl& url) {
   command += shell_option("--user", url.user) + (url.has_password ? " --askpass" : "");
 
   const std::string tag = is_slot ? '{' + url.tag + '}' : "";
-  return command + " DEL " + shell_word(tag + "redlock:guard") + ' ' + shell_word(tag + "redlock:settling");
+  return command + " DEL " + shell_quoted(tag + "redlock:guard") + ' ' +
+         shell_quoted(tag + "redlock:settling");
 }
 
 std::string unmark_statement(const NodeUrl& url) {
@@ -57,7 +66,7 @@ std::string unmark_command(const NodeUrl& url) {
   const std::string port = std::to_string(url.port);
   switch (url.transport) {
     case NodeUrl::Transport::sqlite:
-      return "sqlite3 " + shell_word(url.path) + " 'UPDATE redlock_node SET mark = NULL, settles = NULL'";
+      return "sqlite3 " + shell_quoted(url.path) + " 'UPDATE redlock_node SET mark = NULL, settles = NULL'";
     case NodeUrl::Transport::postgresql:
       return "psql" + shell_option("-h", url.host) + " -p " + port + shell_option("-U", url.user) +
              shell_option("-d", url.database_name) + shell_option("-c", unmark_statement(url));
@@ -79,14 +88,26 @@ bool is_mode_parameter(std::string_view name) {
   return has_term("dev guard", plain_name(name));
 }
 
-ParseError take_mode_parameter(std::string_view name, std::string_view value, NodeUrl& url) {
+ParseError ModeReader::take(std::string_view name, std::string_view value, NodeUrl& url) {
   const bool is_dev = plain_name(name) == "dev";
   const auto is_on = truth_of(lower(value));
   if (!is_on) return is_dev ? "must be true or false" : "must be on or off";
-  if (*is_on != is_dev) return std::nullopt;  // the default
-  if (mode_of(url) != Mode::standard) return "conflicts with another one; use either dev=true or guard=off";
-  url.parameters.emplace_back(is_dev ? "dev" : "guard", is_dev ? "true" : "off");
+  const auto earlier = std::exchange(is_dev ? dev_ : guard_, is_on);
+  if (earlier) return earlier == is_on ? ParseError() : "is specified twice, with different values";
+  if (dev_ == true && guard_.has_value()) return "conflicts with another one; use either dev or guard";
+  if (*is_on == is_dev) url.parameters.emplace_back(is_dev ? "dev" : "guard", is_dev ? "true" : "off");
   return std::nullopt;
+}
+
+std::vector<std::string> pasted_text_warnings(std::string_view prefix, const std::vector<NodeUrl>& urls) {
+  std::vector<std::string> lines;
+  if (prefix_looks_pasted(prefix)) lines.push_back(*prefix_warning(prefix));
+  if (const auto url = std::ranges::find_if(urls, has_misplaced_mode); url != urls.end())
+    lines.push_back(
+        "node " + std::to_string(url - urls.begin() + 1) +
+        ": the parameter 'dev' or 'guard' has no effect, because it is part of a name or of another "
+        "value; in a URL, put ? before the first parameter and & before each further one");
+  return lines;
 }
 
 Mode mode_of(const NodeUrl& url) {

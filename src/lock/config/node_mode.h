@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,8 +20,21 @@ enum class Mode : std::uint8_t {
 };
 
 bool is_mode_parameter(std::string_view name);
-// Stores such a parameter in NodeUrl::parameters. Returns the text that follows its name in the error.
-ParseError take_mode_parameter(std::string_view name, std::string_view value, NodeUrl& url);
+
+// Reads such parameters of one node.
+class ModeReader {
+ public:
+  // Stores the mode in NodeUrl::parameters. Returns the text that follows the parameter's name in the error.
+  ParseError take(std::string_view name, std::string_view value, NodeUrl& url);
+
+ private:
+  std::optional<bool> dev_;
+  std::optional<bool> guard_;
+};
+
+// Warns of text that was probably pasted wrongly: a prefix with invisible characters, and dev= or guard= that
+// has become part of a path or of another value. Such a client may not share its locks with the others.
+std::vector<std::string> pasted_text_warnings(std::string_view prefix, const std::vector<NodeUrl>& urls);
 
 Mode mode_of(const NodeUrl& url);
 // The nodes must have been split. Unless they all have the same mode, validate() refuses them.

@@ -24,10 +24,14 @@ namespace {
 constexpr std::string_view kQuotes = "\"'";
 constexpr std::string_view kGaps = ",; \t\r\n";
 constexpr std::string_view kSeparators = ",; \t\r\n\"'";
+// A URL is parsed anew at each separator within it, which takes quadratic time. It has at most 100 hosts.
+constexpr std::size_t kMaxSeparatorsInUrl = 256;
+constexpr std::size_t kMaxSchemeBytes = 64;
 
 // Returns the scheme in lower case, without "://". Empty if `text` does not begin with one.
 std::string scheme_of(std::string_view text) {
   if (lower(text.substr(0, 5)) == "jdbc:") text.remove_prefix(5);
+  text = text.substr(0, kMaxSchemeBytes);
   const auto scheme = text.substr(0, text.find("://"));
   const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '+' || c == '-' || c == '.'; };
   if (scheme.size() == text.size() || !std::all_of(scheme.begin(), scheme.end(), fits)) return {};
@@ -136,7 +140,8 @@ std::size_t end_of_entry(std::string_view text) {
     return url.size();
   if (const std::size_t next = text.find("://", word); next != std::string_view::npos)
     text = text.substr(0, text.find_last_not_of(kSeparators, text.find_last_of(kSeparators, next)) + 1);
-  for (std::size_t end = word;; end = end_of_word(text, end + 1)) {
+  for (std::size_t end = word, tries = 0; tries < kMaxSeparatorsInUrl;
+       end = end_of_word(text, end + 1), ++tries) {
     if (is_url(text.substr(0, end))) return end;
     if (end >= text.size()) break;
   }
@@ -191,7 +196,8 @@ std::size_t joined(const std::vector<std::string_view>& parts, std::size_t first
   const bool may_go_on = is_url(start) ? !is_quoted(parts[first]) : !scheme_of(start).empty();
   if (!may_go_on) return 0;
   url = parts[first];
-  for (auto i = first + 1; i < parts.size() && scheme_of(without_quotes(parts[i])).empty(); ++i) {
+  const std::size_t end = std::min(parts.size(), first + kMaxSeparatorsInUrl);
+  for (auto i = first + 1; i < end && scheme_of(without_quotes(parts[i])).empty(); ++i) {
     (url += ',') += parts[i];
     const auto read = parse_node_url(without_quotes(url));
     if (!read) continue;

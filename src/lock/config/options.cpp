@@ -296,6 +296,7 @@ std::vector<std::string> warnings(const ClientOptions& options) {
   if (auto line = options::prefix_warning(options.prefix)) lines.push_back(std::move(*line));
   const auto n = nodes.size();
   const Urls urls = options::valid_urls(nodes);
+  for (std::string& line : options::pasted_text_warnings({}, urls)) lines.push_back(std::move(line));
   const bool is_development = !urls.empty() && options::mode_of(urls.front()) == options::Mode::development;
   if (is_development) lines.emplace_back(options::kDevelopmentWarning);
   if (auto line = options::password_file_warning(options.password_file.value_or("")))

@@ -105,7 +105,7 @@ class RedisReader {
         return take_connect_timeout(name, value);
       case Meaning::development:
       case Meaning::guard:
-        return take_mode_parameter(name, value, url_);
+        return mode_.take(name, value, url_);
       case Meaning::provider:  // redis_string.cpp decides what it means for TLS
         if (values_ != Values::plain)
           return "is only valid in a StackExchange.Redis connection string; remove it from the URL, and use "
@@ -216,6 +216,7 @@ class RedisReader {
   const Values values_;
   const bool has_database_;
   std::set<Meaning> seen_;
+  ModeReader mode_;
   std::optional<bool> verify_;
   std::string needs_tls_;  // the name of a parameter that makes no sense without TLS
 };

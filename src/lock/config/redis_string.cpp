@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "lock/config/node_mode.h"
 #include "lock/config/redis_parameters.h"
 #include "lock/config/text_file.h"
 
@@ -206,7 +207,7 @@ std::optional<std::string> with_commas(std::string_view text) {
     }
     if (key == "db" && parse_number(value, 65535))
       has_number = true;
-    else if (!starts_with_host && !has_term("password username timeout", key))
+    else if (!starts_with_host && !has_term("password username timeout", key) && !is_mode_parameter(key))
       return std::nullopt;
     (parameters += ',') += part;
   }

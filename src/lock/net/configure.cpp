@@ -128,7 +128,6 @@ expected<Configuration, Error> configure(const ClientOptions& options, bool admi
   const bool guarded = options.guard.enabled && mode == options::Mode::standard && !made.client.session_locks;
   made.client.development = mode == options::Mode::development && !made.client.session_locks;
   made.host.guarded = guarded || made.client.development;
-  made.host.looks_for_marks = mode == options::Mode::unguarded && made.host.log;
   add_advice(options, made);
   if (mode == options::Mode::standard) made.host.deployment = options.guard.deployment;
   made.client.guard.on = guarded;
@@ -142,6 +141,16 @@ expected<Configuration, Error> configure(const ClientOptions& options, bool admi
   made.client.report_outage = [](std::string_view line) {
     os::print_in_background("redlock: " + std::string(line) + '\n');
   };
+  // Errors are the level that the CLI and the agent show by default.
+  if (made.host.log) {
+    made.host.report_danger = std::bind_front(made.host.log, LogLevel::error);
+  } else if (!administers) {
+    made.host.report_danger = made.client.report_outage;
+  }
+  made.host.looks_for_marks = mode == options::Mode::unguarded && made.host.report_danger;
+  if (!made.host.log && !administers)
+    for (const std::string& line : options::pasted_text_warnings(options.prefix, made.host.nodes))
+      made.host.report_danger(line);
   made.client.log_level = options.log_level;
   made.client.observer = options.observer;
   if (!made.client.session_locks) made.client.holder = identity_of(options.holder, made.client.machine);

@@ -185,7 +185,7 @@ class MoreTest(AgentTest):
         return int(agent.stderr.readline().rsplit(":", 1)[1])
 
     def test_only_a_development_agent_can_be_flushed(self) -> None:
-        self.assertIn("ERR", self.connect(self.agent()[1]).ask("FLUSHALL").text)
+        self.assert_mentions(self.connect(self.agent()[1]).ask("FLUSHALL").text, "ERR", "--dev", "dev=true")
         port = self.agent_without_nodes()
         client, other = self.connect(port), self.connect(port)
         other.ask("SELECT", "3")

@@ -175,7 +175,7 @@ TEST_F(AgentTransaction, WatchTellsHoldersAndChangesApart) {
 }
 
 TEST_F(AgentTransaction, OtherDataAreRefusedByName) {
-  for (const std::string command : {"DECR", "SADD", "EVAL", "FLUSHALL"}) {
+  for (const std::string command : {"DECR", "SADD", "EVAL"}) {
     auto one = begin();
     EXPECT_TRUE(one.execute({command, "k"}).is_error());
     EXPECT_TRUE(mentions(one.error().value_or(""), {"'" + command + "'", "not supported", "only locks"}));

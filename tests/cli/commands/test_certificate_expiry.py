@@ -1,6 +1,7 @@
 """doctor, the exporter and the probe report a node's certificate before and after it expires."""
 
 import json
+import subprocess
 import time
 from pathlib import Path
 
@@ -17,10 +18,15 @@ DAY = 86400
 class Expiry(NewNodesTest):
     count = 1
 
+    def sign(self, name: str, expiry: int) -> None:
+        Path(self.path("index")).write_text("")
+        files = ["-config", "config", "-cert", "ca", "-keyfile", "key", "-in", "request", "-out", name]
+        dates = ["-startdate", "200101000000Z", "-enddate", time.strftime("%y%m%d%H%M%SZ", time.gmtime(expiry))]
+        subprocess.run(["openssl", "ca", "-batch", *files, *dates], cwd=self.directory, check=True, capture_output=True)
+
     def serve_tls(self, seconds: int, ca_days: int = 100) -> int:
         """Starts a node whose certificate expires in `seconds`, and returns that time."""
         ca, key, request, certificate, config, index = map(self.path, ("ca", "key", "request", "crt", "config", "index"))
-        Path(index).touch()
         Path(config).write_text(
             f"[ca]\ndefault_ca=ca\ndatabase={index}\nnew_certs_dir={self.directory}\nrand_serial=yes\ndefault_md=sha256\n"
             "policy=policy\nx509_extensions=names\n[policy]\ncommonName=supplied\n[names]\nsubjectAltName=IP:127.0.0.1\n"
@@ -28,13 +34,12 @@ class Expiry(NewNodesTest):
         output([*REQUEST, "-days", str(ca_days), "-subj", "/CN=ca", "-keyout", key, "-out", ca])
         output(["openssl", "req", "-new", "-key", key, "-subj", "/CN=node", "-out", request])
         expiry = int(time.time()) + seconds
-        sign = ["openssl", "ca", "-batch", "-config", config, "-cert", ca, "-keyfile", key, "-in", request, "-out", certificate]
-        output([*sign, "-enddate", time.strftime("%y%m%d%H%M%SZ", time.gmtime(expiry))])
+        self.sign("crt", expiry)
         port = free_port()
         files = ("--tls-cert-file", certificate, "--tls-key-file", key, "--tls-auth-clients", "no")
         self.nodes.append(Node(self.directory, "--tls-port", port, *files))
         self.label = f"127.0.0.1:{port}"
-        self.tls = ("--nodes", f"rediss://{self.label}", "--tls-ca", ca)
+        self.tls: tuple[str, ...] = ("--nodes", f"rediss://{self.label}", "--tls-ca", ca)
         return expiry
 
     def warnings(self) -> list[str]:
@@ -56,6 +61,18 @@ class Expiry(NewNodesTest):
     def test_doctor_warns_about_the_ca(self) -> None:
         self.serve_tls(20 * DAY, ca_days=3)
         self.assertIn("expires within 3 days", *self.warnings())
+
+    def test_the_certificate_of_the_client_is_watched_too(self) -> None:
+        self.serve_tls(20 * DAY)
+        for setting in (("tls-ca-cert-file", self.path("ca")), ("tls-auth-clients", "yes")):
+            self.assertEqual(self.nodes[-1].command("CONFIG", "SET", *setting), "+OK")
+        self.tls += ("--tls-cert", self.path("client"), "--tls-key", self.path("key"))
+        self.sign("client", int(time.time()) + 3600)
+        self.assertIn("client's TLS certificate expires within a day", *self.warnings())
+        self.sign("client", int(time.time()) - 60)
+        error = self.redlock(*self.tls, "acquire", "--try", "job").stderr
+        self.assert_mentions(error, "expired", "renew", "--tls-cert")
+        self.assertNotIn("signed by", error)
 
     def test_a_continuous_probe_does_not_rely_on_its_old_connection(self) -> None:
         self.serve_tls(4)

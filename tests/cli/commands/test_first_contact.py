@@ -1,12 +1,15 @@
 """The first lock on a new server: dev=true, guard=off, and errors whose advice works as it is written."""
 
+import functools
+import itertools
 import json
 import re
+import resource
 import subprocess
 from pathlib import Path
 
 from server_features import Feature, skip_without
-from support import LIMIT, PROGRAM, OwnNodesTest, eventually, main
+from support import LIMIT, PROGRAM, OwnNodesTest, Typed, eventually, main
 
 from shared import manual
 from shared.redis_cluster import Cluster
@@ -26,7 +29,7 @@ class FirstContactTest(OwnNodesTest):
         return [re.findall(r"changes_since_last_save:\d+", node.command("INFO", "persistence")) for node in self.cluster.nodes]
 
     def follow(self, message: str) -> None:
-        subprocess.run(re.findall("`(.*?)`", message)[0], shell=True, check=True, capture_output=True)
+        subprocess.run(re.findall("`(.*?)`", message, re.DOTALL)[0], shell=True, check=True, capture_output=True)
 
 
 class Development(FirstContactTest):
@@ -40,8 +43,9 @@ class Development(FirstContactTest):
 
     def test_the_first_lock_of_the_readme(self) -> None:
         variables = {"PATH": f"{Path(PROGRAM).parent}:/usr/bin:/bin", "REDLOCK_CONFIG": "/dev/null"}
-        script = ["sh", "-c", manual.FIRST_LOCK.block().code]
-        self.assertEqual(subprocess.check_output(script, cwd=self.directory, env=variables, timeout=LIMIT), b"I hold the lock\n")
+        script = ["sh", "-c", manual.FIRST_LOCK.block().code.replace("/tmp", self.directory)]
+        (clone := Path(self.path("My #1, 100% clone"))).mkdir()
+        self.assertEqual(subprocess.check_output(script, cwd=clone, env=variables, timeout=LIMIT), b"I hold the lock\n")
 
     def test_a_hundred_flushes_and_a_restart_cause_no_pause(self) -> None:
         node, url = self.cluster.nodes[0], self.urls("?dev=true", 1)
@@ -79,6 +83,25 @@ class Development(FirstContactTest):
         self.attempt(self.urls("?dev=maybe"), 64, "true or false")
         self.attempt(self.urls("?dev=false&guard=on"), 69)
 
+    def test_contradictory_values_are_refused(self) -> None:
+        for node in (self.urls(count=1), f"sqlite:{self.path('locks.db')}", "postgresql://127.0.0.1:1/a", "mysql://127.0.0.1:1/a"):
+            for parameters in ("dev=true&Dev=false", "guard=on&Guard=off", "dev=true&guard=on", "guard=off&dev=1"):
+                with self.subTest(node=node, parameters=parameters):
+                    self.expect(self.redlock("--nodes", f"{node}?{parameters}", "config"), 64, "parameter")
+
+    def test_an_appended_mode_takes_effect_or_draws_a_message(self) -> None:
+        server = f"127.0.0.1:{self.cluster.nodes[0].port}"
+        nodes = [f"redis://{server}", f"redis://{server}?db=1", f"{server},ssl=false", f"server={server};db=3"]
+        nodes += [f"sqlite:{self.path('locks.db')}", f"sqlite:{self.path('locks.db')}?lock=table"]
+        for scheme, parameter in (("postgresql", "application_name=a"), ("mysql", "charset=utf8")):
+            nodes += [f"{scheme}://u@127.0.0.1:1/a", f"{scheme}://u@127.0.0.1:1/a?{parameter}"]
+        nodes += ["Host=127.0.0.1;Port=1;Database=a;Username=u", "host=127.0.0.1 port=1 dbname=a", "u@tcp(127.0.0.1:1)/a"]
+        for node, separator in itertools.product(nodes, "?&,; "):
+            with self.subTest(node=node, separator=separator):
+                done = self.redlock("--nodes", f"{node}{separator}dev=true", "--json", "status")
+                is_reported = done.returncode == 64 or "'dev'" in done.stderr
+                self.assertTrue(is_reported or json.loads(done.stdout).get("dev"), done.stderr)
+
 
 class Advice(FirstContactTest):
     def test_the_first_error_leads_to_a_lock(self) -> None:
@@ -86,6 +109,56 @@ class Advice(FirstContactTest):
         self.assertRegex(error, "wait until.*held locks.*dev=true")
         self.follow(error)
         self.attempt(self.urls("?dev=true", 1), 0)
+
+    def test_the_advice_can_be_pasted_from_a_terminal_of_any_width(self) -> None:
+        for columns in (30, 80, 100, 120):
+            self.cluster.init()
+            program = Typed(["--nodes", self.urls("?dev=true"), "run", "--try", "job", "--", "true"], self.env(), columns=columns)
+            self.addCleanup(program.close)
+            self.assertEqual(program.wait(), 64)
+            self.follow(program.seen.replace("\r", ""))
+            self.attempt(self.urls("?dev=true"), 0)
+
+    def test_the_advised_path_of_a_file_keeps_its_parameters(self) -> None:
+        (place := Path(self.path("My #1, 100% clone"))).mkdir()
+        error = self.redlock("--nodes", "sqlite:locks.db?dev=true", "status", cwd=place).stderr
+        command = f"{PROGRAM} --nodes {error.split(' use ')[1].strip()} run --try job -- true"
+        subprocess.run(command, shell=True, env=self.env(), check=True)
+        self.assertTrue((place / "locks.db").exists())
+
+    def test_the_advised_repair_reaches_the_nodes_of_the_command_line(self) -> None:
+        options = ("--nodes", self.urls(), "--deployment", "shop")
+        self.expect(self.redlock(*options, "init"), 0)
+        self.cluster.nodes[2].command("FLUSHALL")
+        self.expect(self.redlock("--nodes", self.urls().split(",")[2], "init"), 0)
+        command = self.redlock(*options, "acquire", "--try", "job").stderr.split("run: ")[1].strip()
+        variables = {"PATH": f"{Path(PROGRAM).parent}:/usr/bin:/bin", "REDLOCK_CONFIG": "/dev/null"}
+        subprocess.run(f"{command} --yes", shell=True, env=variables, check=True, capture_output=True)
+        self.expect(self.redlock(*options, "acquire", "--wait", "5s", "job"), 0)
+
+    def test_after_a_failover_nobody_is_told_to_delete_the_guards_keys(self) -> None:
+        master, replica, _ = self.cluster.nodes
+        master.command("CONFIG", "SET", "repl-diskless-sync-delay", 0)
+        self.expect(self.redlock("--nodes", master.url(), "init"), 0)
+        replica.command("REPLICAOF", "127.0.0.1", master.port)
+        eventually(lambda: replica.command("EXISTS", "redlock:guard"), "the replica has the mark")
+        master.kill()
+        replica.command("REPLICAOF", "NO", "ONE")
+        for _ in range(2):  # the first client starts the quarantine
+            self.assertNotIn("DEL", self.attempt(replica.url(), 69, "quarantine"))
+
+    def test_no_prefix_lets_a_name_reach_the_guards_keys(self) -> None:
+        self.cluster.init()
+        for prefix, name in (("", "redlock:guard"), ("red", "lock:guard"), ("redlock", ":guard")):
+            for command in (["acquire", "--try"], ["break", "--yes", "--now"]):
+                with self.subTest(prefix=prefix, command=command):
+                    self.expect(self.redlock("--prefix", prefix, *command, name), 64, "reserved")
+
+    def test_thousands_of_hosts_are_refused_quickly(self) -> None:
+        hosts = ",".join(f"127.0.0.1:{port}" for port in range(1, 7001))
+        for scheme in ("redis+cluster", "redis+sentinel", "postgresql", "redis"):
+            limit = functools.partial(resource.setrlimit, resource.RLIMIT_CPU, (8, 8))
+            self.expect(self.redlock("--nodes", f"{scheme}://{hosts}/name", "config", preexec_fn=limit), 64)
 
     def test_a_server_that_has_answered_is_not_doubted(self) -> None:
         status = self.redlock("--nodes", f"127.0.0.1:{self.cluster.nodes[0].port}", "status")

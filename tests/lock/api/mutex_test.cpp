@@ -3,8 +3,12 @@
 
 #include <gtest/gtest.h>
 
+#include <fcntl.h>
+#include <unistd.h>
 #include <algorithm>
+
 #include <atomic>
+#include <filesystem>
 #include <memory>
 #include <mutex>
 #include <system_error>
@@ -53,6 +57,21 @@ TEST_F(MutexTest, LockWaitsForALivingHolderBeyondItsTimeout) {
   mine.unlock();
   waiter.join();
   EXPECT_TRUE(has_it);
+}
+
+TEST_F(MutexTest, AnUnlockOnAnotherThreadIsReported) {
+  auto locks = manager();
+  Mutex mutex(locks, "prices");
+  const std::lock_guard held(mutex);
+  const TempDirectory directory;
+  const std::string errors = directory / "stderr";
+  const int saved = ::dup(STDERR_FILENO);
+  ::dup2(::creat(errors.c_str(), 0600), STDERR_FILENO);
+  std::thread([&] { mutex.unlock(); }).join();
+  const bool is_reported = eventually([&] { return std::filesystem::file_size(errors) > 0; });
+  ::dup2(saved, STDERR_FILENO);
+  EXPECT_TRUE(is_reported);
+  EXPECT_GT(mutex.valid_for(), 0ms);
 }
 
 TEST_F(MutexTest, ThreadsShareOne) {

@@ -2,6 +2,7 @@
 
 import os
 import subprocess
+import sys
 from pathlib import Path
 
 import support
@@ -34,6 +35,15 @@ class Examples(support.ProgramTest):
 
     def test_c(self) -> None:
         self.assert_locks("cc")
+
+    def test_a_program_without_a_logger_hears_of_settings_that_can_give_two_holders(self) -> None:
+        def stderr(nodes: str) -> str:
+            program = f"import runpy, time; runpy.run_path('{ROOT}/examples/c/lock.py'); time.sleep(0.3)"
+            env = self.env(LD_LIBRARY_PATH=LIBRARIES)
+            return subprocess.run([sys.executable, "-c", program, nodes, "job"], env=env, capture_output=True, text=True, check=True).stderr
+
+        self.assertEqual(stderr(self.cluster.urls()), "")
+        self.assert_mentions(stderr(",".join(f"{node.url()}?guard=off" for node in self.cluster.nodes)), "remove guard=off")
 
     def test_python(self) -> None:
         self.assert_locks("python3")

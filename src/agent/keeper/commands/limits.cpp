@@ -24,8 +24,7 @@ std::optional<std::string> refusal_of_size(const std::string& name) {
 
 std::optional<std::string> refusal_of(const client::ClientConfig& config, const std::string& name) {
   if (name.empty()) return error_text(LockName::make(name).error());
-  if (config.prefix.empty() && name.starts_with(core::kOwnKeys))
-    return "ERR a lock name cannot start with " + std::string(core::kOwnKeys) + " when the prefix is empty";
+  if (core::is_own_key(config.prefix, name)) return "ERR " + std::string(core::kOwnKeyRefusal);
   return refusal_of_size(LockPlace::of(name).key);
 }
 

@@ -108,6 +108,11 @@ bool only_reads(const Arguments& args) {
 Reply Transaction::execute(const Arguments& args) {
   const std::string name = upper(args.front());
   const Command* const command = find(name);
+  if (name == "FLUSHALL" || name == "FLUSHDB")
+    return fail(
+        "ERR " + quoted_key(args.front()) +
+        " is not supported, because it would free held locks. For tests, start the redlock agent with "
+        "--dev, or add dev=true to its nodes");
   if (command == nullptr) {
     const std::string why =
         "ERR " + quoted_key(args.front().substr(0, 40)) +

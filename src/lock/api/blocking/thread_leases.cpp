@@ -5,6 +5,8 @@
 
 #include "lock/api/blocking/manager_core.h"
 #include "lock/api/blocking/raise.h"
+#include "lock/os/descriptors.h"
+#include "redlock/name.h"
 
 namespace redlock::detail {
 
@@ -42,13 +44,21 @@ void ThreadLeases::release(bool of_any_thread, Role role) noexcept {
                            [](const Held& held) { return held.lease.valid_for() == milliseconds{0}; });
       if (found == held_.rend()) found = held_.rbegin();
     }
-    if (found == held_.rend()) return;
+    if (found == held_.rend()) return report_foreign_unlock();
     released.splice(released.end(), held_, std::next(found).base());
     if (held_.empty()) any_lost_.reset();
   }
   Lease& lease = released.front().lease;
   lease.state_->is_unlocked = true;
   lease.release();
+}
+
+// This goes to stderr, because the program's log function may run only on the loop thread.
+void ThreadLeases::report_foreign_unlock() {
+  if (held_.empty() || std::exchange(has_reported_foreign_unlock_, true)) return;
+  os::print_in_background("redlock: the mutex " + printable(held_.front().lease.name()) +
+                          " stays locked, because it was unlocked by a thread that does not hold it; if your "
+                          "code changes threads, as after co_await, keep a Lease instead\n");
 }
 
 void ThreadLeases::keep(Lease lease, Role role) {

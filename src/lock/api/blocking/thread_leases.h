@@ -70,12 +70,15 @@ class ThreadLeases {
     return role == Role::reader ? acquire_as_reader_ : acquire_;
   }
   void keep(Lease lease, Role role);
-  [[nodiscard]] const Lease* find() const;  // guard_ must be locked
+  // For these two, guard_ must be locked.
+  [[nodiscard]] const Lease* find() const;
+  void report_foreign_unlock();
 
   const AcquireWithin acquire_;
   const AcquireWithin acquire_as_reader_;
   const std::chrono::milliseconds outage_timeout_;
   mutable std::mutex guard_;
+  bool has_reported_foreign_unlock_ = false;
   // For threads without a lease. It is created on demand, and dropped when it fires or no lease is left.
   mutable std::optional<std::stop_source> any_lost_;
   std::list<Held> held_;  // last, because its callbacks use the members above

@@ -19,12 +19,8 @@ using QueueState = LocalQueue::State;
 // ---- calls -----------------------------------------------------------------------------------------------
 
 std::optional<Error> Admission::refusal(const LockName& name) const {
-  if (context_.config.prefix.empty() && name.str().starts_with(core::kOwnKeys))
-    return Error{ErrorCode::invalid,
-                 "a lock name cannot start with '" + std::string(core::kOwnKeys) +
-                     "' when the prefix is empty, because such names are reserved for internal keys",
-                 {},
-                 {}};
+  if (core::is_own_key(context_.config.prefix, name.str()))
+    return Error{ErrorCode::invalid, std::string(core::kOwnKeyRefusal), {}, {}};
   if (sessions_.is_closed()) return Error{ErrorCode::closed, "", {}, {}};
   if (calls_.size() < context_.config.max_pending_calls) return std::nullopt;
   return Error{ErrorCode::overloaded, "too many calls are pending (max_pending_calls)", {}, {}};

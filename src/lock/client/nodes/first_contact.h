@@ -22,11 +22,13 @@ class FirstContact {
     if (reading.failed != Cause::none) return;
     masters_.set(node, reading.master);
     with_replicas_.set(node, reading.replicas > 0);
+    promoted_.set(node, reading.was_replica && !reading.from_snapshot);
   }
   // Whether the nodes that are not known to be masters are needed, and may be replicas of the others.
   [[nodiscard]] bool may_list_replicas() const {
     return !with_replicas_.empty() && masters_.count() < core::quorum_of(nodes_);
   }
+  [[nodiscard]] bool may_have_failed_over() const { return !(with_replicas_ | promoted_).empty(); }
   [[nodiscard]] bool may_all_be_new() const { return have_voted_.empty(); }
 
   // Whether `why` is the client's first quarantine. One that keeps starting anew counts only once.
@@ -43,6 +45,7 @@ class FirstContact {
   core::NodeSet have_voted_;
   core::NodeSet masters_;
   core::NodeSet with_replicas_;
+  core::NodeSet promoted_;
   std::optional<core::Instant> ends_;
 };
 

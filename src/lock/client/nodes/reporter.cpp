@@ -10,8 +10,10 @@ std::string Reporter::advice(ErrorCode code, const core::Votes& votes) const {
   constexpr const char* kReplicaAdvice =
       "each listed server counts as an independent node, and replicas cannot vote; list a master without its "
       "replicas";
-  if (code == ErrorCode::settling && first_contact_.may_all_be_new() && votes.count(Cause::own_clock) == 0)
-    return first_contact_.may_list_replicas() ? kReplicaAdvice : config_.first_contact_advice;
+  if (code == ErrorCode::settling && first_contact_.may_all_be_new() && votes.count(Cause::own_clock) == 0) {
+    if (first_contact_.may_list_replicas()) return kReplicaAdvice;
+    return first_contact_.may_have_failed_over() ? "" : config_.first_contact_advice;
+  }
   const int nodes = votes.tally().nodes();
   const bool suggests_replica = nodes == 2 || votes.count(Cause::read_only) > 0;
   if (code == ErrorCode::invalid && suggests_replica && first_contact_.may_list_replicas())

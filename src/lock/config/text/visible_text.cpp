@@ -67,4 +67,15 @@ std::string visible(std::string_view text) {
   return shown;
 }
 
+std::string shell_quoted(std::string_view word) {
+  constexpr std::string_view kPlain =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+./:@%,=";
+  if (!word.empty() && word.find_first_not_of(kPlain) == std::string_view::npos) return std::string(word);
+  if (first_unprintable(word)) return "'...'";
+  std::string text = "'";
+  // Between backquotes, a shell would remove the backslash of the usual '\''.
+  for (const char each : word) text += each == '\'' ? R"('"'"')" : std::string(1, each);
+  return text + "'";
+}
+
 }  // namespace redlock::options

@@ -16,4 +16,7 @@ std::optional<std::size_t> first_unprintable(std::string_view text);
 // becomes its number, such as <U+00A0>. A byte that is not printable UTF-8 becomes \xNN.
 std::string visible(std::string_view text);
 
+// Quotes `word` for a shell, if that is needed. One with characters that nobody can type becomes '...'.
+std::string shell_quoted(std::string_view word);
+
 }  // namespace redlock::options

@@ -26,6 +26,14 @@ namespace redlock::core {
 // Keys with this prefix are the library's own data, not locks.
 inline constexpr std::string_view kOwnKeys = "redlock:";
 
+// Whether the key of a lock would begin with kOwnKeys. Its prefix may supply a part of that.
+constexpr bool is_own_key(std::string_view prefix, std::string_view name) {
+  if (prefix.size() >= kOwnKeys.size()) return prefix.starts_with(kOwnKeys);
+  return kOwnKeys.starts_with(prefix) && name.starts_with(kOwnKeys.substr(prefix.size()));
+}
+inline constexpr std::string_view kOwnKeyRefusal =
+    "together with the prefix, a lock name cannot start with 'redlock:', which is reserved for internal keys";
+
 // Identifies a server, or the history of its data. How it is made depends on the kind of node: for Redis it
 // is the first 128 bits of the run id or replication id, for a database a hash of what it says about itself.
 struct ServerId {

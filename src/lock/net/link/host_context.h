@@ -34,6 +34,9 @@ struct HostConfig {
   bool looks_for_marks = false;  // guard=off, until the client has warned of guarded clients
   bool read_only = false;        // the client creates no database file and no table
   std::function<void(LogLevel, std::string_view)> log;  // may be empty
+  // Reports a setting that can give two holders. Without `log`, it uses stderr, or is empty for
+  // administration.
+  std::function<void(std::string_view)> report_danger;
   // A redis:// URL may name a member of a Redis Cluster. Never set this for a host that stores locks.
   bool allows_cluster_members = false;
 };

@@ -36,14 +36,13 @@ void NodeLink::report_up(core::ServerId server, const core::Verification* found)
   client().on_node_up(node_);
 }
 
-// Mutual exclusion is at stake, so this has the level that the CLI and the agent show by default.
 void NodeLink::report_mark() {
   if (!std::exchange(shared_.looks_for_marks, false)) return;
-  shared_.log(LogLevel::error,
-              "node " + shared_.nodes[core::position(node_)].label() +
-                  ": guarded clients have used this node, and after a restart or failover this client can "
-                  "take locks that they hold; remove guard=off. If no such client is left, run " +
-                  options::unmark_commands(shared_.nodes));
+  shared_.report_danger(
+      "node " + shared_.nodes[core::position(node_)].label() +
+      ": guarded clients have used this node, and after a restart or failover this client can "
+      "take locks that they hold; remove guard=off. If no such client is left, run " +
+      options::unmark_commands(shared_.nodes));
 }
 
 void NodeLink::report_down() {

@@ -83,7 +83,7 @@ core::Verification RedisNode::completed(core::Verification found) {
     slot_->watch.complete(found);
     doubt(found.reading);
   }
-  if (shared_.log && !found.reading.has_witnesses()) replica_check_.on_verified(found);
+  if (shared_.report_danger && !found.reading.has_witnesses()) replica_check_.on_verified(found);
   if (connection_.url().transport == NodeUrl::Transport::sentinel)
     former_master_.complete(found, connection_);
   if (found.lacks_receipt()) connection_.verifier().expect_new_receipt();
@@ -127,9 +127,8 @@ redis::ReplicaCheck::Events RedisNode::replica_check_events() {
       done(answer.cause == Cause::none ? &answer.values : nullptr);
     });
   };
-  // Mutual exclusion is at stake, so this has the level that the CLI and the agent show by default.
   events.warn = [this](const std::string& text) {
-    shared_.log(LogLevel::error, "node " + connection_.url().label() + ": " + text);
+    shared_.report_danger("node " + connection_.url().label() + ": " + text);
   };
   return events;
 }

@@ -9,10 +9,10 @@
 
 #include <array>
 #include <climits>
-#include <ctime>
 #include <new>
 
 #include "lock/core/base/assert.h"
+#include "lock/net/socket/tls_context.h"
 #include "lock/net/socket/tls_messages.h"
 #include "lock/redis/codec.h"
 
@@ -97,12 +97,8 @@ std::optional<std::chrono::sys_seconds> Tls::certificate_expiry() const {
   std::optional<std::chrono::sys_seconds> earliest;
   const auto* const chain = SSL_get0_verified_chain(ssl_);
   for (int i = 0; i < sk_X509_num(chain); ++i) {
-    std::tm time{};
-    if (ASN1_TIME_to_tm(X509_get0_notAfter(sk_X509_value(chain, i)), &time) != 1) continue;
-    const std::chrono::sys_days day =
-        std::chrono::year{time.tm_year + 1900} / (time.tm_mon + 1) / time.tm_mday;
-    const auto expiry = day + std::chrono::seconds{(time.tm_hour * 60 + time.tm_min) * 60 + time.tm_sec};
-    if (!earliest || expiry < *earliest) earliest = expiry;
+    const auto expiry = expiry_of(sk_X509_value(chain, i));
+    if (expiry && (!earliest || expiry < earliest)) earliest = expiry;
   }
   return earliest;
 }

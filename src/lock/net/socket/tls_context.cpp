@@ -157,4 +157,17 @@ expected<SSL_CTX*, std::string> TlsContext::current() {
   return context_.get();
 }
 
+std::optional<std::chrono::sys_seconds> expiry_of(const X509* certificate) {
+  std::tm time{};
+  if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &time) != 1)
+    return std::nullopt;
+  const std::chrono::sys_days day = std::chrono::year{time.tm_year + 1900} / (time.tm_mon + 1) / time.tm_mday;
+  return day + std::chrono::seconds{(time.tm_hour * 60 + time.tm_min) * 60 + time.tm_sec};
+}
+
+std::optional<std::chrono::sys_seconds> TlsContext::client_certificate_expiry() {
+  const auto context = current();
+  return context ? expiry_of(SSL_CTX_get0_certificate(*context)) : std::nullopt;
+}
+
 }  // namespace redlock::net

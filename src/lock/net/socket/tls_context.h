@@ -5,7 +5,9 @@
 
 #include <openssl/types.h>
 
+#include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,6 +17,9 @@
 
 namespace redlock::net {
 
+// Empty if `certificate` is null, or its date cannot be read.
+std::optional<std::chrono::sys_seconds> expiry_of(const X509* certificate);
+
 class TlsContext {
  public:
   explicit TlsContext(TlsOptions options) : options_(std::move(options)) {}
@@ -22,6 +27,7 @@ class TlsContext {
   // Returns the context, made from the files as they are now. The error is one line with the remedy. The
   // pointer is valid until the next call; a connection keeps its own reference.
   expected<SSL_CTX*, std::string> current();
+  std::optional<std::chrono::sys_seconds> client_certificate_expiry();
   [[nodiscard]] const TlsOptions& options() const { return options_; }
 
  private:

@@ -111,9 +111,12 @@ std::string failure_message(unsigned long code, bool wants_certificate) {
     case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE:
       return wants_certificate ? no_certificate_message()
                                : "the server refused the handshake (" + openssl + ")";
+    case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
+      return "the server rejected the client certificate because it or its CA has expired; renew the "
+             "certificate in " +
+             options::setting_name("tls.certificate_file") + ", or check the server's clock";
     case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
-    case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
     case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED:
     case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
     case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
