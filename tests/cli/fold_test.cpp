@@ -28,6 +28,8 @@ TEST(Folded, BreaksBetweenClausesAndBeforeACommand) {
 TEST(Folded, NeverBreaksACommand) {
   EXPECT_EQ(folded("to free it, use `redis-cli -p 1 DEL a; echo b: c` or wait", 20),
             "to free it, use\n  `redis-cli -p 1 DEL a; echo b: c`\n  or wait");
+  EXPECT_EQ(folded("or else see 'redlock init --heal' now", 20),
+            "or else see\n  'redlock init --heal'\n  now");
   const std::string command = "redlock init --heal a:1 --heal b:1";
   EXPECT_EQ(folded("to repair it, run: " + command, 20), "to repair it, run:\n  " + command);
   EXPECT_EQ(wrapped("to repair it, run: " + command, 20),

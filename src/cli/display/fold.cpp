@@ -35,7 +35,10 @@ std::size_t break_position(std::string_view whole, std::string_view line, std::s
 bool is_in_command(std::string_view text, std::size_t at) {
   const std::string_view before = text.substr(0, at);
   const bool is_quoted = std::ranges::count(before, '`') % 2 == 1 && text.find('`', at) != kNone;
-  return is_quoted || before.find(", run: ") != kNone || before.find("; run: ") != kNone;
+  const auto mention = before.rfind("'redlock");
+  const bool is_mentioned =
+      mention != kNone && before.find('\'', mention + 1) == kNone && text.find('\'', at) != kNone;
+  return is_quoted || is_mentioned || before.find(", run: ") != kNone || before.find("; run: ") != kNone;
 }
 
 std::string folded(std::string_view text, std::size_t width) {

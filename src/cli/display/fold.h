@@ -13,7 +13,7 @@ namespace redlock::cli {
 std::string folded(std::string_view text, std::size_t width);
 
 // Whether text[at] is part of a command to copy, which a line break would ruin. Such a command stands between
-// backquotes, or after "run: " at the end of the line.
+// backquotes, in 'redlock ...', or after "run: " at the end of the line.
 bool is_in_command(std::string_view text, std::size_t at);
 
 }  // namespace redlock::cli

@@ -21,6 +21,7 @@
 #include "cli/password/password_command.h"
 #include "cli/settings/secrets.h"
 #include "cli/system/descriptor.h"
+#include "cli/system/own_command.h"
 #include "cli/system/standard_error.h"
 #include "lock/config/check.h"
 #include "lock/config/node_mode.h"
@@ -121,7 +122,7 @@ std::string_view remedy_without_quorum(const std::vector<NodeUrl>& urls,
 
 // Returns what to do about an error of the library. Empty if there is nothing to do, or if the error's own
 // text says it.
-std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
+std::string remedy(const std::vector<NodeUrl>& urls, const Error& error) {
   if (blames_password_command(error))
     return "run the password command manually to see what went wrong; redlock never prints the command's "
            "output";
@@ -131,8 +132,9 @@ std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
     case ErrorCode::invalid:
       return foreign && (urls.empty() || options::mode_of(urls.front()) != options::Mode::development)
                  ? "use the same --nodes, --max-ttl and --deployment as the other clients, or run 'redlock "
-                   "status' for a suggested fix. To change these settings for the whole deployment, run "
-                   "'redlock init --reconfigure', which revokes all locks except an agent's long locks"
+                   "status' for a suggested fix. To change these settings for the whole deployment, run `" +
+                       own_command() +
+                       " init --reconfigure`, which revokes all locks except an agent's long locks"
                  : "";
     case ErrorCode::cancelled:
     case ErrorCode::closed:
@@ -156,7 +158,7 @@ std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
     case ErrorCode::too_slow:
       return "increase --ttl or --wait; 'redlock status' shows which nodes are slow or unresponsive";
     case ErrorCode::no_quorum:
-      return remedy_without_quorum(urls, error.nodes);
+      return std::string(remedy_without_quorum(urls, error.nodes));
     case ErrorCode::lost:
       return "acquire the lock again; another client may have held it in the meantime";
     case ErrorCode::overloaded:

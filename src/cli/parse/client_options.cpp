@@ -152,6 +152,16 @@ std::string option_for(std::string_view field) {
   return "--" + name;
 }
 
+namespace {
+
+bool lists_password(std::string_view nodes) {
+  const auto urls = options::valid_urls(parse_nodes("", nodes).value_or(std::vector<std::string>()));
+  const auto has_one = [](const NodeUrl& url) { return url.has_password || url.has_sentinel_password; };
+  return std::ranges::any_of(urls, has_one) || has_password(nodes);
+}
+
+}  // namespace
+
 std::string typed_client_options(const CommandLine& line) {
   std::string text;
   for (const Option& option : kOptions) {
@@ -160,7 +170,9 @@ std::string typed_client_options(const CommandLine& line) {
     if (!option.commands.empty() || !configures_client || !value) continue;
     text += " --" + std::string(option.name);
     if (option.kind == Kind::flag) continue;
-    text += ' ' + options::shell_quoted(option.name == "password-command" ? "..." : mask_passwords(*value));
+    const bool is_secret =
+        option.name == "password-command" || (option.name == "nodes" && lists_password(*value));
+    text += ' ' + options::shell_quoted(is_secret ? "..." : *value);
   }
   return text;
 }

@@ -60,7 +60,14 @@ bool has_own_proc() {
          leading_number(self.data()) == ::getpid();
 }
 
+// Whether this program starts its child in a new session, and then waits for it.
+bool waits_for_session(std::string_view program) {
+  constexpr std::array<std::string_view, 5> kPrograms{"su", "runuser", "sudo", "script", "setsid"};
+  return std::ranges::count(kPrograms, program) > 0;
+}
+
 struct ProcessStatus {
+  bool waits_for_session;
   bool has_exited;
   pid_t parent;
   pid_t group;
@@ -75,6 +82,7 @@ std::optional<ProcessStatus> read_status(pid_t process) {
   if (::read(open_in_proc("/proc/{}/stat", process).number(), buffer.data(), buffer.size() - 1) <= 0)
     return std::nullopt;
   std::string_view rest = buffer.data();
+  const std::string_view program = rest.substr(0, rest.rfind(')')).substr(rest.find('(') + 1);
   rest.remove_prefix(rest.rfind(')') + 1);
   const bool is_zombie = rest.starts_with(" Z");
   std::array<long long, 34> fields{};
@@ -84,7 +92,13 @@ std::optional<ProcessStatus> read_status(pid_t process) {
   }
   const auto id = [&](std::size_t number) { return static_cast<pid_t>(fields.at(number)); };
   const bool has_other_threads = fields[20] > 1;
-  return ProcessStatus{is_zombie && !has_other_threads, id(4), id(5), id(6), fields[22], fields[33]};
+  return ProcessStatus{waits_for_session(program),
+                       is_zombie && !has_other_threads,
+                       id(4),
+                       id(5),
+                       id(6),
+                       fields[22],
+                       fields[33]};
 }
 
 void add_once(std::vector<pid_t>& ids, pid_t id) {
@@ -124,20 +138,20 @@ bool ProcessTree::is_orphaned() const {
   return ::getpid() != root_ && ::getppid() != root_;
 }
 
-void ProcessTree::add_child(pid_t child, Children& children) {
-  children = {.count = children.count + 1, .last = child};
+void ProcessTree::add_child(pid_t child, NewSession kind) {
+  if (kind == NewSession::job && ::getsid(child) == child) add_once(job_sessions_, child);
   const bool is_new = std::ranges::count(processes_, child, &Process::id) == 0;
   if (is_new && processes_.size() < processes_.capacity()) processes_.push_back({child});
 }
 
-void ProcessTree::add_children_of_thread(pid_t parent, pid_t thread, Children& children) {
+void ProcessTree::add_children_of_thread(pid_t parent, pid_t thread, NewSession kind) {
   const Descriptor list = open_in_proc("/proc/{}/task/{}/children", parent, thread);
   std::array<char, 4096> buffer{};
   pid_t child = 0;
   for (ssize_t size = 0; (size = ::read(list.number(), buffer.data(), buffer.size())) > 0;) {
     for (const char c : std::string_view(buffer.data(), static_cast<std::size_t>(size))) {
       if (c == ' ') {
-        add_child(std::exchange(child, 0), children);
+        add_child(std::exchange(child, 0), kind);
       } else {
         child = 10 * child + (c - '0');
       }
@@ -146,18 +160,16 @@ void ProcessTree::add_children_of_thread(pid_t parent, pid_t thread, Children& c
 }
 
 // The other threads of `run` start only password commands.
-ProcessTree::Children ProcessTree::add_children(pid_t parent) {
-  Children children;
+void ProcessTree::add_children(pid_t parent, NewSession kind) {
   if (!lists_children_) {
     for (const auto& [process, its_parent] : parents_)
-      if (its_parent == parent) add_child(process, children);
+      if (its_parent == parent) add_child(process, kind);
   } else if (parent == root_) {
-    add_children_of_thread(root_, root_, children);
+    add_children_of_thread(root_, root_, kind);
   } else {
     for_each_id_in(open_in_proc("/proc/{}/task", parent),
-                   [&](pid_t thread) { add_children_of_thread(parent, thread, children); });
+                   [&](pid_t thread) { add_children_of_thread(parent, thread, kind); });
   }
-  return children;
 }
 
 void ProcessTree::read_all_parents() {
@@ -170,7 +182,7 @@ void ProcessTree::read_all_parents() {
 
 void ProcessTree::remember_children() {
   if (has_proc_ && !lists_children_) read_all_parents();
-  if (has_proc_ && !is_orphaned()) add_children(root_);
+  if (has_proc_ && !is_orphaned()) add_children(root_, NewSession::daemon);
   for (Process& process : processes_) {
     const auto status = read_status(process.id);
     if (status && process.started == 0) process.started = status->started;
@@ -185,12 +197,10 @@ void ProcessTree::visit(Process& process) {
   const auto status = read_status(process.id);
   if (!status || status->group <= 1 || std::ranges::count(ignored_, status->group) > 0) return;
   process.started = status->started;
-  const Children children = add_children(process.id);
-  const bool is_daemon =
-      status->session != session_ && std::ranges::count(job_sessions_, status->session) == 0;
-  if (is_daemon && !with_daemons_) return;
-  if (!status->has_exited || status->parent == root_) add_once(groups_, status->group);
-  if (children.count == 1 && ::getsid(children.last) == children.last) add_once(job_sessions_, children.last);
+  const bool is_meant =
+      with_daemons_ || status->session == session_ || std::ranges::count(job_sessions_, status->session) > 0;
+  if (is_meant && (!status->has_exited || status->parent == root_)) add_once(groups_, status->group);
+  add_children(process.id, is_meant && status->waits_for_session ? NewSession::job : NewSession::daemon);
 }
 
 const std::vector<pid_t>& ProcessTree::groups() {

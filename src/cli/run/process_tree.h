@@ -2,7 +2,7 @@
 // subreaper, so each descendant is below it in /proc.
 //
 // A process in another session counts as a deliberate daemon, and is left out. But `su -c` and `runuser -c`
-// start a session too, and then wait for it. So a session whose leader is its parent's only child is a job.
+// start a session too, and then wait for it. Such a session is a job.
 //
 // The warden has a copy of this object. It is forked from a process with several threads, so nothing that
 // it calls allocates memory.
@@ -48,15 +48,12 @@ class ProcessTree {
     pid_t id = 0;
     long long started = 0;  // tells it from a later process with the same id; 0: not read yet
   };
-  struct Children {
-    int count = 0;
-    pid_t last = 0;
-  };
+  enum class NewSession { daemon, job };  // what it means if a child has one
 
   [[nodiscard]] bool is_orphaned() const;
-  void add_child(pid_t child, Children& children);
-  void add_children_of_thread(pid_t parent, pid_t thread, Children& children);
-  Children add_children(pid_t parent);
+  void add_child(pid_t child, NewSession kind);
+  void add_children_of_thread(pid_t parent, pid_t thread, NewSession kind);
+  void add_children(pid_t parent, NewSession kind);
   void read_all_parents();
   void visit(Process& process);
 

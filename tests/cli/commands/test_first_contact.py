@@ -84,7 +84,12 @@ class Development(FirstContactTest):
         self.attempt(self.urls("?dev=false&guard=on"), 69)
 
     def test_contradictory_values_are_refused(self) -> None:
-        for node in (self.urls(count=1), f"sqlite:{self.path('locks.db')}", "postgresql://127.0.0.1:1/a", "mysql://127.0.0.1:1/a"):
+        for node in (
+            self.urls(count=1),
+            f"sqlite:{self.path('locks.db')}",
+            "postgresql://127.0.0.1:1/a",
+            "mysql://127.0.0.1:1/a",
+        ):
             for parameters in ("dev=true&Dev=false", "guard=on&Guard=off", "dev=true&guard=on", "guard=off&dev=1"):
                 with self.subTest(node=node, parameters=parameters):
                     self.expect(self.redlock("--nodes", f"{node}?{parameters}", "config"), 64, "parameter")
@@ -135,6 +140,15 @@ class Advice(FirstContactTest):
         variables = {"PATH": f"{Path(PROGRAM).parent}:/usr/bin:/bin", "REDLOCK_CONFIG": "/dev/null"}
         subprocess.run(f"{command} --yes", shell=True, env=variables, check=True, capture_output=True)
         self.expect(self.redlock(*options, "acquire", "--wait", "5s", "job"), 0)
+
+    def test_an_advised_command_shows_no_password(self) -> None:
+        node = self.cluster.nodes[0]
+        self.expect(self.redlock("--nodes", node.url(), "init"), 0)
+        node.command("CONFIG", "SET", "requirepass", "S3cr3t")
+        for form in ("redis://:S3cr3t@{}", "redis://{}?auth=S3cr3t", "{},password=S3cr3t", "{};auth=S3cr3t"):
+            done = self.redlock("--nodes", form.format(f"127.0.0.1:{node.port}"), "--max-ttl", "1m", "acquire", "--try", "job")
+            self.assert_mentions(done.stderr, "`redlock --nodes ... --max-ttl 1m init --reconfigure`")
+            self.assertNotIn("S3cr3t", done.stderr)
 
     def test_after_a_failover_nobody_is_told_to_delete_the_guards_keys(self) -> None:
         master, replica, _ = self.cluster.nodes

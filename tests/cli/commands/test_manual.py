@@ -128,6 +128,14 @@ class Using(ProgramTest):
                     self.assertEqual(self.acquire_recipe(options, **{step: "exit 3"}), 3)
                     self.assertEqual(self.acquire_recipe(options, **{step: expire}), 76)
 
+    def test_the_acquire_recipe_keeps_its_lock_until_an_interrupted_step_has_ended(self) -> None:
+        manual.stand_in(Path(self.directory), "prepare.sh", "kill $PPID; sleep 0.5; redlock inspect --held deploy && touch held")
+        for shell in ("sh", "bash"):
+            command = [shell, "-c", manual.ACQUIRE.block().code]
+            self.expect(subprocess.run(command, cwd=self.directory, env=self.env(PATH=PATH), capture_output=True, text=True), 1)
+            Path(self.path("held")).unlink()
+            self.assert_free("deploy")
+
     def test_the_cron_job_of_kubernetes_reports_success_only_for_work_that_is_done(self) -> None:
         words = re.findall(r"command: \[(.*)\]", manual.text("deploy/helm/examples/cronjob.yaml"))[0].replace('"', "").split(", ")
 
@@ -137,7 +145,7 @@ class Using(ProgramTest):
 
         self.assertEqual(pod("exit 1").wait(LIMIT), 1)
         evicted = pod("echo on; exec sleep 600")
-        self.assertEqual(evicted.stdout.readline(), "on\n")
+        self.assertEqual(evicted.stdout and evicted.stdout.readline(), "on\n")
         self.assertEqual(pod("echo done").wait(LIMIT), 75)
         evicted.terminate()
         self.assertEqual(evicted.wait(LIMIT), 143)

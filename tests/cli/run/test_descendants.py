@@ -23,7 +23,6 @@ int open(const char* path, int flags, int mode) {
 int open64(const char* path, int flags, int mode) { return open(path, flags, mode); }
 int __open_2(const char* path, int flags) { return open(path, flags, 0); }
 """
-DAEMON = 'start() { setsid -f "$@"; exec sleep 600; }; start'
 SU = "setsid --fork --wait"  # like `su -c`, which needs root
 
 
@@ -85,7 +84,7 @@ class Descendants(OwnNodesTest):
         self.assertEqual((done.returncode, done.stdout, done.stderr), (137, "finished\n", ""))
 
     def test_a_session_that_its_parent_waits_for_ends_after_sigterm(self) -> None:
-        run = self.start_job(SU)
+        run = self.start_job(f'start() {{ sleep 600 & exec {SU} "$@"; }}; start')
         run.terminate()
         self.assert_ends(run, 143)
 
@@ -106,14 +105,13 @@ class Descendants(OwnNodesTest):
             self.assertFalse(is_running(server))
 
     def test_a_daemon_stays(self) -> None:
-        run = self.start_job(DAEMON)
-        eventually(lambda: Path(f"/proc/{self.command}/comm").read_text() == "sleep\n", "its launcher exits")
+        run = self.start_job("setsid")
         run.terminate()
         self.assertEqual(run.wait(LIMIT), 143)
         self.assertTrue(is_running(self.job))
 
     def test_a_daemon_of_a_campaign_ends(self) -> None:
-        run = self.start_job(DAEMON, "--campaign")
+        run = self.start_job("setsid", "--campaign")
         run.terminate()
         self.assert_ends(run, 143)
 
@@ -139,7 +137,9 @@ class Descendants(OwnNodesTest):
 class DescendantsWithoutProcChildren(Descendants):
     def setUp(self) -> None:
         super().setUp()
-        subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-", "-o", self.path("hide.so")], input=HIDE_CHILDREN, text=True, check=True)
+        subprocess.run(
+            ["cc", "-shared", "-fPIC", "-xc", "-", "-o", self.path("hide.so")], input=HIDE_CHILDREN, text=True, check=True
+        )
 
     def env(self, **changes: str) -> dict[str, str]:
         return super().env(LD_PRELOAD=self.path("hide.so"), **changes)

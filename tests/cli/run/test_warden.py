@@ -59,8 +59,7 @@ class Warden(ProgramTest):
         self.assertEqual(process.wait(LIMIT), 128 + signal.SIGTERM)
 
     def test_a_daemon_is_named_after_a_loss(self) -> None:
-        daemon = f"echo on; exec >&- 2>&-; while test -d {self.directory}; do sleep 0.05; done"
-        script = f"setsid -f sh -c '{daemon}'; exec sleep 600"
+        script = f"setsid sh -c 'echo on; exec >&- 2>&-; while test -d {self.directory}; do sleep 0.05; done'; true"
         process, _ = self.running(script, "--max-hold", "4s")
         self.assertEqual(process.wait(LIMIT), 76)
         self.assertIn("--background", process.stderr.readline() + process.stderr.readline())

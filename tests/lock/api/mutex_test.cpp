@@ -1,12 +1,11 @@
 // redlock::Mutex with std::lock_guard and the like, and the errors that it throws.
 #include "redlock/mutex.h"
 
-#include <gtest/gtest.h>
-
 #include <fcntl.h>
+#include <gtest/gtest.h>
 #include <unistd.h>
-#include <algorithm>
 
+#include <algorithm>
 #include <atomic>
 #include <filesystem>
 #include <memory>
@@ -15,6 +14,7 @@
 #include <thread>
 #include <vector>
 
+#include "tests/support/certificates.h"
 #include "tests/support/five_masters.h"
 #include "tests/support/thrown_by.h"
 

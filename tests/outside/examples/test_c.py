@@ -40,7 +40,9 @@ class Examples(support.ProgramTest):
         def stderr(nodes: str) -> str:
             program = f"import runpy, time; runpy.run_path('{ROOT}/examples/c/lock.py'); time.sleep(0.3)"
             env = self.env(LD_LIBRARY_PATH=LIBRARIES)
-            return subprocess.run([sys.executable, "-c", program, nodes, "job"], env=env, capture_output=True, text=True, check=True).stderr
+            return subprocess.run(
+                [sys.executable, "-c", program, nodes, "job"], env=env, capture_output=True, text=True, check=True
+            ).stderr
 
         self.assertEqual(stderr(self.cluster.urls()), "")
         self.assert_mentions(stderr(",".join(f"{node.url()}?guard=off" for node in self.cluster.nodes)), "remove guard=off")
