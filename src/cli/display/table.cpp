@@ -137,10 +137,13 @@ std::string format_table(std::vector<Column> columns, std::vector<std::vector<Ce
 
 std::vector<std::string> wrapped(std::string_view text, std::size_t width) {
   std::vector<std::string> lines(1);
-  for (const std::string_view word : split(text, ' ')) {
+  for (std::size_t begin = 0, end = 0; begin <= text.size(); begin = end + 1) {
+    end = std::min(text.find(' ', begin), text.size());
+    while (end < text.size() && is_in_command(text, end))
+      end = std::min(text.find(' ', end + 1), text.size());
+    const std::string_view word = text.substr(begin, end - begin);
     std::string& line = lines.back();
-    const auto at = static_cast<std::size_t>(word.data() - text.data());
-    if (line.empty() || columns_of(line) + 1 + columns_of(word) <= width || is_in_command(text, at - 1))
+    if (line.empty() || columns_of(line) + 1 + columns_of(word) <= width)
       (line += line.empty() ? "" : " ") += word;
     else
       lines.emplace_back(word);

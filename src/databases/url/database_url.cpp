@@ -90,7 +90,7 @@ ParseError take_connections(std::string_view value, NodeUrl& url) {
 }
 
 ParseError take_node_mode(ModeReader& mode, std::string_view name, std::string_view value, NodeUrl& url) {
-  const auto error = mode.take(name, value, url);
+  const auto error = mode.take_mode(name, value, url);
   return error ? "the parameter '" + plain_name(name) + "' " + *error : error;
 }
 

@@ -88,7 +88,7 @@ bool is_mode_parameter(std::string_view name) {
   return has_term("dev guard", plain_name(name));
 }
 
-ParseError ModeReader::take(std::string_view name, std::string_view value, NodeUrl& url) {
+ParseError ModeReader::take_mode(std::string_view name, std::string_view value, NodeUrl& url) {
   const bool is_dev = plain_name(name) == "dev";
   const auto is_on = truth_of(lower(value));
   if (!is_on) return is_dev ? "must be true or false" : "must be on or off";

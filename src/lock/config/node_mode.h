@@ -25,7 +25,7 @@ bool is_mode_parameter(std::string_view name);
 class ModeReader {
  public:
   // Stores the mode in NodeUrl::parameters. Returns the text that follows the parameter's name in the error.
-  ParseError take(std::string_view name, std::string_view value, NodeUrl& url);
+  ParseError take_mode(std::string_view name, std::string_view value, NodeUrl& url);
 
  private:
   std::optional<bool> dev_;

@@ -105,7 +105,7 @@ class RedisReader {
         return take_connect_timeout(name, value);
       case Meaning::development:
       case Meaning::guard:
-        return mode_.take(name, value, url_);
+        return mode_.take_mode(name, value, url_);
       case Meaning::provider:  // redis_string.cpp decides what it means for TLS
         if (values_ != Values::plain)
           return "is only valid in a StackExchange.Redis connection string; remove it from the URL, and use "

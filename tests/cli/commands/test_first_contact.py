@@ -163,7 +163,9 @@ class Advice(FirstContactTest):
 
     def test_no_prefix_lets_a_name_reach_the_guards_keys(self) -> None:
         self.cluster.init()
-        for prefix, name in (("", "redlock:guard"), ("red", "lock:guard"), ("redlock", ":guard")):
+        for node in self.cluster.nodes:
+            node.command("SET", "redlock:settling", 1, "PX", 30000)
+        for prefix, name in (("", "redlock:settling"), ("red", "lock:settling"), ("redlock", ":settling")):
             for command in (["acquire", "--try"], ["break", "--yes", "--now"]):
                 with self.subTest(prefix=prefix, command=command):
                     self.expect(self.redlock("--prefix", prefix, *command, name), 64, "reserved")

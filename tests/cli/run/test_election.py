@@ -63,6 +63,7 @@ class Campaign(ElectionTest):
         self.addCleanup(os.killpg, host.pid, signal.SIGTERM)
         escaped = int(self.content(self.path("escaped")))
         assert host.stderr
+        self.assertIn(f"({escaped})".encode(), host.stderr.readline())
         self.assertIn(b"--max-hold", host.stderr.readline())
         eventually(lambda: self.lines("terms")[1:], "the next term has begun")
         self.assertRaises(ProcessLookupError, os.kill, escaped, 0)

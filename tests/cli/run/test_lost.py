@@ -66,7 +66,7 @@ class LostTest(ProgramTest):
         """Checks how the CLI ended. The pattern `part` in its last line says why, which depends on deadlines."""
         out, err = process.communicate(timeout=LIMIT)
         self.assertEqual((process.returncode, out), (code, ""), err)
-        *before, last = err.splitlines()
+        *before, last = (line for line in err.splitlines() if "background processes" not in line)
         on_time(re.search(part, last), f"{part!r} is not in {last!r}", margin)
         # Before the lease is lost, the CLI may warn once that nodes do not answer.
         self.assertLessEqual(len(before), 1, err)

@@ -141,7 +141,7 @@ class ExitCodes(ProgramTest):
         self.assertRegex(named.stderr.readline(), r"^redlock: .*'other'.*\d+ s\b.* python3 on .*, "
                          rf"pid {os.getpid()}\b.* [0-9.]+s ago")
         self.assertRegex(unnamed.stderr.readline(), rf"^redlock: .*'{self.name}'.*\d+ s\b.* \d+s\b"
-                         f".*'redlock inspect {self.name}'")
+                         f".*run: redlock .*inspect {self.name}$")
 
     def test_says_why_it_waits(self):
         dead = [f"127.0.0.1:{free_port()}" for _ in range(3)]

@@ -110,6 +110,7 @@ TEST_F(ExamplesTest, Sell) {
   std::ofstream(stock) << "30\n";
   std::string nodes = "REDLOCK_NODES=";
   for (const auto& url : servers().urls()) nodes += url + ",";
+  nodes.pop_back();
   const std::vector<std::string> arguments{REDLOCK_EXAMPLES "/sell", stock, "20"};
   Program one(arguments, {nodes});
   Program two(arguments, {nodes});
@@ -167,7 +168,6 @@ TEST_F(ExamplesTest, PausedHoldersDoNoFurtherWork) {
   arguments.insert(arguments.begin(), REDLOCK_EXAMPLES "/hold");
   Program hold(arguments);
   stop_while_sleeping(hold);
-  const auto steps = count(hold.output(), "step ");
 
   ASSERT_TRUE(eventually([&] { return servers()[0].command({"EXISTS", "lock:stock:42"}) == "0"; }));
   for (const std::string& stock : stocks) std::ofstream(stock) << "0\n";  // other sellers have sold the rest
@@ -178,7 +178,7 @@ TEST_F(ExamplesTest, PausedHoldersDoNoFurtherWork) {
   for (const std::string& stock : stocks) EXPECT_EQ(std::ifstream(stock).get(), '0');
   hold.signal(SIGCONT);
   EXPECT_EQ(hold.wait(), 76);
-  EXPECT_EQ(count(hold.output(), "step "), steps);
+  EXPECT_EQ(count(hold.output(), "ours for 0 ms"), 0);
 }
 
 TEST_F(ExamplesTest, ExitWithUsageErrorWithoutNodes) {

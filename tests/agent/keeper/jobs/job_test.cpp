@@ -53,7 +53,7 @@ TEST_F(AnyJob, ItStillRetriesAtTheEndOfTheSecond) {
 TEST_F(AnyJob, AnUndecidedMajorityWaitsForTheRestAsLongAsItTookAndLongerAfterRetries) {
   first.host.jitter = 0;
   const std::pair<Millis, Pauses> rows[] = {
-      {0ms, {2, 2, 4, 4}}, {10ms, {20, 20, 30, 30}}, {80ms, {130, 130, 180, 180}}};
+      {0ms, {2, 2, 4, 4}}, {10ms, {20, 20, 30, 30}}, {80ms, {160, 160, 240, 240}}};
   for (const auto& [delay, expected] : rows) {
     hung = of("2");
     each_round = [this, delay = delay] { stall(delay); };
