@@ -23,7 +23,7 @@ class Case:
 CASES = (
     Case(("lock", "condition"), "oversold"),
     Case(("fencing", "condition"), "oversold", ("stop",)),
-    Case(("commit-before-release", "condition"), "oversold"),
+    Case(("commit-before-release", "fencing", "condition"), "oversold"),
     Case(("unique-key", "lock"), "double orders"),
     Case(("requestNo", "unique-key"), "double orders"),
     Case(("transaction",), "half orders", ("kill", "kill", "kill")),  # the kill has to come in the middle of an order

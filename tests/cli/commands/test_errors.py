@@ -18,7 +18,7 @@ class Errors(ProgramTest):
             ([*PATIENT, "acquire", "--try", self.name], 75, f"'{self.name}'", "--wait"),
             (["run", "--wait", "3s", self.name, "--", "true"], 75, ", pid ", "--wait"),
             (["extend", self.name, STRANGER], 76, f"'{self.name}'", "acquire"),
-            (["--deployment", "other", *PATIENT, "acquire", "--try", "n"], 64, "deployment default", "--deployment other", "init --reconfigure"),
+            (["--deployment", "other", *PATIENT, "acquire", "--try", "n"], 64, "deployment default", " init --reconfigure`"),
             (["init", "--force"], 64, "terminal", "--yes"),
             (["release", "n", "x" * 32], 64, "TOKEN: ", "32 hexadecimal"),
             (["break", self.name], 64, "terminal", "--yes"),

@@ -124,7 +124,7 @@ class RunTest(unittest.TestCase):
                 self.assertEqual((result["findings"]["sold"], result["findings"]["left"]), (80, 0))
 
     def test_finds_the_damage_where_safeguards_are_missing(self) -> None:
-        for words in (in_the_text("run --without"), ["--database", "postgresql", "--without", "commit-before-release,condition"]):
+        for words in (in_the_text("run --without"), ["--database", "postgresql", "--without", "commit-before-release,fencing,condition"]):
             with self.subTest(words=words):
                 result = self.sale(1, *words)
                 self.assertGreater(result["findings"]["damage"]["oversold"], 0)
