@@ -343,6 +343,13 @@ bool asks_again(const core::Session& waiter) {
   return waiter.waits_in_queue() && (!unclear.empty() || votes.tally().verdict() != core::Verdict::lost);
 }
 
+// Whether a majority has voted for this request's share, which now waits only for its fencing token. The
+// holder that it has seen earlier is then no longer in the way of such shares.
+bool is_about_to_share(const core::Session& request, core::Sharing wanted) {
+  return wanted != core::Sharing::exclusive && wanted == request.setup().sharing &&
+         request.votes().alike().nodes.count() >= core::quorum_of(request.setup().nodes);
+}
+
 bool is_joining(const Call& call) {
   return call.queue != nullptr && call.queue->is_joiner(call);
 }
@@ -360,7 +367,8 @@ void Admission::on_waiting(SessionEntry& entry, core::Instant now) {
   if (entry.value.call->queue == nullptr) return;
   LocalQueue& queue = *entry.value.call->queue;
   queue.history.obstacle = obstacle;
-  if (obstacle->code == ErrorCode::contended) queue.history.contended_at = now;
+  if (obstacle->code == ErrorCode::contended && !is_about_to_share(session, session.setup().sharing))
+    queue.history.contended_at = now;
   answer_tries(queue);
 }
 
@@ -456,7 +464,8 @@ Error Admission::why_waiting(const Call& call) const {
     const core::Obstacle obstacle = history.obstacle.value_or(core::Obstacle{ErrorCode::contended});
     evidence = {.seen = obstacle.code,
                 .is_stall = obstacle.is_stall,
-                .is_confirmed = history.obstacle && request != nullptr && has_heard(request->value.session),
+                .is_confirmed = history.obstacle && request != nullptr && has_heard(request->value.session) &&
+                                !is_about_to_share(request->value.session, call.setup.sharing),
                 .has_recent_holder = holder_seen && !core::passed(*holder_seen + memory, scheduler_.now())};
   }
   if (!evidence.has_recent_holder && call.queue->is(QueueState::throttled)) return never_sent();

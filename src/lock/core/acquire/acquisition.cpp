@@ -91,6 +91,9 @@ void Acquisition::on_reply(const Event& event, Instant now, Actions& out) {
       return after_attempt(now, out);
     case State::queued:
       claim_.wait->on_reply(event.node, event.round, event.reply, now, out);
+      // With a majority of the votes, we wait only for the nodes, as when they must store a fencing token.
+      if (!event.reply.final() && votes().alike().nodes.count() >= quorum_of(setup_.nodes))
+        obstacle_ = kNoAnswer;
       return after_queue(now, out);
     case State::confirming:
       running<Extend>().on_reply(event.node, event.round, event.reply, now);
@@ -442,11 +445,9 @@ void Acquisition::after_queue(Instant now, Actions& out) {
   const QueueWait& wait = *claim_.wait;
   claim_.last = wait.last_round();
   round_trip_ = wait.round_trip();
-  if (wait.votes().alike().nodes.count() >= quorum_of(setup_.nodes)) {
-    // We wait only for the nodes, as when they must store a fencing token.
-    obstacle_ = kNoAnswer;
-  } else if (const auto seen = obstacle_in(wait.votes());
-             seen && (seen->code != ErrorCode::contended || wait.has_met_rival())) {
+  const bool has_majority = wait.votes().alike().nodes.count() >= quorum_of(setup_.nodes);
+  const auto seen = has_majority ? std::nullopt : obstacle_in(wait.votes());
+  if (seen && (seen->code != ErrorCode::contended || wait.has_met_rival())) {
     // A hand-over without the guard's check shows no failure of its node. The next heartbeat brings the
     // check.
     const NodeSet unchecked = wait.votes().with(Cause::unverified) | wait.votes().with(Cause::held);

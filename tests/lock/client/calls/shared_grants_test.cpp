@@ -176,9 +176,10 @@ TEST_F(SharedGrants, AfterARefusalPermitsAreRequestedInSmallGroupsThatGrow) {  /
   taken.clear();
   answer_round();
   EXPECT_EQ(nodes->outstanding(core::node_at(0)), 1U);
-  for (int i = 0; i < 3; ++i) call({}, core::permits(100));
-  for (int i = 0; i < 19; ++i) answer_round();
-  EXPECT_EQ(nodes->outstanding(core::node_at(0)), 2U);
+  for (const std::size_t group : {2U, 4U, 8U}) {
+    answer_round();
+    EXPECT_EQ(nodes->outstanding(core::node_at(0)), group);
+  }
 }
 
 TEST_F(SharedGrants, NoReaderEntersOnceTheClientCloses) {

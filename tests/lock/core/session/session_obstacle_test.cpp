@@ -41,7 +41,7 @@ TEST(SessionObstacle, NodesThatMayStillAnswerAreAStall) {
   EXPECT_EQ(obstacle_of_attempt({not_connected(), not_connected()}), kNodesDown);
   EXPECT_EQ(obstacle_of_attempt({timed_out(), timed_out()}), kNodesLate);
   EXPECT_EQ(obstacle_of_attempt({connecting, connecting}), kNodesMayReturn);
-  EXPECT_EQ(obstacle_of_attempt({test::disconnected(), test::disconnected()}), kNodesMayReturn);
+  EXPECT_EQ(obstacle_of_attempt({test::disconnected(), test::disconnected()}), kNodesLate);
 }
 
 TEST(SessionObstacle, AMajorityThatGrantsTooLateIsAStall) {
@@ -127,12 +127,12 @@ TEST(SessionObstacle, AFailedConfirmationSaysWhyItFailed) {
   EXPECT_EQ(obstacle_after({not_connected(), not_connected()}, 1ms), kNodesDown);
 }
 
-TEST(SessionObstacle, PermitsThatDifferAreContention) {
+TEST(SessionObstacle, PermitsThatDifferShowNoHolder) {
   WaitingCall call({.nodes = 3, .ttl = 10s, .queue = true, .max_ttl = 30s, .sharing = permits(4)});
   call.step({.kind = EventKind::begin, .contended = true});
   call.attempt();
   call.answer_while_queued({test::permit_vote(1), test::permit_vote(2)});
-  EXPECT_EQ(call.session.obstacle(), kHolder);
+  EXPECT_EQ(call.session.obstacle(), std::nullopt);
 }
 
 TEST(SessionObstacle, LeavingTheQueueBecauseAMajorityIsSilentIsAStall) {
