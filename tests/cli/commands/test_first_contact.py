@@ -169,7 +169,7 @@ class Advice(FirstContactTest):
             for command in (["acquire", "--try"], ["break", "--yes", "--now"]):
                 with self.subTest(prefix=prefix, command=command):
                     self.expect(self.redlock("--prefix", prefix, *command, name), 64, "reserved")
-        self.expect(self.redlock("--prefix", "redlock", "acquire", "--wait", "0", ":job"), 69)  # the nodes settle
+        self.expect(self.redlock("--prefix", "redlock", "acquire", "--try", ":job"), 69)  # the nodes settle
 
     def test_thousands_of_hosts_are_refused_quickly(self) -> None:
         hosts = ",".join(f"127.0.0.1:{port}" for port in range(1, 7001))
