@@ -8,11 +8,11 @@
 
 namespace redlock::options {
 
-// Whether the text begins with the scheme of a supported database.
 // Returns the URL of the file at an absolute path, for pasting into a shell. It keeps the valid parameters of
 // `typed`; the others may contain a password.
 std::string quoted_file_url(std::string_view path, std::string_view typed);
 
+// Whether the text begins with the scheme of a supported database.
 bool has_database_scheme(std::string_view text);
 
 // Reads a URL for which has_database_scheme() is true.
