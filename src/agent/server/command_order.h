@@ -1,10 +1,14 @@
 // Decides when each command of one client starts. Replies are sent in order, so a command that waits
 // (REDLOCK.ACQUIRE with WAIT, or BLPOP) delays all later replies. Many threads may share the connection, so:
 //
-// - Nothing takes a lock while an earlier command waits, since the client could not be told.
+// - Nothing acquires a lock while an earlier command waits, since the client could not be told.
 // - Everything else runs at once. Above all, that is what extends or releases a lock, because the waiting
 //   command may need just that.
 // - Programs on the same key still run in order.
+//
+// A *program* is what runs atomically on keys: a command such as SET, a MULTI block, or a script. Whether it
+// acquires a lock depends on its keys, so behind a waiting command it gets a *trial*. If that would acquire
+// one, its changes are discarded, and the program is *postponed*: it runs again later.
 #pragma once
 
 #include <cstddef>
@@ -27,9 +31,9 @@ class CommandOrder : public std::enable_shared_from_this<CommandOrder> {
   // What matters about a command that is not a program.
   struct Traits {
     bool waits = false;
-    bool takes = false;
-    // Set if it takes only this lock, exclusively. The agent grants such commands in order, so they can wait
-    // together.
+    bool acquires = false;
+    // Set if it acquires only this lock, exclusively. The agent grants such commands in order, so they can
+    // wait together.
     std::string queue{};
   };
   // Ends a command that waits. It then gives no reply, and keeps no lock. May be empty.
@@ -54,9 +58,9 @@ class CommandOrder : public std::enable_shared_from_this<CommandOrder> {
     OnReply answer;
     Abort abort{};
   };
-  // A program that cannot simply start, or an INCR.
-  struct Held;
-  using SharedHeld = std::shared_ptr<Held>;
+  // A program or INCR in the queues of its keys.
+  struct Queued;
+  using SharedQueued = std::shared_ptr<Queued>;
 
   [[nodiscard]] bool is_behind_a_wait(std::uint64_t number) const {
     return !waits_.empty() && waits_.begin()->first < number;
@@ -64,10 +68,10 @@ class CommandOrder : public std::enable_shared_from_this<CommandOrder> {
   void end_wait(std::uint64_t number, Reply reply);
   void watch_for_stall();
   void on_program_ended(std::uint64_t number);
-  void hold(const SharedHeld& held);
-  void advance(const SharedHeld& held);
-  void try_without_taking(const SharedHeld& held);
-  void leave(Held& held);
+  void enqueue(const SharedQueued& command);
+  void advance(const SharedQueued& command);
+  void start_trial(const SharedQueued& command);
+  void leave(Queued& command);
   // Starts all that may start now.
   void proceed();
 
@@ -83,8 +87,8 @@ class CommandOrder : public std::enable_shared_from_this<CommandOrder> {
   // Each of these runs once no command with a smaller number waits.
   std::multimap<std::uint64_t, std::function<void()>> postponed_;
 
-  std::unordered_map<std::string, std::list<SharedHeld>> held_;  // by key, in order
-  std::list<SharedHeld> ready_;                                  // first for all their keys
+  std::unordered_map<std::string, std::list<SharedQueued>> queues_;  // by key, in order
+  std::list<SharedQueued> ready_;                                    // first for all their keys
   bool is_proceeding_ = false;
 
   std::set<std::uint64_t> running_;  // the programs without a reply

@@ -143,9 +143,9 @@ CommandOrder::Traits OwnCommands::traits_of(std::uint32_t database, const Argume
   if (!wanted) return {};
   const std::string name = stored_name(LockPlace{database, args[1]}.name());
   if (upper(args.front()) == "REDLOCK.REQUEST")
-    return {.takes = wanted->ticket.value_or("").empty() && !requests_.knows(name, args[2])};
+    return {.acquires = wanted->ticket.value_or("").empty() && !requests_.knows(name, args[2])};
   const bool is_plain = wanted->keys.size() == 1 && !wanted->shared && !wanted->permits;
-  return {.waits = wanted->options.wait != Millis{0}, .takes = true, .queue = is_plain ? name : ""};
+  return {.waits = wanted->options.wait != Millis{0}, .acquires = true, .queue = is_plain ? name : ""};
 }
 
 CommandOrder::Abort OwnCommands::execute(const Caller& caller, const Arguments& args, OnReply answer) {
