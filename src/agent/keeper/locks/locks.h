@@ -1,6 +1,6 @@
 // All locks of this agent's clients. The nodes store the whole state of a lock, so any agent can extend and
-// release any lock. What this class remembers only saves rounds. It also repairs long locks (jobs/lock.h),
-// whichever agent has taken them.
+// release any lock. What this class remembers (locks.cpp) only saves rounds. It starts the jobs for
+// changes (changes.cpp), fencing tokens (fencing.cpp) and repairs of long locks (repairs.cpp).
 #pragma once
 
 #include <cstddef>

@@ -1,0 +1,81 @@
+// Checks a client's change of a key, and starts the job that makes it.
+#include <algorithm>
+#include <chrono>
+
+#include "agent/keeper/jobs/acquire_job.h"
+#include "agent/keeper/jobs/change_job.h"
+#include "agent/keeper/locks/locks.h"
+
+namespace redlock::keeper {
+namespace {
+
+// Redis would keep a counter forever, but applications have one for each resource, and the nodes never evict.
+constexpr Millis kCounterTtl = std::chrono::hours(24);
+constexpr Millis kMaxCounterTtl = std::chrono::years(100);
+
+}  // namespace
+
+// A new value on a short lock is typically the result for an idempotency key. A mere extension is never
+// refused, since its holder would lose the lock.
+bool Locks::adds_long_lock(const Change& change) const {
+  if (change.kind == Change::Kind::release || change.ttl <= nodes_.config().max_ttl) return false;
+  return change.kind == Change::Kind::take ||
+         (change.value != change.before && change.ttl_before <= nodes_.config().max_ttl);
+}
+
+void Locks::make(const Change& change, Made done) {
+  if (change.is_counter) return change_counter(change, std::move(done));
+  if (change.is_tentative) {
+    if (change.kind == Change::Kind::release) losses_.before(change);
+    return tentative_.make(change, std::move(done));
+  }
+  if (adds_long_lock(change) && !context_.quota.admits(change.name, change.ttl))
+    return nodes_.later([group = core::LongLockQuota::group_of(change.name), done = std::move(done)] {
+      done(unexpected<std::string>("ERR the nodes have no room for more keys like '" + group +
+                                   "*' that last longer than max_ttl; release some, or use a shorter TTL"));
+    });
+  losses_.before(change);
+  const auto sent = losses_.is_wanted() ? std::optional(nodes_.now()) : std::nullopt;
+  const auto ended = [this, change, sent, done = std::move(done)](expected<Outcome, std::string> outcome) {
+    if (outcome && change.kind == Change::Kind::take)
+      outcome.value().made ? polling_.forget(change.name)
+                           : polling_.on_refusal(change.name, outcome->contested);
+    if (outcome && sent) losses_.after(change, outcome.value(), *sent);
+    done(std::move(outcome));
+  };
+  if (change.kind != Change::Kind::take) return add_change(change, false, ended);
+  take(change, ended);
+}
+
+// The commands for a lock run in order. So if the agent knows it, its holder could be waiting for this take.
+void Locks::take(const Change& change, Made done) {
+  const Token kept = polling_.take(change.name);
+  if (kept != Token{} || locks_.contains(change.name))
+    return start<AcquireJob>(change.name, change, kept, std::move(done));
+
+  Made ended = [this, done = std::move(done)](expected<Outcome, std::string> outcome) {
+    takes_.on_ended(!outcome);
+    done(std::move(outcome));
+  };
+  if (takes_.admit()) return start<AcquireJob>(change.name, change, kept, std::move(ended));
+  takes_.wait(
+      [this, change, ended = std::move(ended)] { start<AcquireJob>(change.name, change, Token{}, ended); });
+}
+
+void Locks::add_change(const Change& change, bool is_lease, Made done) {
+  if (change.kind == Change::Kind::release)
+    return start<ReleaseJob>(change.name, change, is_lease, std::move(done));
+  start<UpdateJob>(change.name, change, is_lease, std::move(done));
+}
+
+void Locks::mark_counter(const std::string& name, Made done) {
+  start<CounterJob>(name, kCounterTtl, false, std::move(done));
+}
+
+void Locks::change_counter(const Change& change, Made done) {
+  const Millis wanted = std::min(change.ttl, kMaxCounterTtl);
+  const Millis ttl = change.kind == Change::Kind::release ? Millis{0} : wanted + drift_allowance(wanted);
+  start<CounterJob>(change.name, ttl, true, std::move(done));
+}
+
+}  // namespace redlock::keeper
