@@ -10,6 +10,7 @@ void HolderNotes::on_attempt(SessionSlot& slot, core::Instant now) {
 
 void HolderNotes::on_granted(SessionSlot& slot, core::Instant now) {
   if (is_everywhere(slot) || slot.is_adoption_lock) return;
+  // A note with a value uses up no early note. Without either, on_attempt() stores nothing.
   if (!slot.note.value.empty() || early_ == config_.early_notes) return on_attempt(slot, now);
   ++early_;
   store(slot, now, core::holder_note_ttl(slot.session.setup().ttl));
@@ -22,6 +23,7 @@ void HolderNotes::on_fenced(SessionSlot& slot, core::Instant now) {
 
 void HolderNotes::on_extended(SessionSlot& slot, core::Instant now) {
   const core::Millis ttl = core::holder_note_ttl(slot.session.setup().ttl);
+  // `ttl` is at least twice the lease's TTL, so two thirds of it outlast this extension.
   const bool lasts = is_everywhere(slot) && now.boot - slot.note.stored_at < ttl / 3;
   if (lasts && slot.note.value.empty()) return on_fenced(slot, now);
   store(slot, now, ttl);
@@ -40,11 +42,11 @@ void HolderNotes::on_ended(SessionSlot& slot) {
 }
 
 void HolderNotes::prolong(Token token, core::Millis ttl) {
-  send({token, {}, core::holder_note_ttl(ttl)});
+  send({token, {}, core::holder_note_ttl(ttl)});  // without a text, only the TTL changes
 }
 
 void HolderNotes::remove(Token token) {
-  send({token, {}, core::Millis{0}});
+  send({token, {}, core::Millis{0}});  // a TTL of 0 deletes the note
 }
 
 void HolderNotes::store(SessionSlot& slot, core::Instant now, core::Millis ttl) {
@@ -52,6 +54,7 @@ void HolderNotes::store(SessionSlot& slot, core::Instant now, core::Millis ttl) 
   slot.note.stored_at = now.boot;
   slot.note.stored_on = connected_;
   slot.note.stored_fencing = slot.holds() ? slot.session.fencing() : core::kNoFencing;
+  // Readers need the time of the grant on the wall clock, but the slot has it on CLOCK_BOOTTIME.
   const core::Micros since = host_.wall() - (now.boot - slot.note.granted_at);
   const std::string& holder = slot.note.identity.empty() ? config_.holder : slot.note.identity;
   const std::string text =
@@ -59,6 +62,7 @@ void HolderNotes::store(SessionSlot& slot, core::Instant now, core::Millis ttl) 
   send({slot.session.token(), text, ttl});
 }
 
+// Whether the note was sent to every node that is connected now. It may still have been lost.
 bool HolderNotes::is_everywhere(const SessionSlot& slot) const {
   return slot.note.stored_at != core::Micros{0} && (connected_ - slot.note.stored_on).empty();
 }
