@@ -2,24 +2,22 @@
 -- counter, comes last in the reply.
 --
 -- No error may stop the script once it has set a key: the repeated request would take that key for another client's.
-local TTL = ARGV[2]
-local PROPOSAL = ARGV[3]
-local MAX_TTL = ARGV[4]
 --include lock/redis/scripts/parts/batch.lua
 --include lock/redis/scripts/parts/fencing.lua
 
+local ttl, proposal, max_ttl = ARGV[2], ARGV[3], ARGV[4]
 local time = redis.call('TIME')
-local node = read_floor(time[1] * 1000000 + time[2], MAX_TTL)
-local first, first_skipped = next_value(node, 0, PROPOSAL, 1)
+local node = read_floor(time[1] * 1000000 + time[2], max_ttl)
+local first, first_skipped = next_value(node, 0, proposal, 1)
 local first_text, first_ttl = string.format('%.0f', first), counter_ttl(node, first)
-local call, ttl = redis.pcall, TTL
+local call = redis.pcall
 for i = 1, #KEYS do
-  local set = call('SET', KEYS[i], ITS_TOKEN, 'NX', 'PX', ttl)
+  local set = call('SET', KEYS[i], token_at(i), 'NX', 'PX', ttl)
   if set and set.ok then
-    local key = FENCE_PREFIX .. ITS_NAME
+    local key = FENCE_PREFIX .. name_at(i)
     set = call('SET', key, first_text, 'NX', 'PX', first_ttl)
     if not (set and set.ok) then
-      local value, skipped, failure = advance_counter(node, key, PROPOSAL, 1)
+      local value, skipped, failure = advance_counter(node, key, proposal, 1)
       report(i, failure or skipped and {value, skipped} or value)
     end
   else

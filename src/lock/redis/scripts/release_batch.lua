@@ -7,12 +7,12 @@ local function release(KEYS, ARGV)
 end
 
 local size, keys = #KEYS, {unpack(KEYS)}
-for i = 1, size do keys[size + i] = QUEUE_PREFIX .. ITS_NAME end
+for i = 1, size do keys[size + i] = QUEUE_PREFIX .. name_at(i) end
 -- If the ACL forbids this, no token matches below.
 local values = redis.pcall('MGET', unpack(keys))
 local uncontended = 0
 for i = 1, size do
-  local token = ITS_TOKEN
+  local token = token_at(i)
   if values[i] == token and not values[size + i] then
     uncontended = uncontended + 1
     keys[uncontended] = keys[i]

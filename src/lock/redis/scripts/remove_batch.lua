@@ -6,7 +6,7 @@ local function remove(KEYS, ARGV)
 end
 
 for i = 1, #KEYS do
-  local ok, result = pcall(remove, {KEYS[i]}, {ITS_TOKEN})
+  local ok, result = pcall(remove, {KEYS[i]}, {token_at(i)})
   if result ~= DONE then report(i, ok and result) end
 end
 return results

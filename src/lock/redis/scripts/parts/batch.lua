@@ -4,9 +4,14 @@
 -- request failed, and must be repeated alone. After an error reply, all are repeated.
 --include lock/redis/scripts/parts/keys.lua
 local TOKENS = ARGV[1]  -- concatenated
--- For the lock at position `i`.
-local ITS_TOKEN = string.sub(TOKENS, TOKEN_SIZE * (i - 1) + 1, TOKEN_SIZE * i)
-local ITS_NAME = (IN_SLOT and string.sub(KEYS[i], #TAG + 1) or KEYS[i])
+
+local function token_at(position)
+  return string.sub(TOKENS, TOKEN_SIZE * (position - 1) + 1, TOKEN_SIZE * position)
+end
+
+local function name_at(position)
+  return IN_SLOT and string.sub(KEYS[position], #TAG + 1) or KEYS[position]
+end
 
 local results = {}
 local function report(position, result)
