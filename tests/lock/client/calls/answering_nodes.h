@@ -16,6 +16,8 @@ inline constexpr core::Reply kNotConnected{core::ReplyKind::unknown, Cause::not_
 
 class AnsweringNodes : public QueueingClient {
  protected:
+  static constexpr Token kForeignToken{9, 9};  // one that this client has not generated
+
   // Each letter is the name of a lock.
   static core::LockRequest request_for(const std::string& locks, const AcquireOptions& options = {}) {
     std::vector<LockName> names;

@@ -53,5 +53,17 @@ TEST_F(HostQueries, OnlyAttemptsThatStartTogetherProposeTheSameFencingToken) {
   EXPECT_NE(proposal('a'), proposal('b'));
 }
 
+TEST_F(HostQueries, AClientIsNotQuietWhileACallIsYetToSendItsRequests) {
+  Caller caller(*nodes);
+  caller.acquire("x");
+  EXPECT_FALSE(nodes->client->quiet());
+  make({});
+  nodes->client->release_by_token(*LockName::make("x"), kForeignToken, nullptr);
+  EXPECT_FALSE(nodes->client->quiet());
+  refuse<core::RaiseRequest>('a', kNotConnected);
+  get("ab", {.fencing = true});
+  EXPECT_FALSE(nodes->client->quiet()) << "the call pauses";
+}
+
 }  // namespace
 }  // namespace redlock::client::test
