@@ -58,6 +58,9 @@ TEST(MaskPasswords, EachUrlOfAText) {
       {"://:@", "://:@"},
       {"redis://", "redis://"},
       {"h:6379,user=u,password=a;b c@d=,ssl=true", "h:6379,user=u,password=***"},
+      {"h:6379;auth=a", "h:6379;auth=***"},
+      {"h:6379;db=1; Pass=a;ssl=true", "h:6379;db=1; Pass=***"},
+      {"h:6379;db=1", "h:6379;db=1"},
       {"h, PassWord = a", "h, PassWord =***"},
       {"h:6379 password=a,ssl=true", "h:6379 password=***"},
       {"password=a,h", "password=***"},
@@ -104,6 +107,8 @@ TEST(CommandEnvironment, HasTheLockAndNoPassword) {
   EXPECT_EQ(with({"REDLOCK_NODES=redis+sentinel://h/m?sentinel_password=pw"}).size(), 2U);
   EXPECT_EQ(with({"REDLOCK_NODES=postgresql://u:pw@h/d"}).size(), 2U);
   EXPECT_EQ(with({"REDLOCK_NODES=mariadb://u@h/d?password=pw"}).size(), 2U);
+  EXPECT_EQ(with({"REDLOCK_NODES=h:6379;auth=pw"}).size(), 2U);
+  EXPECT_EQ(with({"REDLOCK_NODES=h:6379;db=1;pass=pw"}).size(), 2U);
   EXPECT_EQ(with({"REDLOCK_NODES=sqlite:/var/lib/a.db"}).size(), 3U);
 }
 

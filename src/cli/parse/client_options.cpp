@@ -152,16 +152,6 @@ std::string option_for(std::string_view field) {
   return "--" + name;
 }
 
-namespace {
-
-bool lists_password(std::string_view nodes) {
-  const auto urls = options::valid_urls(parse_nodes("", nodes).value_or(std::vector<std::string>()));
-  const auto has_one = [](const NodeUrl& url) { return url.has_password || url.has_sentinel_password; };
-  return std::ranges::any_of(urls, has_one) || has_password(nodes);
-}
-
-}  // namespace
-
 std::string typed_client_options(const CommandLine& line) {
   std::string text;
   for (const Option& option : kOptions) {
@@ -171,7 +161,7 @@ std::string typed_client_options(const CommandLine& line) {
     text += " --" + std::string(option.name);
     if (option.kind == Kind::flag) continue;
     const bool is_secret =
-        option.name == "password-command" || (option.name == "nodes" && lists_password(*value));
+        option.name == "password-command" || (option.name == "nodes" && has_password(*value));
     text += ' ' + options::shell_quoted(is_secret ? "..." : *value);
   }
   return text;

@@ -36,7 +36,7 @@ std::size_t end_of_url(std::string_view text, std::size_t begin) {
 }
 
 // Returns the offset of the first password that is written as key=value, as in Host=db;Password=x,
-// host,password=x or ?pass=x. Skips those that `found` already covers. Returns text.size() if there is none.
+// host,password=x, host;auth=x or ?pass=x, or else text.size(). Skips those that `found` already covers.
 std::size_t password_after_key(std::string_view text, const std::vector<Range>& found) {
   const bool is_libpq = text.find("dbname") != std::string_view::npos || text.find("host") < text.rfind('=');
   if (!is_libpq && text.find_first_of(";?,&") == std::string_view::npos) return text.size();
@@ -55,7 +55,7 @@ std::size_t password_after_key(std::string_view text, const std::vector<Range>& 
     // libpq separates its keys with spaces, and people write them in place of commas.
     const std::string last_key = options::lower(name.substr(name.find_last_of(options::kWhitespace) + 1));
     if (last_key == "password" || last_key == "sslpassword") return equals + 1;
-    if ((opening == ',' || is_in_url) && options::names_password(name)) return equals + 1;
+    if ((opening == ',' || opening == ';' || is_in_url) && options::names_password(name)) return equals + 1;
     std::string key;
     for (const unsigned char c : name)
       if (std::isalnum(c) != 0) key += static_cast<char>(std::tolower(c));
