@@ -124,14 +124,14 @@ int dispatch(Invocation& invocation, Output& output) {
   for (const std::string& line : invocation.warnings) output.note(line);
   if (invocation.verbosity > 0 && !invocation.config_file.empty())
     output.note("using configuration file " + printable(invocation.config_file));
-  for (const std::string& line :
-       options::pasted_text_warnings(client.prefix, options::valid_urls(client.nodes)))
-    output.note(line + " (-q hides this warning)");
+  const auto pasted = options::pasted_text_warnings(client.prefix, options::valid_urls(client.nodes));
+  for (const std::string& line : pasted) output.note(line + " (-q hides this warning)");
   if ((client.nodes.size() % 2 == 0 && !client.nodes.empty()) || !client.tls.verify) {
     // Any other unusual prefix is probably intentional, so only -v and doctor report it.
     ClientOptions without_prefix = client;
     without_prefix.prefix.clear();
-    for (const std::string& line : warnings(without_prefix)) output.note(line);
+    for (const std::string& line : warnings(without_prefix))
+      if (std::ranges::find(pasted, line) == pasted.end()) output.note(line);
   } else if (const auto line = options::password_file_warning(client.password_file.value_or(""))) {
     output.note(*line);
   }

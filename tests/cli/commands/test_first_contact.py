@@ -171,6 +171,12 @@ class Advice(FirstContactTest):
                     self.expect(self.redlock("--prefix", prefix, *command, name), 64, "reserved")
         self.expect(self.redlock("--prefix", "redlock", "acquire", "--try", ":job"), 69)  # the nodes settle
 
+    def test_a_misplaced_dev_parameter_is_reported_once(self) -> None:
+        for count in (2, 3):
+            with self.subTest(nodes=count):
+                nodes = self.urls(count=count).replace("redis://", "redis://user;dev=true:secret@")
+                self.assertEqual(self.redlock("--nodes", nodes, "status").stderr.count("'dev' or 'guard' has no effect"), 1)
+
     def test_thousands_of_hosts_are_refused_quickly(self) -> None:
         hosts = ",".join(f"127.0.0.1:{port}" for port in range(1, 7001))
         for scheme in ("redis+cluster", "redis+sentinel", "postgresql", "redis"):
