@@ -34,7 +34,7 @@ constexpr bool is_own_key(std::string_view prefix, std::string_view name) {
   for (const std::string_view kind : {"adoption:", "fence:", "holder:", "index1:", "line:", "long1:", "note:",
                                       "queue2:", "share1:", "value1:", "waiter2:"})
     if (name.starts_with(kind)) return true;
-  return prefix.empty() || name == "guard" || name == "settling" || name == "voters";
+  return prefix.empty() || name == "agent" || name == "guard" || name == "settling" || name == "voters";
 }
 inline constexpr std::string_view kOwnKeyRefusal =
     "the prefix and the lock name form a key under 'redlock:' that is reserved for internal data";
