@@ -3,10 +3,12 @@
 #include <redlock/async_client.h>
 #include <uv.h>
 
+#include <chrono>
 #include <coroutine>
 #include <exception>
 #include <iostream>
 #include <optional>
+#include <utility>
 
 namespace {
 
@@ -23,19 +25,18 @@ struct Detached {
 };
 
 struct Sellers {
-  int at_work = 3;
+  int running = 3;
   int failed = 0;
 };
 
-// The pointers must be valid until the coroutine ends. Here they point to variables of main(), which live
-// longer.
+// The pointers must stay valid until the coroutine ends. Here they point to variables of main().
 Detached sell(std::optional<redlock::AsyncClient>* client, int seller, Sellers* sellers) {
   auto lease = co_await (*client)->acquire("stock:42", {.wait = std::chrono::seconds(30)});
   if (lease) {
     std::cout << "seller " << seller << " has the lock for " << lease->valid_for().count() << " ms\n";
-    const auto longer = co_await lease->extend();
-    if (!longer) {
-      std::cerr << longer.error().message() << '\n';
+    const auto extended = co_await lease->extend();
+    if (!extended) {
+      std::cerr << extended.error().message() << '\n';
       ++sellers->failed;
     }
     if (const auto released = co_await lease->release()) std::cout << to_string(*released) << '\n';
@@ -43,7 +44,7 @@ Detached sell(std::optional<redlock::AsyncClient>* client, int seller, Sellers* 
     std::cerr << lease.error().message() << '\n';
     ++sellers->failed;
   }
-  if (--sellers->at_work == 0) client->reset();  // closes the client's handles, so that the loop ends
+  if (--sellers->running == 0) client->reset();  // closes the client's handles, so that the loop ends
 }
 
 }  // namespace
@@ -52,12 +53,12 @@ int main(int argc, char** argv) {
   redlock::ClientOptions options;
   options.nodes.assign(argv + 1, argv + argc);  // redis://10.0.0.1, redis://10.0.0.2, ...
   uv_loop_t* const loop = uv_default_loop();
-  auto made = redlock::AsyncClient::create(loop, options);
-  if (!made) {
-    std::cerr << made.error().message() << '\n';
+  auto created = redlock::AsyncClient::create(loop, options);
+  if (!created) {
+    std::cerr << created.error().message() << '\n';
     return 64;
   }
-  std::optional<redlock::AsyncClient> client(std::move(*made));
+  std::optional<redlock::AsyncClient> client(std::move(*created));
 
   Sellers sellers;
   for (int seller = 1; seller <= 3; ++seller) sell(&client, seller, &sellers);

@@ -1,12 +1,12 @@
-// A job that cron starts on many hosts at the same minute, but only one of them must do. Put this line in
-// every crontab:
+// A job that cron starts on many hosts at the same minute, but that only one of them must run. Put this line
+// in every crontab:
 //
 //   * * * * * ./cron_job "$(date -u +\%FT\%H:\%M)" redis://10.0.0.1 redis://10.0.0.2 redis://10.0.0.3
 //
 // The hosts' clocks differ, and a busy cron starts late. A late host must not find the lock free and repeat a
-// finished job. So this program never releases the lock: the keys stay for a full ttl after the job. The
+// finished job. So this program never releases the lock: the keys stay for a full TTL after the job. The
 // lock's name contains the minute, so it does not block the next run. The job runs once if all hosts start
-// within one ttl.
+// within one TTL.
 //
 // A host that finds the lock taken does not wait: it would get the lock after the job, and repeat it. If all
 // hosts try at the same moment, one of them gets the lock.
@@ -41,9 +41,7 @@ int main(int argc, char** argv) {
     std::cerr << "usage: cron_job MINUTE URL...\n";
     return 64;
   }
-  redlock::ClientOptions options;
-  options.nodes.assign(argv + 2, argv + argc);
-  auto manager = redlock::LockManager::create(options);
+  auto manager = redlock::LockManager::create({.nodes = {argv + 2, argv + argc}});
   if (!manager) {
     std::cerr << manager.error().message() << '\n';
     return 64;
@@ -65,6 +63,6 @@ int main(int argc, char** argv) {
     return 76;
   }
   std::cout << "done" << std::endl;
-  // Not release(): the keys must stay for a full ttl, so that a late host does not repeat the job.
+  // Not release(): the keys must stay for a full TTL, so that a late host does not repeat the job.
   lease->detach();
 }

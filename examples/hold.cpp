@@ -8,9 +8,7 @@
 using namespace std::chrono_literals;
 
 int main(int argc, char** argv) {
-  redlock::ClientOptions options;
-  options.nodes.assign(argv + 1, argv + argc);  // redis://10.0.0.1, redis://10.0.0.2, ...
-  auto manager = redlock::LockManager::create(options);
+  auto manager = redlock::LockManager::create({.nodes = {argv + 1, argv + argc}});
   if (!manager) {
     std::cerr << manager.error().message() << '\n';
     return 64;

@@ -4,6 +4,7 @@
 #include <redlock/async_client.h>
 #include <uv.h>
 
+#include <chrono>
 #include <iostream>
 #include <optional>
 #include <utility>
@@ -18,31 +19,33 @@ struct Work {
   int step = 0;
   int exit_code = 0;
 
-  void begin(redlock::expected<redlock::AsyncLease, redlock::Error> result) {
+  void on_acquired(redlock::expected<redlock::AsyncLease, redlock::Error> result) {
     if (!result) {
       std::cerr << result.error().message() << '\n';
-      return end(75);
+      return finish(75);
     }
     lease = std::move(*result);
     uv_timer_start(
-        &timer, [](uv_timer_t* handle) { static_cast<Work*>(handle->data)->go_on(); }, 0, 100);
+        &timer, [](uv_timer_t* handle) { static_cast<Work*>(handle->data)->on_timer(); }, 0, 100);
   }
-  void go_on() {
-    if (lease.valid_for().count() == 0) return end(76);
+
+  void on_timer() {
+    if (lease.valid_for().count() == 0) return finish(76);
     if (++step <= 10) {
       std::cout << "step " << step << ", the lock is ours for " << lease.valid_for().count() << " ms\n";
       return;
     }
     uv_timer_stop(&timer);
-    const auto asked = lease.release([this](redlock::Released result) {
+    const auto started = lease.release([this](redlock::Released result) {
       std::cout << to_string(result) << '\n';
-      end(0);
+      finish(0);
     });
-    if (!asked) end(76);
+    if (!started) finish(76);
   }
+
   // Closes the timer and the client. The loop ends when the client has closed its handles, a few iterations
   // later.
-  void end(int code) {
+  void finish(int code) {
     exit_code = code;
     uv_close(reinterpret_cast<uv_handle_t*>(&timer), nullptr);
     client.reset();
@@ -65,13 +68,11 @@ int main(int argc, char** argv) {
   work.client = std::move(*client);
   uv_timer_init(loop, &work.timer);
   work.timer.data = &work;
-  redlock::AcquireOptions how;
-  how.wait = std::chrono::seconds(30);
-  const auto asked =
-      work.client->acquire("stock:42", how, [&work](auto result) { work.begin(std::move(result)); });
-  if (!asked) {
-    std::cerr << asked.error().message() << '\n';
-    work.end(64);
+  const auto on_acquired = [&work](auto result) { work.on_acquired(std::move(result)); };
+  const auto started = work.client->acquire("stock:42", {.wait = std::chrono::seconds(30)}, on_acquired);
+  if (!started) {
+    std::cerr << started.error().message() << '\n';
+    work.finish(64);
   }
   uv_run(loop, UV_RUN_DEFAULT);
   return uv_loop_close(loop) == 0 ? work.exit_code : 70;

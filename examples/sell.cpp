@@ -3,14 +3,14 @@
 // several processes do that at once, they sell the same item twice. The lock allows only one of them between
 // the read and the write.
 //
-// A file cannot refuse a late write. If this process is paused between its last look at the lease and the
+// A file cannot refuse a late write. If this process is paused between its last check of the lease and the
 // write, an item can still be sold twice. Real stock belongs in a database that checks fencing tokens
 // (docs/concepts/fencing.md).
 //
 //   sell STOCK_FILE REQUESTS [--without-lock]      reads the nodes from REDLOCK_NODES
 //
 // Prints four numbers on one line: items sold, items requested, failures (no lock, or the lock was lost
-// before the sale), and the longest wait for the lock in milliseconds. Ends early when nothing is left.
+// before the sale), and the longest wait for the lock in milliseconds. Stops when the stock is empty.
 #include <unistd.h>
 
 #include <algorithm>
@@ -31,7 +31,7 @@ namespace {
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
-constexpr auto kThink = 20ms;
+constexpr auto kWorkTime = 20ms;
 constexpr auto kMaxWriteTime = 100ms;
 
 class Stock {
@@ -44,9 +44,9 @@ class Stock {
   }
   // Writes a new file and renames it over the old one, so that a reader never sees an incomplete number.
   void set(int n) const {
-    const std::string fresh = path_ + "." + std::to_string(getpid());
-    const bool is_written = !(std::ofstream(fresh) << n << '\n' << std::flush).fail();
-    if (!is_written || std::rename(fresh.c_str(), path_.c_str()) != 0) fail("write");
+    const std::string temporary = path_ + "." + std::to_string(getpid());
+    const bool is_written = !(std::ofstream(temporary) << n << '\n' << std::flush).fail();
+    if (!is_written || std::rename(temporary.c_str(), path_.c_str()) != 0) fail("write");
   }
 
  private:
@@ -57,15 +57,15 @@ class Stock {
   std::string path_;
 };
 
-enum class Sale { sold, nothing_left, given_up };
+enum class Sale { sold, sold_out, lease_too_short };
 
 // `lease` is null without the lock.
 Sale sell_one(const Stock& stock, const redlock::Lease* lease) {
   const int left = stock.left();
-  if (left <= 0) return Sale::nothing_left;
-  std::this_thread::sleep_for(kThink);
+  if (left <= 0) return Sale::sold_out;
+  std::this_thread::sleep_for(kWorkTime);
   // valid_for() reads the clock, so it notices if this process was paused.
-  if (lease != nullptr && lease->valid_for() < kMaxWriteTime) return Sale::given_up;
+  if (lease != nullptr && lease->valid_for() < kMaxWriteTime) return Sale::lease_too_short;
   stock.set(left - 1);
   return Sale::sold;
 }
@@ -81,7 +81,7 @@ Totals sell_without_lock(const Stock& stock, int requests) {
   Totals totals;
   while (totals.requested < requests) {
     ++totals.requested;
-    if (sell_one(stock, nullptr) == Sale::nothing_left) break;
+    if (sell_one(stock, nullptr) == Sale::sold_out) break;
     ++totals.sold;
   }
   return totals;
@@ -96,7 +96,7 @@ Totals sell_under_lock(redlock::LockManager& manager, const Stock& stock, int re
       totals.longest_wait = std::max(totals.longest_wait, Clock::now() - requested_at);
       return sell_one(stock, &lease);
     });
-    if (sale == Sale::nothing_left) break;
+    if (sale == Sale::sold_out) break;
     if (sale == Sale::sold) {
       ++totals.sold;
     } else {

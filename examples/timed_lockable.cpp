@@ -9,9 +9,7 @@
 using namespace std::chrono_literals;
 
 int main(int argc, char** argv) {
-  redlock::ClientOptions options;
-  options.nodes.assign(argv + 1, argv + argc);  // redis://10.0.0.1, redis://10.0.0.2, ...
-  auto manager = redlock::LockManager::create(options);
+  auto manager = redlock::LockManager::create({.nodes = {argv + 1, argv + argc}});
   if (!manager) {
     std::cerr << manager.error().message() << '\n';
     return 64;
@@ -28,11 +26,10 @@ int main(int argc, char** argv) {
       }
       std::cout << "moved 10 from 1 to 2\n";
     }
-    const std::unique_lock one(from, 5s);
-    std::cout << (one.owns_lock() ? "account 1 is ours\n" : "somebody else has account 1\n");
-    // Locking throws std::system_error if, for example, too few nodes answer. If another client holds the
-    // lock, the program waits instead.
+    const std::unique_lock held(from, 5s);
+    std::cout << (held.owns_lock() ? "account 1 is ours\n" : "somebody else has account 1\n");
   } catch (const std::system_error& error) {
+    // Locking waits for another holder, but throws for other failures, such as a wrong password.
     std::cerr << error.what() << '\n';
     return error.code() == redlock::ErrorCode::denied ? 77 : 69;
   }

@@ -24,7 +24,8 @@ int main(int argc, char** argv) {
   }
   const char* parent = std::getenv("TRACEPARENT");
   const std::string request = parent == nullptr ? "" : parent;
-  if (!read_traceparent(request)) std::cerr << "TRACEPARENT is no recorded trace, so no spans are written\n";
+  if (!read_traceparent(request))
+    std::cerr << "TRACEPARENT is not a recorded trace, so no spans are written\n";
 
   redlock::ClientOptions options;
   options.nodes.assign(argv + 2, argv + argc);

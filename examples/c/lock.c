@@ -11,7 +11,10 @@ static int fail(redlock_manager manager) {
 }
 
 int main(int argc, char** argv) {
-  if (argc != 3) return fprintf(stderr, "usage: lock NODES NAME\n"), 64;
+  if (argc != 3) {
+    fprintf(stderr, "usage: lock NODES NAME\n");
+    return 64;
+  }
   const redlock_setting settings[] = {{"nodes", argv[1]}};
   redlock_manager manager = 0;
   if (redlock_open(settings, 1, &manager) != REDLOCK_OK) return fail(manager);

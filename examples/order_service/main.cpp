@@ -21,7 +21,7 @@ namespace {
 using namespace std::chrono_literals;
 
 // New threads inherit the blocked signals, so only sigwait() in serve() gets them.
-sigset_t block_end_signals() {
+sigset_t block_shutdown_signals() {
   sigset_t signals;
   sigemptyset(&signals);
   sigaddset(&signals, SIGTERM);
@@ -54,7 +54,7 @@ void create_tables(shop::Connections& database) {
 }
 
 int serve(const shop::Options& options, shop::Connections& database) {
-  const sigset_t signals = block_end_signals();
+  const sigset_t signals = block_shutdown_signals();
   const shop::Metrics metrics;
   const auto nodes = std::make_shared<shop::LockLog>(metrics.observer());
   auto for_sales = lock_options(nodes);
@@ -97,11 +97,11 @@ int main(int argc, char** argv) {
     if (!options.init) return serve(options, database);
     database.use([&](shop::Database& connection) { shop::open_shop(connection, options.stock); });
     return 0;
-  } catch (const std::invalid_argument& wrong) {
-    std::cerr << "order_service: " << wrong.what() << "; see order_service --help\n";
+  } catch (const std::invalid_argument& error) {
+    std::cerr << "order_service: " << error.what() << "; see order_service --help\n";
     return 64;
-  } catch (const std::exception& failed) {
-    std::cerr << "order_service: " << failed.what() << '\n';
+  } catch (const std::exception& error) {
+    std::cerr << "order_service: " << error.what() << '\n';
     return 69;
   }
 }

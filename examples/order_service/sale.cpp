@@ -8,8 +8,8 @@
 namespace shop {
 namespace {
 
-// The last line of defence. Whatever this process believes about the stock and its lock, the row knows
-// better. It keeps the largest fencing token, so it refuses a process whose lock has gone to another one.
+// The last safeguard: the row keeps the largest fencing token, so it rejects a process whose lock has passed
+// to another one, whatever that process believes about the stock.
 constexpr auto kDeduct =
     "UPDATE stock SET quantity = quantity - ?, fence = ? WHERE product = ? AND quantity >= ? AND fence <= ?";
 
@@ -37,9 +37,9 @@ std::int64_t deduct(Database& database, const Order& order, const Item& item, st
   using Limits = std::numeric_limits<std::int64_t>;
   const auto at_least = with.condition ? item.count : Limits::min();
   const auto newest = with.fencing && token != 0 ? token : Limits::max();
-  const auto done = database.run(kDeduct, {item.count, token, item.product, at_least, newest});
+  const auto result = database.run(kDeduct, {item.count, token, item.product, at_least, newest});
   const Stock now = stock_of(database, item.product);
-  if (done.changed == 1) return now.quantity;
+  if (result.changed == 1) return now.quantity;
   if (now.fence > newest) {
     saved_by("fencing", order);
     throw Refusal(503, "the lock was lost");
@@ -51,10 +51,10 @@ std::int64_t deduct(Database& database, const Order& order, const Item& item, st
 std::int64_t new_order(Database& database, const Order& order) {
   using namespace std::chrono;
   const std::int64_t now = duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
-  const auto made = database.run(
+  const auto inserted = database.run(
       "INSERT INTO orders (customer, created) VALUES (?, ?)" + std::string(database.dialect().returning_id),
       {order.customer, now});
-  return made.rows.empty() ? made.new_key : std::stoll(made.rows.at(0).at(0));
+  return inserted.rows.empty() ? inserted.new_key : std::stoll(inserted.rows.at(0).at(0));
 }
 
 // Returns false if there is a record of this request already. If another request with the same number is in
@@ -65,9 +65,9 @@ bool record(Database& database, const Order& order, const Answer& answer) {
                           " INTO requests (customer, request_no, business_type, digest, status, answer)"
                           " VALUES (?, ?, ?, ?, ?, ?) " +
                           std::string(dialect.unless_there);
-  const auto done = database.run(
+  const auto result = database.run(
       sql, {order.customer, order.request_no, order.type, order.digest(), answer.status, answer.body});
-  return done.changed == 1;
+  return result.changed == 1;
 }
 
 }  // namespace
@@ -79,8 +79,8 @@ void saved_by(std::string_view safeguard, const Order& order) {
 
 std::optional<Answer> earlier_answer(Database& database, const Order& order) {
   const auto found = database.run(
-      "SELECT digest, status, answer FROM requests WHERE customer = ? AND request_no = ? AND business_type = "
-      "?",
+      "SELECT digest, status, answer FROM requests"
+      " WHERE customer = ? AND request_no = ? AND business_type = ?",
       {order.customer, order.request_no, order.type});
   if (found.rows.empty()) return {};
   const Row& first = found.rows[0];
@@ -101,7 +101,7 @@ Answer sell(Database& database, const Order& order, redlock::MultiLease& lock, c
   if (with.fencing && token != 0)
     for (const Item& item : order.items) database.run(kStoreToken, {token, item.product, token});
   check_stock(database, order);  // nobody else can change the stock now, as long as we hold the lock
-  // After a crash, this tells which orders were on their way.
+  // After a crash, this tells which orders were in progress.
   log("selling to " + order.customer + " (request " + order.request_no + ')');
   std::this_thread::sleep_for(pause / 2);
 
@@ -110,7 +110,7 @@ Answer sell(Database& database, const Order& order, redlock::MultiLease& lock, c
   Json items = Json::array();
   Json left = Json::object();
   for (const Item& item : order.items) left[item.product] = deduct(database, order, item, token, with);
-  // The stock is right now, so this is tempting. But others see the old stock until the commit.
+  // Releasing here is a common mistake: other transactions see the old stock until the commit.
   if (!with.commit_before_release) lock.release();
   std::this_thread::sleep_for(pause / 2);
   for (const Item& item : order.items) {
@@ -128,7 +128,7 @@ Answer sell(Database& database, const Order& order, redlock::MultiLease& lock, c
     saved_by("unique-key", order);
     throw Refusal(409, "a request with this requestNo is in progress");
   }
-  // If this process was stopped for a while, its lock may be over.
+  // If this process was paused, its lease may have expired.
   if (with.fencing && lock && lock.valid_for().count() == 0) {
     saved_by("fencing", order);
     throw Refusal(503, "the lock was lost");
