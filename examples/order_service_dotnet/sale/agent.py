@@ -1,4 +1,4 @@
-"""The locks in five masters, behind redlock agent."""
+"""The locks in five nodes, behind redlock agent."""
 
 from pathlib import Path
 
@@ -9,7 +9,7 @@ from .masters import Masters
 
 
 class Agent(Masters):
-    title = "redlock agent with five masters"
+    title = "redlock agent with five nodes"
 
     def __init__(self, folder: Path) -> None:
         super().__init__(folder)

@@ -1,4 +1,4 @@
-"""The locks in five masters, which the service reaches through the NuGet package."""
+"""The locks in five nodes, which the service reaches through the NuGet package."""
 
 import os
 from pathlib import Path
@@ -10,7 +10,7 @@ from .shop import LOCK
 
 
 class Masters:
-    title = "QuorumLock with five masters"
+    title = "QuorumLock with five nodes"
     most_failures = 2  # a majority must be left
 
     def __init__(self, folder: Path) -> None:

@@ -47,7 +47,7 @@ class Demo(unittest.TestCase):
         done = subprocess.run(["timeout", str(LIMIT), *command], cwd=source, env=env, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertIn("Under the lock: exactly 100 sold", done.stdout)
-        self.assertIn("sold that did not exist", done.stdout)
+        self.assertIn("items oversold", done.stdout)
         self.assertEqual(list(temporary.iterdir()), [])
 
     def test_it_and_the_tests_compile_the_product_as_the_installation_does(self) -> None:
