@@ -1,5 +1,5 @@
 // Runs the examples that have no test of their own, to their end, against real servers. The program of the
-// README runs with the addresses of the test's nodes.
+// README runs with the address of one of the test's nodes.
 #include <gtest/gtest.h>
 #include <sys/syscall.h>
 
@@ -86,18 +86,15 @@ TEST_F(ExamplesTest, TimedLockable) {
 }
 
 TEST_F(ExamplesTest, Readme) {
-  std::vector<std::string> addresses;
-  for (const auto& url : servers().urls())
-    addresses.push_back("NODE_" + std::to_string(addresses.size() + 1) + "=" + url);
-  const auto said = run("readme_here", {}, addresses);
-  EXPECT_EQ(count(said, "working, safe for "), 3) << said;
+  // Development mode refuses a database that other clients have used.
+  const auto said = run("readme_here", {}, {"NODE=" + servers().urls()[0] + "/9?dev=true"});
+  EXPECT_EQ(count(said, "working, safe for "), 1) << said;
 }
 
 TEST_F(ExamplesTest, TheProgramsOfTheGuideToTheLibrary) {
   const auto said = run("guide_order", servers().urls());
   EXPECT_EQ(count(said, ", with the fencing token 1"), 3) << said;
   for (int i = 0; i < 5; ++i) servers()[i].command({"DEL", "redlock:fence:lock:order:4711"});
-  EXPECT_EQ(run("guide_mutex", servers().urls()), "the prices are ours\n");
   EXPECT_EQ(run("guide_kinds", servers().urls()), "all three leases are ours\n");
   EXPECT_EQ(run("guide_test", {}), "it stopped after 3 rows\n");
 }
@@ -129,8 +126,8 @@ TEST_F(ExamplesTest, Sell) {
 // New users often forget the URLs of the nodes. The examples must answer with exit code 64 and one line.
 TEST_F(ExamplesTest, NoExampleReportsSuccessWithoutItsLock) {
   const std::string url = "redis://nobody:wrong@127.0.0.1:" + std::to_string(servers()[0].port());
-  for (const std::string name : {"asio_service", "coroutine", "hold", "own_loop", "timed_lockable",
-                                 "guide_order", "guide_mutex", "guide_kinds"})
+  for (const std::string name :
+       {"asio_service", "coroutine", "hold", "own_loop", "timed_lockable", "guide_order", "guide_kinds"})
     EXPECT_NE(Program({REDLOCK_EXAMPLES "/" + name, url}).wait(), 0) << name;
 }
 

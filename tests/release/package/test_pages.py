@@ -99,7 +99,7 @@ class Installation(unittest.TestCase):
         self.type(manual.FIRST_INSTALLATION.lines(), ["/usr/local/bin/redlock --version"])
 
     def test_the_readme_builds_its_program(self) -> None:
-        """examples_test runs it. Here, the nodes on its fixed ports could be somebody else's."""
+        """examples_test runs it. Here, the node on its fixed port could be somebody else's."""
         (program,) = (block.code for block in manual.blocks("README.md") if block.language == "cpp")
         build, start = manual.README_COMPILATION.block().code.strip().split(" && ")
         self.type(
