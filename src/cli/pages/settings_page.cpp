@@ -1,9 +1,8 @@
-// Makes the two tables of docs/reference/settings.md: every option with its default, its environment
-// variable, and the field of the library with the same meaning. The first table has the options that a
-// configuration file may have. The others need fewer columns.
+// Makes the table of docs/reference/settings.md: every option that a configuration file may have, with its
+// default, its environment variable, and the field of the library with the same meaning. The sample
+// file and the manual page have the descriptions.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -17,11 +16,6 @@ namespace {
 
 std::string code(std::string_view text) {
   return text.empty() ? std::string() : fmt::format("`{}`", text);
-}
-
-// Returns the first sentence of the option's help.
-std::string description(const Option& option) {
-  return capitalised(option.help.substr(0, std::min(option.help.find('\n'), option.help.find(". ")))) + ".";
 }
 
 std::string default_cell(const Option& option) {
@@ -50,20 +44,13 @@ std::string_view client_field(const Option& option) {
 }  // namespace
 
 std::string settings_page(const std::string& page) {
-  std::string stored = head({"option", "description", "default", "environment", "field of `ClientOptions`"});
-  std::string typed = head({"command", "option", "description", "default", "field"});
+  std::string table = head({"option", "default", "environment", "field of `ClientOptions`"});
   for (const Option& option : kOptions) {
-    if (option.hidden) continue;
-    const std::string name = code(usage_of(option));
-    if (option.in_file) {
-      stored += row({name, description(option), default_cell(option),
-                     code(option.variable == nullptr ? "" : option.variable), code(client_field(option))});
-    } else {
-      typed += row({option.commands.empty() ? "all" : commas(option.commands), name, description(option),
-                    default_cell(option), code(option.field)});
-    }
+    if (option.hidden || !option.in_file) continue;
+    table += row({code(usage_of(option)), default_cell(option),
+                  code(option.variable == nullptr ? "" : option.variable), code(client_field(option))});
   }
-  return with_part(page, "<!-- options: begin -->", "<!-- options: end -->", stored + typed + "\n");
+  return with_part(page, "<!-- options: begin -->", "<!-- options: end -->", table + "\n");
 }
 
 }  // namespace redlock::cli

@@ -8,12 +8,13 @@ import subprocess
 import unittest
 from pathlib import Path
 
+from shared import manual
 from support import LIMIT, main
 
 ROOT = Path(__file__).resolve().parents[3]
 PAGES = os.environ["REDLOCK_PAGES"]
 MILLISECONDS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000}
-HEADERS = ("probe.h", "options.h", "guard_admin.h", "credentials.h", "ttl_option.h")
+HEADERS = ("options.h", "credentials.h", "ttl_option.h")
 STRUCT = re.compile(r"^struct (\w+) \{\n(.*?)^\};", re.MULTILINE | re.DOTALL)
 MEMBER = re.compile(r"^  [^\s/][^=;{}]*? (\w+)(?:\{\s*([^}]*)\}| = ([^;]*));", re.MULTILINE)
 
@@ -51,8 +52,8 @@ class Pages(unittest.TestCase):
             if "`--" not in line:
                 continue
             cells = [cell.strip() for cell in line.strip("|").split("|")]
-            default, field = cells[2 if cells[0].startswith("`") else 3], cells[-1]
-            name, _, value = field.strip("`").replace("admin::", "").partition(" = ")
+            default, field = cells[1], cells[-1]
+            name, _, value = field.strip("`").partition(" = ")
             if not name:
                 continue
             with self.subTest(field=name):
@@ -66,7 +67,22 @@ class Pages(unittest.TestCase):
                 elif default.startswith("`"):
                     self.assertEqual(known[name], f'"{default.strip("`")}"')
                 compared += 1
-        self.assertGreater(compared, 20)
+        self.assertGreater(compared, 15)
+
+    def test_the_library_guide_lists_every_option_in_order_with_its_default(self) -> None:
+        known = members()
+        for struct in ("AcquireOptions", "ClientOptions"):
+            rows = manual.table("docs/use/library.md", f"`{struct}`")
+            listed = {f"{struct}::{name}": default for names, default, _ in rows for name in re.findall(r"`(\w+)`", names)}
+            self.assertEqual(list(listed), [name for name in known if re.fullmatch(rf"{struct}::[a-z_]+", name)])
+            for name, default in listed.items():
+                with self.subTest(name):
+                    if number := re.fullmatch(r"([\d,]+)(?: (ms|s))?", default):
+                        self.assertEqual(int(known[name]), int(number[1].replace(",", "")) * MILLISECONDS[number[2] or "ms"])
+                    elif default.startswith("`"):
+                        self.assertEqual(known[name].removeprefix("LogLevel::"), default.strip("`"))
+                    else:
+                        self.assertEqual(known[name], "")
 
 
 if __name__ == "__main__":

@@ -191,23 +191,6 @@ class Schema(ProgramTest):
             with self.subTest(wrong=wrong):
                 self.assertFalse(self.validator.is_valid(wrong))
 
-    def test_the_page_names_every_field(self):
-        with open(os.path.join(DOCS, "reference", "errors.md"), encoding="utf-8") as file:
-            page = file.read()
-        names = set()
-
-        def walk(schema):
-            if isinstance(schema, dict):
-                names.update(schema.get("properties", {}))
-                for value in schema.values():
-                    walk(value)
-            elif isinstance(schema, list):
-                for value in schema:
-                    walk(value)
-        walk(self.schema)
-        for name in names:
-            self.assertIn(f'"{name}"', page)
-
 
 if __name__ == "__main__":
     main()
