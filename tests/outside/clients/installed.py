@@ -105,6 +105,9 @@ CLIENTS = {
     "replayed-read": Library(REPLAYED, "Redisson (`RReadWriteLock`)", script("replayed_refused.py", "read"), instead=ACQUIRE),
     "replayed-fenced": Library(REPLAYED, "Redisson (`RFencedLock`)", script("replayed_redisson.py", "fenced"), instead=FENCE),
     "replayed-fair": Library(REPLAYED, "Redisson (`getFairLock`)", script("replayed_refused.py", "fair"), instead=ACQUIRE),
+    "replayed-portalocker": Library(
+        REPLAYED, "portalocker (`RedisLock`)", script("replayed_refused.py", "portalocker"), instead=ACQUIRE
+    ),
 }
 # The oldest version of a program with which its clients work.
 OLDEST = {"node": 18, "dotnet": 10}

@@ -1,5 +1,6 @@
-"""Sends the commands with which Redisson's RSemaphore, read lock and fair lock begin. The agent refuses them, so only the
-way to the second holder or the first waiter is here. test_clients.py says what the lines on standard input and output mean."""
+"""Sends the commands with which Redisson's RSemaphore, read lock and fair lock begin, and portalocker's RedisLock. The agent
+refuses them, so only the way to the second holder or the first waiter is here. test_clients.py says what the lines on standard
+input and output mean."""
 import sys
 import time
 import uuid
@@ -61,9 +62,14 @@ def fair(name: str, ttl: int) -> bool:
     return server.eval(FAIR, 3, *keys, str(ttl), OWNER, str(int(time.time() + 300) * 1000)) is None
 
 
+def portalocker(name: str, ttl: int) -> bool:
+    """Its lock is a subscription, so it first counts the channel's subscribers."""
+    return bool(server.pubsub_numsub(name)[0][1] == 0)
+
+
 class Refused:
     def lock(self, name: str, ttl: int, wait: int) -> bool:
-        return {"semaphore": semaphore, "read": read, "fair": fair}[sys.argv[1]](name, ttl)
+        return {"semaphore": semaphore, "read": read, "fair": fair, "portalocker": portalocker}[sys.argv[1]](name, ttl)
 
     def extend(self, name: str, ttl: int) -> bool | None:
         raise NotImplementedError
