@@ -1,5 +1,5 @@
 """The set `choosing` of bench/run: what a lock costs in five Redis nodes, in one, in etcd, and in a database, alongside the bare
-statements that such a lock needs, and alongside the row itself. Its table is the one of docs/reference/performance.md."""
+statements that such a lock needs, and alongside the row itself. docs/reference/performance.md quotes from its table."""
 import itertools
 import os
 import re
@@ -121,7 +121,7 @@ def rounded(value):
 
 
 def markdown(rows):
-    """Returns the lines of the table in docs/reference/performance.md. The bare statements are in its last columns."""
+    """Returns the table from which docs/reference/performance.md quotes. The bare statements are in its last columns."""
     lines = ["| lock | latency | locks/s | locks/s (16 clients) | overhead | remote overhead |",
              "|---|---|---|---|---|---|"]
     compared = {"bare-" + row["name"] for row in rows}
