@@ -15,8 +15,6 @@ PAGES_WITH_CPP = ("README.md", "docs/use/library.md", "docs/use/async.md", "docs
 NOT_RUN = {
     "scripts/test": "it runs the tests, so it would run itself",
     "systemctl enable --now redlock-agent": "it needs a running systemd; cli_units verifies the unit",
-    "systemctl cat redlock-run@": "it needs a running systemd; cli_units runs the unit's command",
-    "systemctl cat redlock-job@": "it needs a running systemd; cli_units runs the unit's command",
 }
 
 
