@@ -13,7 +13,8 @@ namespace redlock::keeper {
 
 class TakeWindow {
  public:
-  explicit TakeWindow(Nodes& nodes) : nodes_(nodes), window_(nodes.host(), 1) {}
+  // A take that waits does not fail, so the initial limit needs no minimum.
+  explicit TakeWindow(Nodes& nodes) : nodes_(nodes), window_(nodes.host(), 1, 1) {}
 
   // Returns true if a take may start now. Otherwise, pass it to wait(). Either way, report its end.
   [[nodiscard]] bool admit();

@@ -11,7 +11,6 @@ constexpr int kLight = 3;
 // The initial limit has one request for each such part of the TTL, so that even a slow link or a database is
 // done with them before a lease expires.
 constexpr core::Millis kTtlPerRequest{5};
-constexpr int kMinInitial = 256;
 // A network may slow down by this much. Calls with shorter waits then fail, but not because of a queue.
 constexpr core::Micros kNetworkRise{300000};
 // Longer waits and TTLs do not justify a longer queue, which the leases of other clients may not survive.
@@ -38,7 +37,7 @@ void SendWindow::protect(core::Millis ttl, core::Instant now) {
 }
 
 int SendWindow::initial_limit() const {
-  return static_cast<int>(std::clamp<std::int64_t>(shortest_ttl_ / kTtlPerRequest, kMinInitial, kMax));
+  return static_cast<int>(std::clamp<std::int64_t>(shortest_ttl_ / kTtlPerRequest, min_initial_limit_, kMax));
 }
 
 // Also true without a majority. Requests then fail at once, and their errors name the nodes.

@@ -23,9 +23,12 @@ class SendWindow {
  public:
   // With as many releases, this fills a connection's backlog.
   static constexpr int kMax = 8192;
+  // With a short TTL too, a few bursts of a request handler may overlap.
+  static constexpr int kMinInitial = 512;
   static constexpr core::Micros kMemory{1000000};
 
-  SendWindow(Host& host, int nodes) : host_(host), nodes_(core::NodeSet::first(nodes)) {}
+  SendWindow(Host& host, int nodes, int min_initial_limit = kMinInitial)
+      : host_(host), nodes_(core::NodeSet::first(nodes)), min_initial_limit_(min_initial_limit) {}
 
   [[nodiscard]] static bool counts(const RequestTag& tag) {
     return tag.machine == Machine::session && tag.round == core::Round{1};
@@ -73,6 +76,7 @@ class SendWindow {
 
   Host& host_;
   core::NodeSet nodes_;
+  int min_initial_limit_;
   core::PerNode<int> unanswered_{};
   core::NodeSet failed_;  // the latest request got no answer, so an empty queue says nothing about them
   std::deque<Request> requests_;  // in flight, the oldest first

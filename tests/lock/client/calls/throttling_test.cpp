@@ -18,8 +18,8 @@ class Throttling : public AnsweringNodes {
     }
     nodes->finish_iteration();
   }
-  // With this TTL, the initial limit is 256.
-  void fill_window() { burst(256, {.ttl = 1280ms}); }
+  // With this TTL, the initial limit is 512.
+  void fill_window() { burst(512, {.ttl = 1280ms}); }
   [[nodiscard]] std::size_t in_flight() const { return nodes->outstanding(core::node_at(0)); }
   // The locks that have been requested since the window was filled.
   [[nodiscard]] std::string asked() const {
@@ -163,15 +163,15 @@ TEST_F(Throttling, ADeadlineCountsFromTheCall) {
 TEST_F(Throttling, OnlyAcquisitionsTakeAndMakeRoom) {
   get("a").extend();
   fill_window();
-  EXPECT_EQ(in_flight(), 257U);
+  EXPECT_EQ(in_flight(), 513U);
   start("b");
   each(kGranted);
   EXPECT_EQ(requests_for('b'), "");
 }
 
 TEST_F(Throttling, ALargeWindowFillsOverSeveralIterations) {
-  burst(600, {.ttl = 1280ms});
-  for (int i = 0; i < 3 * 256; ++i) nodes->answer(core::node_at(i % 3), kGranted);
+  burst(856, {.ttl = 1280ms});
+  for (int i = 0; i < 3 * 512; ++i) nodes->answer(core::node_at(i % 3), kGranted);
   nodes->one_iteration_end();
   EXPECT_EQ(in_flight(), 256U);
   nodes->finish_iteration();
@@ -201,7 +201,7 @@ TEST_F(Throttling, ANodeThatReturnsMakesRoom) {
 TEST_F(Throttling, ACallThatIsOverdueAtItsTurnSendsNothing) {
   fill_window();
   const Caller& late = start("a", {.wait = 100ms});
-  for (int i = 0; i < 3 * 256; ++i) nodes->answer(core::node_at(i % 3), kGranted);
+  for (int i = 0; i < 3 * 512; ++i) nodes->answer(core::node_at(i % 3), kGranted);
   nodes->stop(100ms, 100ms);
   nodes->finish_iteration();
   EXPECT_EQ(error_of(late), ErrorCode::too_slow);

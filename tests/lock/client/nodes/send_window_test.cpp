@@ -80,10 +80,10 @@ TEST_F(SendWindowTest, TheInitialLimitFollowsTheShortestTtl) {
   host.advance(2s);
   send(1, 10s);
   EXPECT_EQ(window.limit(), 2000);
-  send(1, 2s);
-  EXPECT_EQ(window.limit(), 400);
+  send(1, 4s);
+  EXPECT_EQ(window.limit(), 800);
   send(1, 100ms);
-  EXPECT_EQ(window.limit(), 256);
+  EXPECT_EQ(window.limit(), 512);
 }
 
 TEST_F(SendWindowTest, WithALongTtlARiseByTheCallsWaitIsEvidence) {
