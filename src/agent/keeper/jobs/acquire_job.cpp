@@ -86,20 +86,22 @@ bool AcquireJob::on_take(const Round& round, bool last) {
   Outcome refusal;
   refusal.contested = !round.counted.where([&](Node node) { return round.at(node).found.contested; }).empty();
   const bool gives_up = verdict == TakeVerdict::held_by_another || obstructed_ >= kMaxObstructed;
-  withdraw([this, gives_up, refusal] {
+  // The keys of other takes may outnumber those of the lock that this agent has granted.
+  const bool shows_known = lock_.known && !round.owned_by(lock_.known->token).empty();
+  withdraw([this, gives_up, refusal, granted = shows_known ? lock_.known->token : Token{}] {
     if (gives_up) return finish(refusal);
-    lock_.leads(obstacle_) ? repair_obstacle(refusal) : restart();
+    lock_.leads(granted) ? repair_obstacle(granted, refusal) : restart();
   });
   return true;
 }
 
 // This agent has granted the lock that is in the way, and a node with one of its keys has failed since.
 // Further takes would occupy the free nodes, and keep the holder's next command waiting.
-void AcquireJob::repair_obstacle(const Outcome& refusal) {
+void AcquireJob::repair_obstacle(Token granted, const Outcome& refusal) {
   const auto done = [this, refusal](const expected<Outcome, std::string>& repaired) {
     repaired.value_or(Outcome{}).made ? finish(refusal) : restart();
   };
-  include(std::make_shared<RepairJob>(lock_, RepairJob::Aim::repeat, obstacle_, done));
+  include(std::make_shared<RepairJob>(lock_, RepairJob::Aim::repeat, granted, done));
 }
 
 // Returns the nodes that certainly do not have our key. The answers do not show that if the take was

@@ -26,7 +26,7 @@ class AcquireJob final : public JobFor<Outcome> {
   void send(Token token);
   bool on_take(const Round& round, bool last);
   [[nodiscard]] NodeSet untouched(const Round& take) const;
-  void repair_obstacle(const Outcome& refusal);
+  void repair_obstacle(Token granted, const Outcome& refusal);
   void win();
   void lengthen(const Outcome& taken);
   void withdraw(std::function<void()> withdrawn);
