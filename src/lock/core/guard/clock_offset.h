@@ -31,6 +31,7 @@ struct TimeRange {
 class ClockOffset {
  public:
   [[nodiscard]] constexpr bool known() const { return known_; }
+  [[nodiscard]] constexpr Micros lowest() const { return range_.low; }
 
   // `drift` is how much the offset may have changed since the last call of add().
   [[nodiscard]] constexpr Skew compare(TimeRange sample, TimeRange drift) const {

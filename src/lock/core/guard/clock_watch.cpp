@@ -52,9 +52,10 @@ Skew opposite(Skew skew) {
 
 }  // namespace
 
-ClockWatch::ClockWatch(int nodes, Micros quarantine)
+ClockWatch::ClockWatch(int nodes, Micros quarantine, Micros max_loss)
     : all_(NodeSet::first(nodes)),
       quarantine_(quarantine),
+      loss_(nodes == 1 ? max_loss : Micros{0}, quarantine),
       pairs_(static_cast<std::size_t>(nodes * (nodes - 1) / 2)) {}
 
 std::size_t ClockWatch::pair_index(Node a, Node b) {
@@ -70,9 +71,12 @@ void ClockWatch::add(Node node, const ClockSample& sample, Instant now) {
   const Micros max_age = time_between(sample.sent, sample.received, kLeaseDrift).high;
   const TimeRange interval = time_between(clock.last.received, sample.received, kLeaseDrift);
   const Micros measured = sample.received.boot - clock.last.received.boot;
-  const Skew skew =
-      clock.offset.add({offset, offset + max_age}, {interval.low - measured, interval.high - measured});
-  if (skew != Skew::none) {
+  const TimeRange range{offset, offset + max_age};
+  const TimeRange drift{interval.low - measured, interval.high - measured};
+  const bool is_tolerated = loss_.tolerates(clock.offset, range, drift, now);
+  // The comparison restarts even then. If the clock returned unnoticed, newer keys would expire early.
+  const Skew skew = clock.offset.add(range, drift);
+  if (skew != Skew::none && !is_tolerated) {
     const bool is_step = lead(sample, clock.last).skew_from({}) != Skew::none;
     if (is_trusted(node, now)) {
       inquire(now);

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "lock/core/base/node.h"
+#include "lock/core/guard/clock_loss.h"
 #include "lock/core/guard/clock_offset.h"
 
 namespace redlock::core {
@@ -41,8 +42,8 @@ class ClockWatch {
 
   ClockWatch() = default;
   // `quarantine` is how long a wrong clock is distrusted: until all leases that it may have affected are
-  // over.
-  ClockWatch(int nodes, Micros quarantine);
+  // over. A clock may fall behind by `max_loss` if it is the only node's.
+  ClockWatch(int nodes, Micros quarantine, Micros max_loss = {});
 
   void add(Node node, const ClockSample& sample, Instant now);
   // While this is true, call investigate() after each sample and at the deadline.
@@ -58,6 +59,7 @@ class ClockWatch {
   [[nodiscard]] bool is_outdated(Instant sent) const { return valid_from_ && !passed(*valid_from_, sent); }
   // When our own clock was last found wrong.
   [[nodiscard]] std::optional<Instant> own_error_at() const { return own_error_at_; }
+  [[nodiscard]] Micros tolerated_loss(Instant now) const { return loss_.sum(now); }
   [[nodiscard]] Instant sampled_at(Node node) const { return at(node).last.received; }
 
   template <class V>
@@ -105,6 +107,7 @@ class ClockWatch {
 
   NodeSet all_;
   Micros quarantine_{0};
+  ClockLoss loss_;
   PerNode<NodeClock> clocks_{};
   std::vector<Pair> pairs_;
   NodeSet suspects_;  // they have disagreed with our clocks since the last inquiry

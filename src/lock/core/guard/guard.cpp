@@ -137,7 +137,7 @@ void Guard::follow_migration(Node node, const Verification& found, Instant now, 
 
 // As for has_kept_slot(), the clocks must be beyond doubt.
 bool Guard::renews_without_key(Node node, Instant end, Instant now) const {
-  const auto until = at(node).succession.closed_until(limits());
+  const auto until = at(node).succession.closed_until(limits(now));
   return until && within_both(end, *until) == end && !at(node).must_settle && !clocks_.own_error_at() &&
          !clocks_.distrusted_until(node, now);
 }
@@ -227,7 +227,7 @@ void Guard::order_if_needed(Node node, const Verification& found, bool listed, I
 bool Guard::has_kept_slot(Node node, const Reading& reading, Instant now) const {
   const NodeState& state = at(node);
   return !state.lacks_receipt && !clocks_.own_error_at() && !clocks_.distrusted_until(node, now) &&
-         state.succession.has_kept_slot(reading, limits(), now);
+         state.succession.has_kept_slot(reading, limits(now), now);
 }
 
 void Guard::order(Node node, const GuardOrder& order, GuardCommands& out) {
@@ -287,7 +287,7 @@ NodeVerdict Guard::judge_and_record(Node node, const Reading& reading, Instant n
     succession.voted(reading);
   } else if (only_settles(node, reading, now)) {
     const bool is_sole = !reading.ownership || is_recent(reading.ownership->sole, reading);
-    renewing_.set(node, succession.is_unrivalled(reading, is_sole, limits(), now));
+    renewing_.set(node, succession.is_unrivalled(reading, is_sole, limits(now), now));
   }
   return verdict;
 }

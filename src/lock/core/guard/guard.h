@@ -73,11 +73,14 @@ class Guard {
   static constexpr Micros rest_period(Millis max_ttl) {
     return std::clamp(Micros{max_ttl} * 10, kVerifyEvery, Micros{60000000});
   }
+  // By default, this exceeds the 400 ms that systemd-timesyncd corrects by slewing.
+  static constexpr Micros max_clock_loss(Millis max_ttl) { return Micros{max_ttl} / 60; }
 
   Guard() = default;
   explicit Guard(const Setup& setup)
       : setup_(setup),
-        clocks_(setup.on ? setup.settings.nodes : 0, max_key_lifetime(setup.settings.max_ttl)) {}
+        clocks_(setup.on ? setup.settings.nodes : 0, max_key_lifetime(setup.settings.max_ttl),
+                max_clock_loss(setup.settings.max_ttl)) {}
 
   // Call this for each new connection. `server` identifies the server that it reached. The verification of
   // the previous connection does not count any more.
@@ -172,8 +175,8 @@ class Guard {
     return all().where([&](Node node) { return predicate(at(node)); });
   }
 
-  [[nodiscard]] Succession::Limits limits() const {
-    return {setup_.settings.max_ttl, setup_.grace, setup_.named_for};
+  [[nodiscard]] Succession::Limits limits(Instant now) const {
+    return {setup_.settings.max_ttl, setup_.grace, setup_.named_for, clocks_.tolerated_loss(now)};
   }
   [[nodiscard]] bool may_rest() const;
   [[nodiscard]] std::optional<NodeVerdict> disqualify(Node node, const Reading& reading, Instant now) const;

@@ -33,9 +33,9 @@ bool Succession::is_unrivalled(const Reading& reading, bool is_sole, const Limit
     if (successor_ != tenure.identity) successor_since_ = now;
     successor_ = tenure.identity;
     // has_kept_slot() relies on the second condition: a slot's owner must have been named for a while.
-    const bool grace_is_over =
-        passed(successor_since_ + limits.grace, now) &&
-        (!reading.ownership || passed(successor_since_ + limits.named_for, tenure.named));
+    const Instant since = successor_since_ + limits.clock_loss;
+    const bool grace_is_over = passed(since + limits.grace, now) &&
+                               (!reading.ownership || passed(since + limits.named_for, tenure.named));
     // A server that writes without replicas has no min-replicas-to-write, which is what the grace waits for.
     // Only the reading behind a vote shows that, so the next one is judged again.
     if (!grace_is_over && needs_grace(reading, limits, now))

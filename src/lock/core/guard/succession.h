@@ -16,6 +16,7 @@ class Succession {
     Millis max_ttl{0};
     Millis grace{0};
     Millis named_for{0};
+    Micros clock_loss{0};  // our clock may have gained this much (clock_loss.h)
   };
 
   // Call this for each reading whose votes count.
