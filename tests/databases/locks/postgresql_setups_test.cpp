@@ -14,6 +14,7 @@
 #include "tests/support/five_masters.h"
 #include "tests/support/mentions.h"
 #include "tests/support/program.h"
+#include "tests/support/relay.h"
 #include "tests/support/substrings.h"
 
 namespace redlock::test {
@@ -80,6 +81,20 @@ TEST(PostgresqlStandby, OfSeveralHostsThePrimaryIsUsedAlsoAfterASwitchover) {
   ASSERT_TRUE(next) << next.error().message();
   EXPECT_EQ(held->valid_for(), 0ms);
   EXPECT_EQ(replica.run("SELECT count(*) FROM redlock_locks WHERE name = 'lock:next'"), "1\n");
+}
+
+TEST(PostgresqlStandby, BehindOneNameIsLeftForThePrimary) {
+  const Postgres primary({"fsync=on"});
+  auto options = lock_options(client_at(primary.port()).nodes.front(), 2s);
+  ASSERT_TRUE(admin::init(options)->done);
+  const Postgres replica(Postgres::ReplicaOf{primary, {"fsync=on"}});
+  Relay name(replica.port(), {});
+  options.nodes = client_at(name.port()).nodes;
+  auto locks = lock_manager(options);
+  ASSERT_FALSE(locks.try_acquire("job", {.ttl = 2s}));
+  name.lead_to(primary.port());
+  const auto next = locks.acquire("job", {.ttl = 2s, .wait = 15s});
+  EXPECT_TRUE(next) << next.error().message();
 }
 
 TEST(PostgresqlTable, ThatACrashWouldEmptyIsRefused) {

@@ -99,6 +99,7 @@ void Link::read_facts() {
     had_tables_ = !lacks_tables_;
     tried_ = up_ = true;
     up_since_ = os::transport_clock();
+    role_.connected(up_since_);
     deadline_.reset();
     log_.connected({}, {});
     events_.up(*facts);
@@ -137,7 +138,12 @@ void Link::fail(Cause cause, const std::string& text) {
 }
 
 bool Link::leave_standby() {
-  if (connections_.hosts() > 1) cut(kStandby);
+  if (connections_.hosts() > 1) {
+    cut(kStandby);
+  } else if (const core::Micros now = os::transport_clock(); up_ && role_.must_reconnect(now)) {
+    deadline_ = now;  // the caller first passes on the server's own answer
+    events_.moved();
+  }
   return connections_.hosts() > 1;
 }
 
@@ -145,6 +151,7 @@ void Link::expire(core::Micros now) {
   if (closed_ || !deadline_ || now < *deadline_) return;
   deadline_.reset();
   if (!connection_) return attempt();
+  if (up_) return cut(kStandby);
   reconnect_.timed_out();
   fail(Cause::connecting,
        creates_tables_ ? "timed out creating the lock tables" : "no response within the connect timeout");

@@ -12,6 +12,7 @@
 
 #include "databases/sql/access/connections.h"
 #include "databases/sql/driver/driver.h"
+#include "lock/client/nodes/role_watch.h"
 #include "lock/core/base/time.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/net/link/host_context.h"
@@ -47,7 +48,7 @@ class Link {
   // client creates them.
   [[nodiscard]] bool lacks_tables() const { return lacks_tables_; }
   // Call this when the server no longer takes writes. If the URL names other hosts, ends the connection to
-  // try them, and returns true.
+  // try them, and returns true. Otherwise the link reconnects from time to time (role_watch.h).
   bool leave_standby();
   Connections& connections() { return connections_; }
   // Whether the first attempt to connect has ended.
@@ -75,6 +76,7 @@ class Link {
   Events events_;
   net::NodeLog log_;
   net::Reconnect reconnect_;
+  client::RoleWatch role_;
   Connections connections_;
   std::unique_ptr<Connection> connection_;
   std::optional<core::Micros> deadline_;

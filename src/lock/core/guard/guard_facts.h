@@ -150,7 +150,8 @@ struct Reading {
   // Only for a slot of a cluster. slot_watch.h sets `ownership`, and adds the migrations to `lost`.
   Migrations migrations{};
   std::optional<Ownership> ownership{};
-  // Only in a verification of a master that Sentinels name: its predecessor, if that is now its only replica.
+  // Only in a verification of a master that Sentinels name, or of a cluster's only shard: its predecessor, if
+  // that is now its only replica.
   ServerId demoted{};
 
   // Whether another server may have been this node, and may still grant locks.

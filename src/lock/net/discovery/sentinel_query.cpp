@@ -29,63 +29,73 @@ int weight(Cause cause) {
   }
 }
 
+auto count_running(const std::vector<SentinelReplica>& replicas) {
+  return std::ranges::count(replicas, true, &SentinelReplica::is_up);
+}
+
 }  // namespace
 
 SentinelQuery::SentinelQuery(HostContext& shared, const NodeUrl& url, const std::function<void()>& moved,
                              SentinelDialogue::Topic topic)
-    : url_(url) {
+    : url_(url), moved_(moved) {
   for (const auto& sentinel : url.sentinels)
     dialogues_.push_back(std::make_unique<SentinelDialogue>(shared, url_, sentinel, topic, moved,
                                                             std::bind_front(&SentinelQuery::on_ended, this)));
 }
 
-void SentinelQuery::ask(Micros limit, Done done) {
+void SentinelQuery::ask(Micros limit, Done done, Previous previous, NodeUrl::Endpoint address) {
   done_ = std::move(done);
-  limit_ = limit;
-  share_ = (limit - os::transport_clock()) / std::ssize(dialogues_);
-  begun_ = 0;
-  begin_next();
-}
-
-void SentinelQuery::begin_next() {
-  next_at_ = os::transport_clock() + share_;
-  dialogues_[begun_++]->begin(limit_);
+  unanswered_ = dialogues_.size();
+  ends_at_ = Micros::max();
+  patience_ = (limit - os::transport_clock()) / 4;
+  poll_ = {dialogues_.size(), previous, std::move(address)};
+  replicas_.reset();
+  for (const auto& one : dialogues_)
+    if (done_) one->begin(limit);
 }
 
 void SentinelQuery::on_ended(SentinelDialogue& dialogue) {
-  if (dialogue.answer().error.empty()) {
-    const auto at = std::ranges::find_if(dialogues_, [&](const auto& one) { return one.get() == &dialogue; });
-    std::rotate(dialogues_.begin(), at, at + 1);
-    return finish(dialogue.answer());
+  const SentinelAnswer& answer = dialogue.answer();
+  if (answer.master) {
+    poll_.add(*answer.master);
+  } else if (answer.error.empty() &&
+             (!replicas_ || count_running(answer.replicas) > count_running(*replicas_))) {
+    replicas_ = answer.replicas;
   }
-  if (begun_ < dialogues_.size()) return begin_next();
-  SentinelAnswer failures{.cause = Cause::not_connected};
-  for (const auto& one : dialogues_) {
-    if (one->stream().is_open()) return;  // this one may still answer
-    (failures.error += failures.error.empty() ? "" : "; ") += one->answer().error;
-    if (weight(one->answer().cause) > weight(failures.cause)) failures.cause = one->answer().cause;
-  }
-  finish(std::move(failures));
+  if (--unanswered_ == 0 || poll_.has_majority()) return finish();
+  if (!poll_.is_urgent() && !replicas_) return;
+  ends_at_ = std::min(ends_at_, os::transport_clock() + patience_);
+  moved_();
 }
 
-void SentinelQuery::finish(SentinelAnswer found) {
+void SentinelQuery::finish() {
+  SentinelAnswer found{poll_.master(), replicas_.value_or(std::vector<SentinelReplica>())};
+  if (!found.master && !replicas_) found = failures();
   const auto done = std::exchange(done_, nullptr);
   cancel();
   done(std::move(found));
 }
 
+SentinelAnswer SentinelQuery::failures() const {
+  SentinelAnswer all{.cause = Cause::not_connected};
+  for (const auto& one : dialogues_) {
+    (all.error += all.error.empty() ? "" : "; ") += one->answer().error;
+    if (weight(one->answer().cause) > weight(all.cause)) all.cause = one->answer().cause;
+  }
+  return all;
+}
+
 Micros SentinelQuery::deadline() const {
-  Micros first = begun_ < dialogues_.size() ? std::min(next_at_, limit_) : limit_;
+  Micros first = ends_at_;
   for (const auto& one : dialogues_)
     if (one->stream().is_open()) first = std::min(first, one->stream().deadline());
   return first;
 }
 
 void SentinelQuery::expire(Micros now) {
-  // Check both conditions each time, since a Sentinel may fail in this loop. If there is another Sentinel, it
-  // is asked, and begun_ grows. Otherwise the query ends, and done_ becomes empty.
-  for (std::size_t i = 0; done_ && i < begun_; ++i) dialogues_[i]->stream().expire(now);
-  if (done_ && begun_ < dialogues_.size() && now >= next_at_) begin_next();
+  for (const auto& one : dialogues_)
+    if (done_) one->stream().expire(now);  // which may end the query
+  if (done_ && now >= ends_at_) finish();
 }
 
 void SentinelQuery::cancel() {

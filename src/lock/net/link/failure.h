@@ -16,9 +16,9 @@ namespace redlock::net {
 }
 
 struct Failure {
-  core::Reply reply;  // to waiting requests, and to new ones while the node is down
-  std::string text;   // for errors and reports
-  std::string log_line;
+  core::Reply reply;            // to waiting requests, and to new ones while the node is down
+  std::string text;             // for errors and reports
+  std::string log_line;         // empty if it would only repeat the log
   bool protocol_error = false;  // the server sent something that no Redis server sends
 
   Failure(core::Reply why, const std::string& what) : Failure(why, what, what) {}

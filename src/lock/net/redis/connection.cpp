@@ -394,7 +394,7 @@ void Connection::go_down(Failure failure) {
   retry_at_ = now + wait;
   hurried_retry_at_ = now + Reconnect::hurried(wait, lost);
   arm(retry_at_);
-  log_.down(failure.log_line, wait, now);
+  if (!failure.log_line.empty()) log_.down(failure.log_line, wait, now);
 }
 
 void Connection::close() {

@@ -73,8 +73,8 @@ class Connection {
   // The owner reports to it what checks find, and the verifications that it sends by raw().
   [[nodiscard]] core::VerificationSchedule& schedule() { return pipeline_.schedule(); }
   [[nodiscard]] redis::Verifier& verifier() { return pipeline_.verifier(); }
-  // Call this when the server reports that it is a replica. If Sentinels name the master, the client then
-  // looks for the new one. You may call this inside a callback of this connection, since the connection lasts
+  // Call this when the server reports that it is a replica. The client then looks for the new
+  // master. You may call this inside a callback of this connection, since the connection lasts
   // until the end of the loop iteration.
   void on_replica() { locator_.on_replica(); }
   void set_subscriber(core::Waiter waiter, Pipeline::OnMessage heard) {

@@ -1,5 +1,6 @@
 #include "lock/net/redis/former_master_query.h"
 
+#include "lock/net/redis/slot.h"
 #include "lock/os/clocks.h"
 
 namespace redlock::net {
@@ -10,14 +11,16 @@ constexpr core::Millis kBetweenQueries{250};
 
 }  // namespace
 
-FormerMasterQuery::FormerMasterQuery(HostContext& shared)
+FormerMasterQuery::FormerMasterQuery(HostContext& shared, const Slot* slot)
     : shared_(shared),
+      slot_(slot),
       stream_(shared, {.moved = [] {},
                        .opened = [this] { ask(); },
                        .received = [this] { on_received(); },
                        .failed = [](const StreamError&) {}}) {}
 
-// The password goes only to an address that the Sentinels have named, never to one from a reply to INFO.
+// The password goes only to an address that the Sentinels or the cluster have named, never to one from a
+// reply to INFO.
 void FormerMasterQuery::complete(core::Verification& found, const Connection& master) {
   if (!former_.complete(found, {master.address().host, master.address().port})) return;
   const core::Micros now = os::transport_clock();
@@ -44,8 +47,10 @@ void FormerMasterQuery::ask() {
 
 void FormerMasterQuery::on_received() {
   for (redis::Value reply; stream_.next(reply) == redis::Decoder::Status::value;) {
-    if (step_ == Handshake::Step::ready)
-      former_.on_answer(redis::parse_server_id(handshake_->identity().run_id), reply.text);
+    if (step_ == Handshake::Step::ready) {
+      const core::ServerId run_id = redis::parse_server_id(handshake_->identity().run_id);
+      former_.on_answer(slot_ != nullptr ? slot_->watch.node_id(run_id) : run_id, reply.text);
+    }
     if (step_ != Handshake::Step::more) return close();
     step_ = handshake_->on_value(reply);
   }

@@ -1,4 +1,4 @@
-// After a Sentinel failover, asks the former master whom it follows, if redis::FormerMaster needs to know.
+// After a failover, asks the former master whom it follows, if redis::FormerMaster needs to know.
 // Each query has a connection of its own. No call waits for it, and without an answer the grace applies.
 #pragma once
 
@@ -11,7 +11,8 @@ namespace redlock::net {
 
 class FormerMasterQuery {
  public:
-  explicit FormerMasterQuery(HostContext& shared);
+  // `slot` is null unless the node is a slot of a cluster.
+  FormerMasterQuery(HostContext& shared, const Slot* slot);
 
   // Call this for each verification on `master`. Sets `found.reading.demoted`, or starts a query whose answer
   // serves the later ones.
@@ -25,6 +26,7 @@ class FormerMasterQuery {
   void on_received();
 
   HostContext& shared_;
+  const Slot* slot_;
   redis::FormerMaster former_;
   core::Micros next_at_{0};
   Login credentials_;

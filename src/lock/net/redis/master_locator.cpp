@@ -16,11 +16,6 @@ namespace {
 
 constexpr auto kNobodyKnows = "no Sentinel reported the master's address: ";
 
-// Only a replica replies with these errors.
-bool refuses_to_write(Cause cause) {
-  return cause == Cause::read_only || cause == Cause::master_down;
-}
-
 }  // namespace
 
 MasterLocator::MasterLocator(HostContext& shared, const NodeUrl& url, Slot* slot, NodeLog& log, Events events)
@@ -45,8 +40,10 @@ void MasterLocator::locate(Done done) {
       return done(Failure({kind, found.cause, core::kNoTimeLeft}, found.error, kNobodyKnows + found.error));
     }
     address_.transport = NodeUrl::Transport::tcp;
-    address_.host = std::move(found.master->host);
-    address_.port = found.master->port;
+    chosen_ = *found.master;
+    previous_ = SentinelQuery::Previous::unreachable;  // until connected()
+    address_.host = chosen_.host;
+    address_.port = chosen_.port;
     done(std::nullopt);
   });
 }
@@ -55,62 +52,68 @@ void MasterLocator::locate(Done done) {
 // there while the Sentinels are slow.
 void MasterLocator::query(SentinelQuery::Done done) {
   const Micros limit = Micros{shared_.connect_timeout} * (1 << timeouts_);
-  query_.ask(asked_at_ + limit, [this, done = std::move(done)](SentinelAnswer found) {
+  auto ended = [this, done = std::move(done)](SentinelAnswer found) {
     if (found.cause == Cause::connecting && !found.master) timeouts_ = (timeouts_ + 1) % 4;
     if (found.master && os::transport_clock() - asked_at_ < shared_.connect_timeout) timeouts_ = 0;
     done(std::move(found));
-  });
+  };
+  query_.ask(asked_at_ + limit, std::move(ended), previous_, chosen_);
 }
 
 std::string MasterLocator::named() const {
-  if ((!has_sentinels() && slot_ == nullptr) || address_.host.empty()) return {};
+  if (is_in_url() || address_.host.empty()) return {};
   return NodeUrl::Endpoint{address_.host, address_.port}.label();
 }
 
 void MasterLocator::connected() {
-  if (!has_sentinels() && slot_ == nullptr) return;
   connected_ = true;
+  if (is_in_url()) return role_.connected(os::transport_clock());
+  previous_ = SentinelQuery::Previous::connected;
   ask_at_ = asked_at_ + shared_.ask_again;
   events_.moved();
 }
 
 Pipeline::OnReply MasterLocator::watched(Pipeline::OnReply on_reply) {
-  if (!has_sentinels() && slot_ == nullptr) return on_reply;
   return [this, on_reply = std::move(on_reply)](const client::RequestTag& tag, const core::Reply& reply,
                                                 std::string_view text) {
-    if (refuses_to_write(reply.cause)) on_replica();
+    // A master that only lacks replicas is left once another one is named.
+    if (client::RoleWatch::suggests_failover(reply.cause))
+      reply.cause == Cause::misconfigured && !is_in_url() ? ask_soon() : on_refusal(reply.cause);
     if (reply.cause == Cause::no_owner && slot_ != nullptr) doubt_owner();
-    // The master lacks replicas; they may follow a new one.
-    if (reply.cause == Cause::misconfigured) ask_soon();
     on_reply(tag, reply, text);
   };
 }
 
 Pipeline::OnCheck MasterLocator::watched(Pipeline::OnCheck on_check) {
-  if (!has_sentinels() || !on_check) return on_check;
+  if (slot_ != nullptr || !on_check) return on_check;
   return [this, on_check = std::move(on_check)](const core::Reading& reading) {
     if (reading.failed == Cause::none && !reading.master) on_replica();
     on_check(reading);
   };
 }
 
-void MasterLocator::on_replica() {
-  if (!connected_) return;
-  is_replica_ = true;
+void MasterLocator::on_refusal(Cause cause) {
+  if (!connected_ || (is_in_url() && !role_.must_reconnect(os::transport_clock()))) return;
+  refusal_ = cause;
   shared_.iteration_end->request();
 }
 
 void MasterLocator::end_iteration() {
   if (slot_ != nullptr && (locating_ || !slot_->watch.is_unrivalled(member_)))
     follow_owner(os::transport_clock());
-  if (std::exchange(is_replica_, false))
-    events_.leave({{ReplyKind::failed, Cause::read_only, core::kNoTimeLeft}, "the server is now a replica"});
+  const Cause refusal = std::exchange(refusal_, Cause::none);
+  if (refusal == Cause::none) return;
+  const bool is_master = refusal == Cause::misconfigured;
+  const char* const why = is_master ? "the server refuses writes" : "the server is now a replica";
+  events_.leave({{ReplyKind::failed, is_master ? refusal : Cause::read_only, core::kNoTimeLeft},
+                 why,
+                 role_.is_repeated() ? "" : why});
 }
 
 std::optional<Micros> MasterLocator::deadline() const {
   if (slot_ != nullptr) return locating_ ? std::min(slot_->survey.due(), ask_at_) : slot_->survey.due();
   if (query_.is_asking()) return query_.deadline();
-  return connected_ ? std::optional(ask_at_) : std::nullopt;
+  return connected_ && has_sentinels() ? std::optional(ask_at_) : std::nullopt;
 }
 
 void MasterLocator::expire(Micros now) {
@@ -118,7 +121,7 @@ void MasterLocator::expire(Micros now) {
     slot_->survey.expire(now);
   else if (query_.is_asking())
     query_.expire(now);
-  else if (connected_ && now >= ask_at_)
+  else if (connected_ && has_sentinels() && now >= ask_at_)
     ask_again(now);
 }
 
@@ -128,8 +131,7 @@ void MasterLocator::ask_again(Micros now) {
   ask_at_ = now + shared_.ask_again;
   query([this](const SentinelAnswer& found) {
     log_.warn_once(found.master ? "" : kNobodyKnows + found.error + "; keeping the current connection");
-    if (!found.master || *found.master == NodeUrl::Endpoint{address_.host, address_.port})
-      return events_.moved();
+    if (!found.master || *found.master == chosen_) return events_.moved();
     events_.leave(
         {unknown(Cause::not_connected), "the Sentinels report a new master, " + found.master->label()});
   });
@@ -144,7 +146,8 @@ void MasterLocator::ask_soon() {
 }
 
 void MasterLocator::cancel() {
-  connected_ = is_replica_ = false;
+  if (std::exchange(connected_, false)) previous_ = SentinelQuery::Previous::unknown;
+  refusal_ = Cause::none;
   locating_ = nullptr;
   query_.cancel();
 }

@@ -2,13 +2,15 @@
 // Sentinels, before each attempt to connect and every few seconds while connected. The connection is replaced
 // when the Sentinels name another master, or when its server reports that it is a replica. So after a
 // failover the client connects to the new master. For a slot of a cluster, its masters tell
-// (cluster_survey.h).
+// (cluster_survey.h). An address in the URL may lead to a new master too, so role_watch.h renews a connection
+// to a replica.
 #pragma once
 
 #include <functional>
 #include <optional>
 #include <string>
 
+#include "lock/client/nodes/role_watch.h"
 #include "lock/core/base/time.h"
 #include "lock/net/discovery/sentinel_query.h"
 #include "lock/net/link/failure.h"
@@ -62,7 +64,7 @@ class MasterLocator {
   Pipeline::OnCheck watched(Pipeline::OnCheck on_check);
   // Call this when the server reports that it is a replica. The connection does not end before
   // end_iteration(), since the caller may still be reading the server's replies.
-  void on_replica();
+  void on_replica() { on_refusal(Cause::read_only); }
   void end_iteration();
 
   // The owner must call expire() at deadline(), if there is one.
@@ -71,9 +73,11 @@ class MasterLocator {
   void cancel();
 
  private:
+  [[nodiscard]] bool is_in_url() const { return !has_sentinels_ && slot_ == nullptr; }
   void query(SentinelQuery::Done done);
   void ask_again(core::Micros now);
   void ask_soon();
+  void on_refusal(Cause cause);
   void locate_owner(Done done);
   std::optional<NodeUrl::Endpoint> new_owner();
   void follow_owner(core::Micros now);
@@ -88,11 +92,14 @@ class MasterLocator {
   NodeLog& log_;
   Events events_;
   SentinelQuery query_;
+  NodeUrl::Endpoint chosen_;  // by the latest query
+  SentinelQuery::Previous previous_ = SentinelQuery::Previous::unknown;
   int timeouts_ = 0;  // of recent queries
+  client::RoleWatch role_;
   bool connected_ = false;
-  bool is_replica_ = false;
-  core::Micros asked_at_{0};  // when the Sentinels, or a cluster's masters, were last asked
-  core::Micros ask_at_{0};    // when to ask them next, while connected
+  Cause refusal_ = Cause::none;  // why the connection ends with this loop iteration
+  core::Micros asked_at_{0};     // when the Sentinels, or a cluster's masters, were last asked
+  core::Micros ask_at_{0};       // when to ask them next, while connected
 };
 
 }  // namespace redlock::net

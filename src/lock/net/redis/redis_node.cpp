@@ -84,7 +84,8 @@ core::Verification RedisNode::completed(core::Verification found) {
     doubt(found.reading);
   }
   if (shared_.report_danger && !found.reading.has_witnesses()) replica_check_.on_verified(found);
-  if (connection_.url().transport == NodeUrl::Transport::sentinel)
+  const bool is_only_shard = found.reading.ownership && found.reading.ownership->is_alone;
+  if (connection_.url().transport == NodeUrl::Transport::sentinel || is_only_shard)
     former_master_.complete(found, connection_);
   if (found.lacks_receipt()) connection_.verifier().expect_new_receipt();
   connection_.schedule().verified(found);

@@ -76,7 +76,7 @@ class RedisNode final : public NodeLink {
   Subscription notices_;
   std::string notice_channel_;
   redis::ReplicaCheck replica_check_;
-  FormerMasterQuery former_master_{shared_};
+  FormerMasterQuery former_master_{shared_, slot_.get()};
   Connection connection_;
   std::unique_ptr<Publisher> publisher_;  // null until the first notice, since many agents never send one
 };

@@ -2,7 +2,7 @@
 // node, so holders need not wait for the guard's grace (docs/internals/protocol.md, "Renewal while nodes
 // settle").
 //
-// A master lists its replicas only by address, which need not be the one that the Sentinels named. If the two
+// A master lists its replicas only by address, which need not be the one that the client used. If the two
 // differ, the former master itself must confirm its run ID and the replication ID that it follows. If they
 // are equal, it may also have restarted, so that its address is all that identifies it.
 #pragma once

@@ -1,9 +1,10 @@
-// Masters behind scripted Sentinels: which Sentinels the client asks, in which order, and how it handles each
+// Masters behind scripted Sentinels: whom the client believes, and how it handles each
 // reply. It closes a connection to a server that is not a master.
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <string>
 #include <thread>
 #include <utility>
@@ -112,32 +113,56 @@ TEST(Sentinel, MayAnswerWithAHostName) {
   ASSERT_TRUE(transport.run_until_up());
 }
 
-TEST(Sentinel, TheSentinelThatKnewTheMasterIsAskedFirstNextTime) {
+TEST(Sentinel, OneThatKnowsTheMasterIsEnough) {
   FakeServer master(redis("master"));
   FakeServer ignorant(always("*-1\r\n"));
+  FakeServer silent(always(""));
   FakeServer knows(always(address(master.port())));
-  Transport transport(through({free_port(), ignorant.port(), knows.port()}));
+  Transport transport(through({free_port(), ignorant.port(), silent.port(), knows.port()}));
   transport.connection->start();
-  for (int i = 1; i <= 3; ++i) {
-    ASSERT_TRUE(transport.run_until([&] { return transport.ups == i; }));
-    EXPECT_EQ(ignorant.accepted(), 1);
-    EXPECT_EQ(knows.accepted(), i);
-    master.hang_up();
-  }
+  const auto slot = transport.acquire("k");
+  ASSERT_TRUE(transport.run_for_replies(1));
+  EXPECT_EQ(transport.reply_to(slot).reply.kind, ReplyKind::granted);
 }
 
-TEST(Sentinel, AfterASilentSentinelTheNextIsAskedAndEitherMayAnswer) {
+// The stale one answers first, and its server would grant locks too.
+TEST(Sentinel, AStaleOneIsOutvoted) {
   FakeServer master(redis("master"));
-  FakeServer first(always(""));
-  FakeServer second(always(""));
+  FakeServer former(redis("master"));
+  FakeServer stale(always(address(former.port())));
+  const auto later = [answer = address(master.port())](int, const Arguments&) -> Act {
+    std::this_thread::sleep_for(core::Millis{20});
+    return {.bytes = answer};
+  };
+  FakeServer second(later);
+  FakeServer third(later);
   TransportOptions options;
-  options.connect_timeout = core::Millis{3000};
-  Transport transport(through({first.port(), second.port()}), options);
+  options.connect_timeout = core::Millis{10000};
+  options.ask_again = core::Millis{20};
+  Transport transport(through({stale.port(), second.port(), third.port()}), options);
   transport.connection->start();
-  ASSERT_TRUE(transport.spin_until([&] { return second.count("SENTINEL") > 0; }));
-  EXPECT_EQ(first.count("SENTINEL"), second.count("SENTINEL"));
-  first.say(address(master.port()));
+  ASSERT_TRUE(transport.run_until([&] { return stale.accepted() >= 5; }));
+  EXPECT_EQ(transport.ups, 1);
+  EXPECT_EQ(former.accepted(), 0);
+}
+
+TEST(Sentinel, InATieTheClientFindsTheRunningMasterAndStaysThere) {
+  FakeServer master(redis("master"));
+  FakeServer stale(always(address(free_port())));
+  FakeServer slow([answer = address(master.port())](int, const Arguments&) -> Act {
+    std::this_thread::sleep_for(core::Millis{600});
+    return {.bytes = answer};
+  });
+  TransportOptions options;
+  options.connect_timeout = core::Millis{2000};
+  options.ask_again = core::Millis{20};
+  Transport transport(through({stale.port(), slow.port()}), options);
+  transport.connection->start();
   ASSERT_TRUE(transport.run_until_up());
+  const int before = stale.accepted();
+  ASSERT_TRUE(transport.run_until([&] { return stale.accepted() >= before + 3; }));
+  EXPECT_EQ(transport.ups, 1);
+  EXPECT_TRUE(transport.connection->is_up());
 }
 
 TEST(Sentinel, TheConnectTimeoutEndsTheQueryToTheSentinels) {
@@ -331,18 +356,32 @@ TEST(Sentinel, IsAskedAtOnceWhenTheMasterRefusesWrites) {
   ASSERT_TRUE(transport.run_until([&] { return transport.ups == 2; }));
 }
 
-// If the URL names the server itself and no Sentinels, the client has no other server to use.
-TEST(Sentinel, WithoutSentinelsTheClientStaysWithAReplica) {
-  FakeServer replica(after_handshake([](int, const Arguments&) {
-    return Act{.bytes = "-READONLY You can't write against a read only replica.\r\n"};
-  }));
-  Transport transport(tcp_url(replica.port()));
-  transport.connection->start();
-  for (int i = 0; i < 3; ++i) transport.acquire("k");
-  ASSERT_TRUE(transport.run_for_replies(3));
-  transport.spin(20);
-  EXPECT_TRUE(transport.connection->is_up());
-  EXPECT_EQ(replica.accepted(), 1);
+// The first connections reach the former master, as while a DNS name has yet to follow a failover.
+TEST(Sentinel, WithoutSentinelsTheClientReconnectsUntilItsAddressLeadsToAMaster) {
+  for (const std::string refusal : {"-READONLY You can't write against a read only replica.\r\n",
+                                    "-NOREPLICAS Not enough good replicas to write.\r\n"}) {
+    std::atomic<bool> has_followed{false};
+    std::atomic<int> last_stale{0};
+    FakeServer name(after_handshake([&](int connection, const Arguments&) {
+      if (!has_followed) last_stale = connection;
+      return Act{.bytes = connection <= last_stale ? refusal : "+OK\r\n"};
+    }));
+    Transport transport(tcp_url(name.port()));
+    transport.connection->start();
+    const auto began = std::chrono::steady_clock::now();
+    const auto is_granted = [&] {
+      const auto slot = transport.acquire("k");
+      std::this_thread::sleep_for(core::Millis{20});
+      return transport.run_for_replies(transport.replies.size() + 1) &&
+             transport.reply_to(slot).reply.kind == ReplyKind::granted;
+    };
+    for (int i = 0; i < 500 && !is_granted(); ++i) has_followed = name.accepted() >= 3;
+    EXPECT_EQ(transport.replies.back().reply.kind, ReplyKind::granted);
+    EXPECT_GE(std::chrono::steady_clock::now() - began, (name.accepted() - 1) * std::chrono::seconds(1));
+    EXPECT_EQ(
+        std::ranges::count_if(transport.log, [](const auto& line) { return has_substr(line, "retrying"); }),
+        1);
+  }
 }
 
 TEST(Sentinel, ClosingWhileASentinelIsAskedLeavesNoHandle) {
