@@ -41,8 +41,8 @@ struct MutexOptions {
   // Used for each attempt to lock, except for `wait`, which is ignored.
   AcquireOptions acquire{};
   // How long lock() keeps trying if too few nodes answer in time. After that, it throws an exception. The
-  // time during which another client holds the lock does not count. Nor does the quarantine that a new
-  // manager finds, unless this is shorter than the default.
+  // time during which another client holds the lock does not count. Nor does a quarantine, unless this is
+  // shorter than the default, or the quarantine keeps starting over.
   std::chrono::milliseconds patience{10000};
 };
 

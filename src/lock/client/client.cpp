@@ -298,6 +298,7 @@ void Client::on_node_down(core::Node node) {
   notes_.on_node_down(node);
   if (nodes_) nodes_->on_down(node);
   guard_.on_node_down(node);
+  context_.quarantine.record(node, Cause::not_connected);
 }
 
 void Client::on_verified(core::Node node, const core::Verification* found) {
@@ -307,6 +308,7 @@ void Client::on_verified(core::Node node, const core::Verification* found) {
     const core::NodeVerdict verdict = guard_.verdict(node, found->reading);
     context_.settling.record(node, verdict, found->reading);
     context_.first_contact.record(node, verdict.cause);
+    context_.quarantine.record(node, verdict.cause);
     context_.first_contact.verified(node, found->reading);
     round_trip = core::elapsed(found->reading.sent, found->reading.received);
   }
@@ -370,6 +372,7 @@ void Client::on_check(core::Node node, const core::Reading& reading) {
   guard_.on_check(node, reading);
   context_.settling.record(node, guard_.latest_verdict(node), reading);
   context_.first_contact.record(node, guard_.latest_verdict(node).cause);
+  context_.quarantine.record(node, guard_.latest_verdict(node).cause);
   if (reading.failed == Cause::none)
     sessions_.on_node_time(node, reading.sent, reading.received, reading.node_time);
   if (!guard_.has_commands()) return;

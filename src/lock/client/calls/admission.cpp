@@ -436,9 +436,8 @@ void Admission::expire(Call& call) {
   const core::Instant now = scheduler_.now();
   if (call.queue != nullptr && call.queue->is(QueueState::throttled)) sessions_.log().overload(now);
   Error why = why_waiting(call);
-  const bool awaits_new_nodes =
-      call.deadline.has_default_timeout() && context_.first_contact.is_first_quarantine(why, now);
-  if (!call.deadline.ends_call(why.code != ErrorCode::contended && !awaits_new_nodes, now))
+  const bool awaits_quarantine = call.deadline.has_default_timeout() && context_.quarantine.goes_on(why, now);
+  if (!call.deadline.ends_call(why.code != ErrorCode::contended && !awaits_quarantine, now))
     return set_timer(call);
   const core::Session* const request = call.session != nullptr ? &call.session->value.session : nullptr;
   if (request != nullptr && why.code == ErrorCode::too_slow && !request->obstacle())

@@ -6,6 +6,7 @@
 #include "lock/client/interface/host.h"
 #include "lock/client/interface/types.h"
 #include "lock/client/loop/scheduler.h"
+#include "lock/client/nodes/quarantine_wait.h"
 #include "lock/client/nodes/reporter.h"
 #include "lock/client/nodes/send_window.h"
 #include "lock/client/nodes/settling_nodes.h"
@@ -21,7 +22,8 @@ struct Context {
   const int nodes = static_cast<int>(config.node_labels.size());
   Scheduler scheduler{host};                         // decides when calls, timers and users' callbacks run
   Subscriptions subscriptions{host, config.waiter};  // the nodes that can send this client hand-over messages
-  FirstContact first_contact{nodes, core::settle_time(config.max_ttl, config.guard.grace)};
+  FirstContact first_contact{nodes};
+  QuarantineWait quarantine{nodes, core::settle_time(config.max_ttl, config.guard.grace)};
   const Reporter reporter{host, config, first_contact};
   SettlingNodes settling{};
   SilentNodes silent{scheduler};

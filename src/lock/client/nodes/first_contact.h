@@ -1,8 +1,6 @@
-// Whether a client has yet to see a majority of its nodes vote. Until then, their quarantine probably means
-// that they are new.
+// Whether a client has yet to see its nodes vote. Until then, their quarantine probably means that they are
+// new.
 #pragma once
-
-#include <optional>
 
 #include "lock/core/guard/guard_facts.h"
 #include "lock/core/vote/quorum.h"
@@ -12,8 +10,7 @@ namespace redlock::client {
 
 class FirstContact {
  public:
-  FirstContact(int nodes, core::Millis longest_quarantine)
-      : nodes_(nodes), longest_quarantine_(longest_quarantine) {}
+  explicit FirstContact(int nodes) : nodes_(nodes) {}
 
   void record(core::Node node, Cause verdict) {
     if (verdict == Cause::none) have_voted_.add(node);
@@ -31,22 +28,12 @@ class FirstContact {
   [[nodiscard]] bool may_have_failed_over() const { return !(with_replicas_ | promoted_).empty(); }
   [[nodiscard]] bool may_all_be_new() const { return have_voted_.empty(); }
 
-  // Whether `why` is the client's first quarantine. One that keeps starting anew counts only once.
-  bool is_first_quarantine(const Error& why, core::Instant now) {
-    const core::Millis left = why.time_left.value_or(longest_quarantine_);  // unknown during an attempt
-    if (why.code != ErrorCode::settling || left > longest_quarantine_) return false;
-    if (!ends_ && have_voted_.count() < core::quorum_of(nodes_)) ends_ = now + left;
-    return ends_ && !core::passed(*ends_, now);
-  }
-
  private:
   int nodes_;
-  core::Millis longest_quarantine_;
   core::NodeSet have_voted_;
   core::NodeSet masters_;
   core::NodeSet with_replicas_;
   core::NodeSet promoted_;
-  std::optional<core::Instant> ends_;
 };
 
 }  // namespace redlock::client

@@ -3,6 +3,7 @@
 
 #include <sstream>
 
+#include "redlock/guard_admin.h"
 #include "redlock/redlock.h"
 #include "tests/support/redis_server.h"
 
@@ -37,6 +38,19 @@ TEST(FirstContact, AMutexWaitsForTheFirstQuarantineUnlessItIsImpatient) {
   Mutex usual(manager, "b");
   const std::lock_guard held(usual);
   EXPECT_GT(usual.valid_for(), 0ms);
+}
+
+TEST(FirstContact, AMutexAlsoWaitsForTheQuarantineAfterARestart) {
+  RedisServer server(volatile_server());
+  const ClientOptions options{.nodes = {server.url()}, .max_ttl = 12s};
+  ASSERT_TRUE(admin::init(options)->done);
+  const auto manager = LockManager::create(options).value();
+  Mutex mutex(manager, "a");
+  { const std::lock_guard before(mutex); }
+  server.kill();
+  server.start();
+  const std::lock_guard held(mutex);
+  EXPECT_GT(mutex.valid_for(), 0ms);
 }
 
 TEST(FirstContact, AnErrorShowsInStreamsAndExceptions) {

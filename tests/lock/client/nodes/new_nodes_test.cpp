@@ -45,16 +45,18 @@ class NewNodes : public ClientGuardTest {
   }
 };
 
-TEST_F(NewNodes, AMutexWithTheDefaultTimeoutWaitsForTheFirstQuarantine) {
+TEST_F(NewNodes, AMutexWithTheDefaultTimeoutWaitsForTwoQuarantinesAtMost) {
   EXPECT_EQ(mutex_waits(1s), 2s);
-  EXPECT_EQ(mutex_waits(5s), 45s);
+  EXPECT_EQ(mutex_waits(5s), 75s);
+  EXPECT_EQ(mutex_waits(5s), 10s) << "this quarantine has no end";
 }
 
-TEST_F(NewNodes, ALaterQuarantineIsAnOutage) {
+TEST_F(NewNodes, AMutexWaitsAgainOnceAMajorityHasVoted) {
+  const core::Micros first = mutex_waits(5s);
   verify(0, reading(0));
   verify(1, settling(1));
   host.event([&](Client& client) { client.on_check(core::node_at(1), reading(1)); });
-  EXPECT_EQ(mutex_waits(5s), 10s);
+  EXPECT_EQ(mutex_waits(5s), first);
 }
 
 TEST_F(NewNodes, TheErrorSuspectsThatUnverifiedNodesAreReplicas) {
