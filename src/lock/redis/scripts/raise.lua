@@ -19,7 +19,7 @@ if not stored then return failure end
 local time = redis.call('TIME')
 local node, wanted = read_floor(time[1] * 1000000 + time[2], MAX_TTL), tonumber(FENCING_TOKEN)
 if stored < wanted and wanted <= node.limit then
-  redis.call('SET', COUNTER_KEY, FENCING_TOKEN, 'PX', counter_ttl(node, wanted))
+  redis.call('SET', COUNTER_KEY, FENCING_TOKEN, 'PX', counter_ttl(node, wanted, wanted))
   return wanted
 end
 return math.max(stored, 1)

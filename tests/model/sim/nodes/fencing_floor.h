@@ -17,11 +17,13 @@ class FencingFloor {
   }
 
   // Call this after each request. If that has used the counter, it gets the TTL that it would have in Redis.
-  void cover(record::Counter& counter, core::Micros now, core::Millis max_ttl) {
+  void cover(record::Counter& counter, core::Micros now, core::Millis max_ttl, core::Fencing client_value) {
     if (counter.expires != in_ms(now) + record::Counter::kTtl || max_ttl == core::Millis{0}) return;
     const core::Fencing floor = read(now, max_ttl);
     counter.expires = in_ms(std::max(now, core::Micros{counter.value})) + max_ttl;
-    if (counter.value > record::largest_token(now, max_ttl, floor)) {
+    const bool is_far_above_client =
+        core::Micros{counter.value - std::max(client_value, floor)} > core::Micros{max_ttl} / 2;
+    if (counter.value > record::largest_token(now, max_ttl, floor) || is_far_above_client) {
       counter.expires += kHour;
       return;
     }

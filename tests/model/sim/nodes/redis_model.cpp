@@ -57,6 +57,16 @@ Millis max_ttl_of(const core::Request& request) {
   return std::visit(of, request);
 }
 
+// The proposal or the fencing token of a request.
+core::Fencing client_value_of(const core::Request& request) {
+  const auto of = [](const auto& one) {
+    if constexpr (requires { one.proposal; }) return one.proposal;
+    if constexpr (requires { one.fencing; }) return one.fencing;
+    return core::kNoFencing;
+  };
+  return std::visit(of, request);
+}
+
 void add_check(RedisModel::Message& message, const core::Verification& found) {
   message.reading = found.reading;
   message.receipted_spaces = found.receipted_spaces;
@@ -103,7 +113,7 @@ core::Reply RedisModel::execute(core::Micros truth, const core::Request& request
   const Millis max_ttl = max_ttl_of(request);
   if (scripts.floor) scripts.floor = data.floor.read(clock.read(truth), max_ttl);
   const auto reply = record::execute(record, request, clock.read(truth), std::cref(publish_here), scripts);
-  if (scripts.floor) data.floor.cover(record.counter, clock.read(truth), max_ttl);
+  if (scripts.floor) data.floor.cover(record.counter, clock.read(truth), max_ttl, client_value_of(request));
   put(key, std::move(record));
   return reply;
 }
@@ -158,7 +168,7 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
   scripts.barred = barred(*this, truth);
   scripts.floor = data.floor.read(clock.read(truth), request.max_ttl);
   record::ValueResult result = record::execute(lock, beside, request, clock.read(truth), tell, scripts);
-  data.floor.cover(lock.counter, clock.read(truth), request.max_ttl);
+  data.floor.cover(lock.counter, clock.read(truth), request.max_ttl, request.proposal);
   put(key, std::move(lock));
   if (result.stores_counter) data.counter_markers[std::string(key)] = at + beside.counter_ttl;
   if (result.stores) data.values.erase(request.token);

@@ -38,7 +38,7 @@ local function advance_counter(node, key, proposal, step)
   if not stored then return 0, nil, failure end
   local value, skipped = next_value(node, stored, proposal, step)
   if value > MAX_COUNTER then return 0, nil, redis.error_reply('ERR the fencing counter is at its end') end
-  local set = redis.pcall('SET', key, string.format('%.0f', value), 'PX', counter_ttl(node, value))
+  local set = redis.pcall('SET', key, string.format('%.0f', value), 'PX', counter_ttl(node, value, proposal))
   if set.err then return 0, nil, set end
   return value, skipped
 end
@@ -48,8 +48,8 @@ local function renew_counter(node, key, token)
   local stored, wanted = read_counter(key), tonumber(token)
   if not stored then return end
   if stored >= wanted then
-    redis.pcall('PEXPIRE', key, counter_ttl(node, stored))
+    redis.pcall('PEXPIRE', key, counter_ttl(node, stored, wanted))
   elseif wanted <= node.limit then
-    redis.pcall('SET', key, token, 'PX', counter_ttl(node, wanted))
+    redis.pcall('SET', key, token, 'PX', counter_ttl(node, wanted, wanted))
   end
 end

@@ -37,10 +37,12 @@ local function read_floor(now_us, max_ttl)
 end
 
 -- Returns the TTL for a counter with this value, after raising the ceiling to it. If that is impossible, the counter itself
--- stays for another hour.
-local function counter_ttl(node, value)
+-- stays for another hour. So does one that is far above `client_value`, the client's proposal or token: this node's clock
+-- may be ahead, and once it is corrected, that ceiling would keep the node from issuing a token for any name.
+local function counter_ttl(node, value, client_value)
   local now_us, max_ttl = node.now_us, node.max_ttl
-  local is_covered = node.ceiling and value <= node.limit
+  local is_covered = node.ceiling and value <= node.limit and
+    value <= math.max(tonumber(client_value), node.floor) + max_ttl * TOKEN_SLACK
   if is_covered and (value > node.ceiling or not node.is_stored) then
     local step = max_ttl * CEILING_STEP
     local ceiling = math.max(node.ceiling, value - value % step + step)

@@ -52,6 +52,17 @@ TEST_F(ServerFloor, OneKeyReplacesTheCountersForAnHour) {
   EXPECT_GT(count("1"), before);
 }
 
+TEST_F(ServerFloor, ANodeWhoseClockWasAheadAffectsOnlyTheNamesOfThatTime) {  // I3
+  count("0");
+  move_clock(10min);
+  const core::Fencing ahead = count("1", -10min);
+  move_clock(1min);
+  expire();
+  move_clock(-10min);
+  EXPECT_EQ(count("2"), now_.count());
+  EXPECT_GT(count("1"), ahead);
+}
+
 TEST_F(ServerFloor, AClientWithAWrongClockAffectsOnlyItsOwnNames) {  // I2
   for (int i = 0; i < 40; ++i) {
     count("0", 1h);
