@@ -2,6 +2,7 @@
 // tells whether the lock protected the command from start to end.
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <poll.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -104,6 +105,31 @@ struct Course {
   RunRecord record;
 };
 
+// Acquires the locks. Once a campaign has stood by or led, an error such as a node with different settings
+// must not end it on all hosts at once.
+Acquired acquire_or_stand_by(const ClientOptions& client, const RunArguments& arguments, bool has_started,
+                             Signals& signals, RunHealth& health, Output& output) {
+  constexpr int kRetryIntervalMs = 2000;
+  const auto on_wait = [&] {
+    has_started = true;
+    health.on_wait();
+  };
+  for (int reported = 0;;) {
+    Acquired acquired = acquire_locks(client, arguments.lock, signals, output, on_wait);
+    const bool persists = arguments.campaign && has_started && !arguments.lock.options.wait;
+    if (acquired.lease || !persists || acquired.failure->exit > kSignalBase) return acquired;
+    if (std::exchange(reported, acquired.failure->exit) != acquired.failure->exit)
+      output.note(acquired.failure->message + "; still standing by");
+    on_wait();
+    pollfd pending{signals.descriptor(), POLLIN, 0};
+    ::poll(&pending, 1, kRetryIntervalMs);
+    if (const auto signal = end_requested(signals)) {
+      acquired.failure = interrupted(*signal, arguments.lock.title());
+      return acquired;
+    }
+  }
+}
+
 // Runs the command under the lease.
 int run_under(const ClientOptions& client, const RunArguments& arguments, MultiLease lease, Signals& signals,
               RunHealth& health, Course& course, Output& output) {
@@ -177,10 +203,10 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
   return code;
 }
 
-int run_locked(const ClientOptions& client, const RunArguments& arguments, Signals& signals,
+int run_locked(const ClientOptions& client, const RunArguments& arguments, bool has_led, Signals& signals,
                RunHealth& health, Course& course, Output& output) {
   const auto start = std::chrono::steady_clock::now();
-  Acquired acquired = acquire_locks(client, arguments.lock, signals, output, [&health] { health.on_wait(); });
+  Acquired acquired = acquire_or_stand_by(client, arguments, has_led, signals, health, output);
   course.record.waited = std::chrono::steady_clock::now() - start;
   course.record.locked = acquired.lease.has_value();
   if (acquired.lease)
@@ -228,10 +254,10 @@ int run_command(const ClientOptions& client, const RunArguments& arguments, Sign
   if (arguments.health)
     if (const auto error = health.serve(*arguments.health, arguments.lock.title(), named, output))
       return output.fail(*error);
-  while (true) {
+  for (bool has_led = false;; has_led = true) {
     Course course;
     course.record.start = std::chrono::system_clock::now();
-    const int code = run_locked(named, arguments, signals, health, course, output);
+    const int code = run_locked(named, arguments, has_led, signals, health, course, output);
     course.record.exit_code = code;
     if (!file.empty()) update_metrics_file(file, lock_label(arguments.lock.names), course.record, output);
     if (course.interrupt != 0) {

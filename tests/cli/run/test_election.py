@@ -50,6 +50,21 @@ class Campaign(ElectionTest):
         for code in (0, 76):
             self.assertEqual(self.candidate("a", script=f"exit {code}").wait(LIMIT), code)
 
+    def test_a_node_with_other_settings_ends_a_campaign_only_at_its_start(self) -> None:
+        hosts = [self.candidate(value, "--ttl", "2s") for value in "ab"]
+        eventually(lambda: self.lines("terms"), "a host leads")
+        time.sleep(2)
+        node = self.nodes[0]
+        mark = node.ask("GET", "redlock:guard")
+        node.ask("SET", "redlock:guard", mark.replace("default", "another"))
+        self.assertEqual(self.candidate("c").wait(LIMIT), 64)
+        time.sleep(6)
+        self.assertEqual([host.poll() for host in hosts], [None, None])
+        terms = len(self.lines("terms"))
+        node.ask("SET", "redlock:guard", mark)
+        eventually(lambda: self.lines("terms")[terms:], "a host leads again")
+        self.assertEqual(self.lines("overlaps"), [])
+
     def test_sigterm_ends_the_campaign_even_if_the_command_then_loses_the_lock(self) -> None:
         host = self.candidate("a", "--max-hold", "3s", script="trap '' TERM; kill $PPID; exec sleep 600")
         self.assertEqual((host.wait(LIMIT), len(self.lines("terms"))), (76, 1))
