@@ -5,6 +5,7 @@
 
 #include "admin/access/node_admin.h"
 #include "admin/doctor/doctor_checks.h"
+#include "admin/doctor/maintenance.h"
 #include "admin/locks/long_locks.h"
 #include "lock/config/node_url_list.h"
 #include "redlock/guard_admin.h"
@@ -64,6 +65,7 @@ std::vector<Finding> run_checks(const ClientOptions& options, const std::vector<
   for (const NodeFacts& node : nodes) check_long_locks(node, out);
   check_client_certificate(out);
   check_clocks(nodes, out);
+  check_fencing(nodes, out);
   check_hosts(nodes, out);
   check_slots(nodes, out);
   check_lock_space(nodes, out);
@@ -71,11 +73,16 @@ std::vector<Finding> run_checks(const ClientOptions& options, const std::vector<
   return out.sorted();
 }
 
-expected<std::vector<Finding>, Error> doctor(const ClientOptions& given, const DoctorOptions& call) {
+expected<Diagnosis, Error> diagnose(const ClientOptions& given, const DoctorOptions& call) {
   const ClientOptions options = options::with_split_nodes(given);
   auto shot = OneShot::open_read_only(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
-  return run_checks(options, gather_facts(options, *shot, call));
+  const auto nodes = gather_facts(options, *shot, call);
+  return Diagnosis{run_checks(options, nodes), forecast(options, nodes)};
+}
+
+expected<std::vector<Finding>, Error> doctor(const ClientOptions& options, const DoctorOptions& call) {
+  return diagnose(options, call).map([](Diagnosis&& found) { return std::move(found.findings); });
 }
 
 std::string_view to_string(Severity severity) {

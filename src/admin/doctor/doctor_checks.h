@@ -71,6 +71,7 @@ void check_replicas(const NodeFacts& node, Findings& out);
 
 // In doctor_environment.cpp: clocks, round trips, permissions, and keys.
 void check_clocks(const std::vector<NodeFacts>& nodes, Findings& out);
+void check_fencing(const std::vector<NodeFacts>& nodes, Findings& out);
 void check_distance(const NodeFacts& node, Findings& out);
 void check_connections(const NodeFacts& node, Findings& out);
 void check_certificate(const NodeFacts& node, Findings& out);

@@ -49,6 +49,26 @@ void check_clocks(const std::vector<NodeFacts>& nodes, Findings& out) {
   }
 }
 
+// The other nodes refuse a token that is more than max_ttl/2 ahead of theirs. A node drops a ceiling that is
+// an hour beyond that.
+void check_fencing(const std::vector<NodeFacts>& nodes, Findings& out) {
+  const Micros slack = Micros{out.options.max_ttl} / 2;
+  const auto lead = [&](const NodeFacts& node) {
+    const Micros ahead = Micros{node.fencing_ceiling} - node.probe.found.reading.node_time;
+    return ahead > slack + std::chrono::hours(1) ? Micros{0} : std::max(ahead, Micros{0});
+  };
+  Micros least = Micros::max();
+  for (const NodeFacts& node : nodes)
+    if (node.probe.known()) least = std::min(least, lead(node));
+  for (const NodeFacts& node : nodes)
+    if (const Micros excess = lead(node) - least; node.probe.known() && excess > slack)
+      out.add(Severity::warning, "fencing-ahead", node,
+              "the node's clock was ahead, so it cannot issue fencing tokens that the other nodes accept for "
+              "another " +
+                  core::duration_text(std::chrono::ceil<std::chrono::seconds>(excess - slack)),
+              "until then, keep a majority of the other nodes running");
+}
+
 void check_distance(const NodeFacts& node, Findings& out) {
   if (!node.clock) return;
   const Micros trip = node.clock->round_trip;

@@ -41,6 +41,7 @@ struct NodeFacts {
   Scan scan;
   std::vector<KeyTtl> keys;
   ServerConfig config;
+  core::Fencing fencing_ceiling = core::kNoFencing;  // see fencing_floor.lua
 
   int known_replicas = 0;  // according to Sentinel or the cluster, including those that are down
   std::vector<ReplicaFacts> replicas;

@@ -105,6 +105,7 @@ class Gathering {
   void run(const std::string& lock_user) {
     ask_ttls();
     ask_holders();
+    ask_fencing_ceiling();
     ask_config();
     ask_default_user();
     ask_connections();
@@ -165,6 +166,16 @@ class Gathering {
           node.keys[k].refreshed_for =
               std::chrono::floor<core::Millis>(std::chrono::system_clock::now() - holder->since);
       }
+  }
+
+  void ask_fencing_ceiling() {
+    for (const auto& [node, answer] : ask_command({"GET", "redlock:fence:redlock:floor"})) {
+      if (!has_reply(answer, Type::bulk)) continue;
+      const std::string_view floor_and_ceiling = answer.values.front().text;
+      node.fencing_ceiling =
+          redis::parse_number<core::Fencing>(floor_and_ceiling.substr(floor_and_ceiling.find(' ') + 1))
+              .value_or(core::kNoFencing);
+    }
   }
 
   void ask_config() {

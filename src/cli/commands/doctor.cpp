@@ -8,8 +8,10 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "admin/doctor/maintenance.h"
 #include "cli/display/table.h"
 #include "cli/output/json.h"
 #include "cli/parse/command.h"
@@ -51,32 +53,49 @@ bool is_quarantined(const std::vector<Finding>& findings, std::size_t nodes) {
   return 2 * waiting >= nodes;
 }
 
+// Wraps `text` behind `label`, which ends in column `indent`. A width of 0 means no limit.
+std::string hanging(std::string label, std::string_view text, std::size_t width, std::size_t indent) {
+  constexpr std::size_t kMinRoom = 20;
+  std::string lines;
+  for (const std::string& line :
+       wrapped(text, width == 0 ? SIZE_MAX : std::max(width, indent + kMinRoom) - indent))
+    lines += std::exchange(label, std::string(indent, ' ')) + line + "\n";
+  return lines;
+}
+
+std::string remedy_lines(std::string_view remedy, std::size_t width, std::size_t indent) {
+  return remedy.empty() ? "" : hanging(std::string(indent, ' ') + "-> ", remedy, width, indent + 3);
+}
+
+// A remedy that several events share follows the last of them.
+std::string maintenance_table(const std::vector<admin::MaintenanceCost>& costs, std::size_t width) {
+  if (costs.empty()) return {};
+  std::size_t widest = 0;
+  for (const auto& cost : costs) widest = std::max(widest, cost.event.size());
+  const std::size_t indent = 2 + widest + 2;
+  std::string text = fmt::format("  {:<{}}  COST\n", "EVENT", widest);
+  for (auto cost = costs.begin(); cost != costs.end(); ++cost) {
+    text += hanging(fmt::format("  {:<{}}  ", cost->event, widest), cost->what, width, indent);
+    if (cost + 1 == costs.end() || cost[1].remedy != cost->remedy)
+      text += remedy_lines(cost->remedy, width, indent);
+  }
+  return text + "\n";
+}
+
 std::string findings_table(const std::vector<Finding>& findings, std::size_t nodes, std::size_t width,
                            bool colored) {
   if (findings.empty()) return fmt::format("  no problems found on {}\n", counted(nodes, "node"));
   std::size_t widest = std::string_view("FINDING").size();
   for (const Finding& finding : findings) widest = std::max(widest, finding.id.size());
   constexpr std::size_t kSeverity = 8, kText = 2 + kSeverity + 1;
-  const auto room = [width](std::size_t taken) {
-    return width > taken + 20 ? width - taken : width == 0 ? SIZE_MAX : std::size_t{20};
-  };
   std::string text = fmt::format("  {:<{}} {:<{}}  {}\n", "SEVERITY", kSeverity, "FINDING", widest, "NODES");
   for (const Finding& finding : findings) {
     const std::string severity(to_string(finding.severity));
     text += fmt::format("  {}{} {:<{}}  ", painted(severity, paint(finding.severity), colored),
                         std::string(kSeverity - severity.size(), ' '), finding.id, widest);
-    const std::size_t indent = kText + widest + 2;
-    const auto lines = wrapped(affected_nodes(finding, nodes), room(indent));
-    for (std::size_t i = 0; i < lines.size(); ++i)
-      text += (i == 0 ? "" : std::string(indent, ' ')) + lines[i] + "\n";
-    for (const std::string& line : wrapped(finding.what, room(kText)))
-      text += std::string(kText, ' ') + line + "\n";
-    if (finding.remedy.empty()) continue;
-    bool first = true;
-    for (const std::string& line : wrapped(finding.remedy, room(kText + 3))) {
-      text += std::string(kText, ' ') + (first ? "-> " : "   ") + line + "\n";
-      first = false;
-    }
+    text += hanging({}, affected_nodes(finding, nodes), width, kText + widest + 2);
+    text += hanging(std::string(kText, ' '), finding.what, width, kText);
+    text += remedy_lines(finding.remedy, width, kText);
   }
   return text + fmt::format("  {}{}, {}, {}\n",
                             is_quarantined(findings, nodes) ? "no locks can be granted yet; " : "",
@@ -86,34 +105,56 @@ std::string findings_table(const std::vector<Finding>& findings, std::size_t nod
 }
 
 // A finding without nodes is about the whole deployment.
-std::string doctor_json(const std::vector<admin::Finding>& findings) {
-  Json array = Json::array();
-  for (const admin::Finding& finding : findings)
-    array.push_back({{"id", finding.id},
-                     {"severity", identifier(to_string(finding.severity))},
-                     {"nodes", finding.nodes},
-                     {"what", finding.what},
-                     {"remedy", finding.remedy}});
-  return line({{"findings", array}});
+std::string doctor_json(const admin::Diagnosis& diagnosis) {
+  Json findings = Json::array();
+  for (const Finding& finding : diagnosis.findings)
+    findings.push_back({{"id", finding.id},
+                        {"severity", identifier(to_string(finding.severity))},
+                        {"nodes", finding.nodes},
+                        {"what", finding.what},
+                        {"remedy", finding.remedy}});
+  const auto number_or_null = [](auto time) { return time ? Json(time->count()) : Json(); };
+  Json maintenance = Json::array();
+  for (const admin::MaintenanceCost& cost : diagnosis.maintenance)
+    maintenance.push_back({{"event", identifier(cost.event)},
+                           {"pause_ms", cost.pause.count()},
+                           {"ttl_ms", cost.ttl.count()},
+                           {"max_downtime_ms", number_or_null(cost.max_downtime)},
+                           {"advised_ttl_ms", number_or_null(cost.advised_ttl)},
+                           {"what", cost.what},
+                           {"remedy", cost.remedy}});
+  return line({{"findings", findings}, {"maintenance", maintenance}});
 }
 
-int doctor(const ClientOptions& client, const admin::DoctorOptions& options, Output& output) {
-  auto findings = admin::doctor(client, options);
-  if (!findings) return output.fail(failure(client, findings.error()));
-  for (Finding& finding : *findings)
+struct DoctorArguments {
+  admin::DoctorOptions options;
+  std::optional<std::chrono::milliseconds> ttl;
+};
+
+int doctor(const ClientOptions& client, const DoctorArguments& arguments, Output& output) {
+  ClientOptions judged = client;
+  if (arguments.ttl) judged.default_ttl = arguments.ttl;
+  auto diagnosis = admin::diagnose(judged, arguments.options);
+  if (!diagnosis) return output.fail(failure(client, diagnosis.error()));
+  std::vector<Finding>& findings = diagnosis->findings;
+  for (Finding& finding : findings)
     if (output.doubts_server_type() && (finding.id == "unreachable" || finding.id == "refused"))
       finding.remedy = output.guessed_server + ". If the type is right, " + finding.remedy;
-  const std::string text = output.json
-                               ? doctor_json(*findings)
-                               : findings_table(*findings, client.nodes.size(), terminal_width(STDOUT_FILENO),
-                                                output.colored(STDOUT_FILENO));
+  const std::size_t width = terminal_width(STDOUT_FILENO);
+  const std::string text =
+      output.json ? doctor_json(*diagnosis)
+                  : maintenance_table(diagnosis->maintenance, width) +
+                        findings_table(findings, client.nodes.size(), width, output.colored(STDOUT_FILENO));
   if (!output.print(text)) return number(Exit::internal);
-  if (count(*findings, Severity::error) > 0) return number(Exit::errors);
-  return number(count(*findings, Severity::warning) > 0 ? Exit::warnings : Exit::ok);
+  if (count(findings, Severity::error) > 0) return number(Exit::errors);
+  return number(count(findings, Severity::warning) > 0 ? Exit::warnings : Exit::ok);
 }
 
+// A TTL from the configuration that `run` would refuse must not prevent the diagnosis.
 Action prepare_doctor(const Input& input) {
-  return action(doctor, {input.line.text("lock-user").value_or("")});
+  auto ttl = input.line.text("ttl") ? input.ttl({}) : input.settings.duration("ttl");
+  if (ttl && validate(AcquireOptions{.ttl = *ttl}, input.client)) ttl.reset();
+  return action(doctor, {{input.line.text("lock-user").value_or("")}, ttl});
 }
 
 }  // namespace
@@ -125,7 +166,9 @@ extern const Command kDoctorCommand{
     .description =
         "Looks for safety and availability problems by checking node states, replication, eviction, "
         "persistence, clocks, access, permissions, keys and versions. Each finding comes with an "
-        "explanation and a fix. This command is read-only. Exits with 2 for errors, 1 for warnings and 0 "
+        "explanation and a fix. Also shows what a restart and a failover will cost, and whether leases with "
+        "the configured TTL survive them. This command is read-only. Exits with 2 for errors, 1 for warnings "
+        "and 0 "
         "otherwise.",
     .footer =
         "If the authenticated user lacks the permissions for a check, 'redlock doctor' skips that check and "

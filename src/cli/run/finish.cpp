@@ -10,6 +10,7 @@
 #include "cli/display/lock_table.h"
 #include "cli/output/progress.h"
 #include "cli/run/not_started.h"
+#include "lock/core/api/lease_survival.h"
 #include "lock/core/api/lock_request.h"
 #include "redlock/detached.h"
 #include "redlock/duration.h"
@@ -120,7 +121,7 @@ std::string why_settling(const std::vector<NodeReport>& nodes, const ClientOptio
 // `error` comes from one more attempt to extend the lease, made after the command was ended. It is empty if
 // that attempt succeeded, because the nodes have recovered. `held` is the time since the lock was acquired.
 // If the nodes are settling, this call queries them for the cause.
-Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>& names,
+Loss explain_loss(const std::optional<Error>& error, const AcquireArguments& lock,
                   const ClientOptions& client, milliseconds held) {
   const std::vector<NodeReport> nodes = error ? error->nodes : std::vector<NodeReport>();
   const auto count = [&](std::initializer_list<Cause> causes) {
@@ -133,6 +134,7 @@ Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>
     return !nodes.empty() && nodes.size() - count(causes) <= nodes.size() / 2;
   };
   constexpr const char* kStatus = "check the nodes with 'redlock status'";
+  const std::string cure = kStatus + ("; " + core::survival_advice(lock.options.ttl, client.guard.grace));
 
   if (count({Cause::mismatch}) > 0)
     return {"another client or 'redlock init --reconfigure' changed a node's deployment settings",
@@ -144,12 +146,12 @@ Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>
     return {"this machine's clock stopped (as happens when a VM is paused) or is running at the wrong rate",
             "check the clock source, and avoid pausing the machine"};
   if (count({Cause::settling}) > 0 && decide({Cause::settling, Cause::held}))
-    return {"most nodes are settling (quarantined) after " + why_settling(nodes, client, held), kStatus};
+    return {"most nodes are settling (quarantined) after " + why_settling(nodes, client, held), cure};
   if (count({Cause::no_owner}) > 0 && decide({Cause::no_owner, Cause::settling, Cause::held}))
     return {"its cluster slots had no confirmed owner, which can happen during a failover or resharding",
-            kStatus};
+            cure};
   if (count({Cause::read_only}) > 0 && decide({Cause::read_only, Cause::settling, Cause::held}))
-    return {"one or more nodes became read-only replicas, possibly because of a failover", kStatus};
+    return {"one or more nodes became read-only replicas, possibly because of a failover", cure};
   if (decide({Cause::authentication, Cause::permission}))
     return {"the nodes denied access", "check the password and the user's permissions"};
   if (decide({Cause::timed_out, Cause::connecting, Cause::backlog}))
@@ -157,9 +159,9 @@ Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>
             "if the nodes are up but slow, increase --ttl"};
   const std::size_t fine = count({Cause::none});
   if (!nodes.empty() && fine <= nodes.size() / 2)
-    return {"too few nodes were available to extend the lease", kStatus};
+    return {"too few nodes were available to extend the lease", cure};
   // With several locks, `detail` may only name the lock that failed, which explains nothing.
-  const bool only_names_lock = error && std::ranges::any_of(names, [&](const LockName& name) {
+  const bool only_names_lock = error && std::ranges::any_of(lock.names, [&](const LockName& name) {
                                  return error->detail == core::detail_for_lock(name.str());
                                });
   if (error && !error->detail.empty() && !only_names_lock) return {error->detail, kStatus};
@@ -180,7 +182,7 @@ Loss why_lost(const ClientOptions& client, const RunArguments& arguments, const 
     return {fmt::format("it expired because this machine was suspended for {}", time_text(outcome.slept)),
             "to keep the machine awake, use: systemd-inhibit redlock run ..."};
   const auto extended = lease.extend();
-  return explain_loss(extended ? std::nullopt : std::optional(extended.error()), arguments.lock.names, client,
+  return explain_loss(extended ? std::nullopt : std::optional(extended.error()), arguments.lock, client,
                       held);
 }
 

@@ -84,7 +84,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .in_file = true, .default_value = "lock:", .field = "ClientOptions::prefix",
    .help = "text prepended to each lock name to form its key",
    .more = "Clients with different prefixes do not see each other's locks."},
-  {.name = "ttl", .kind = Kind::duration, .value = "D", .commands = "run acquire extend",
+  {.name = "ttl", .kind = Kind::duration, .value = "D", .commands = "run acquire extend doctor",
    .in_file = true, .variable = "REDLOCK_TTL", .bad_variable_warns = true,
    .default_value = "10s", .default_text = "10s, or --max-ttl if that is shorter", .field = "AcquireOptions::ttl",
    .help = "time until the lock expires unless it is extended. 'redlock run' extends it automatically",
@@ -180,7 +180,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "campaign", .commands = "run",
    .help = "after losing the lock, wait for it again and restart CMD",
    .more = "redlock first waits until every process that CMD started has exited. Reaching --max-hold counts as a loss, "
-           "and --wait limits each wait. If CMD exits by itself, so does redlock."},
+           "and --wait limits each wait. Without --wait, errors such as a node with different settings end redlock only "
+           "at its start. If CMD exits by itself, so does redlock."},
   {.name = "max-hold", .kind = Kind::duration, .value = "D", .commands = "run",
    .default_text = "no limit", .field = "AcquireOptions::max_hold",
    .help = "maximum time to hold the lock; CMD is terminated if it does not finish in time"},

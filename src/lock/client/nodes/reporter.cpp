@@ -2,6 +2,7 @@
 
 #include <chrono>
 
+#include "lock/core/api/lease_survival.h"
 #include "lock/core/base/duration_text.h"
 
 namespace redlock::client {
@@ -59,12 +60,19 @@ Error Reporter::loss(const core::Session& session, const Messages& messages, cor
             {},
             {}};
   const core::Micros slept = session.suspended(now);
-  if (slept == core::Micros{0}) return error(ErrorCode::lost, session.extension().votes(), messages);
-  return {ErrorCode::lost,
-          "this machine was suspended for " + core::duration_text(std::chrono::floor<core::Millis>(slept)) +
-              ", and the lock expired during that time",
-          {},
-          {}};
+  if (slept != core::Micros{0})
+    return {ErrorCode::lost,
+            "this machine was suspended for " + core::duration_text(std::chrono::floor<core::Millis>(slept)) +
+                ", and the lock expired during that time",
+            {},
+            {}};
+  const core::Votes& votes = session.extension().votes();
+  Error lost = error(ErrorCode::lost, votes, messages);
+  const int in_maintenance =
+      votes.count(Cause::settling) + votes.count(Cause::read_only) + votes.count(Cause::no_owner);
+  if (in_maintenance > 0 && votes.count(Cause::held) == 0)
+    lost.detail = core::survival_advice(session.setup().ttl, config_.guard.grace);
+  return lost;
 }
 
 }  // namespace redlock::client

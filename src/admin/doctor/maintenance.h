@@ -1,0 +1,35 @@
+// The forecast of `redlock doctor`: what a restart and a failover of one server will cost. These costs are no
+// findings, since a healthy deployment has them too.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "admin/doctor/doctor_facts.h"
+
+namespace redlock::admin {
+
+struct MaintenanceCost {
+  std::string_view event;  // "restart", "failover", or "planned failover" if that costs less
+  core::Millis pause{0};   // without new locks, after the node accepts writes again
+  core::Millis ttl{0};
+  std::optional<core::Millis> max_downtime{};  // that such leases survive; empty: any
+  std::optional<core::Millis> advised_ttl{};   // set if they do not survive core::kUsualDowntime
+  std::string what{};
+  std::string remedy{};
+};
+
+// Judges the default TTL of `options`. Empty without the guard, for SQLite, or if too few nodes have
+// answered.
+std::vector<MaintenanceCost> forecast(const ClientOptions& options, const std::vector<NodeFacts>& nodes);
+
+struct Diagnosis {
+  std::vector<Finding> findings;
+  std::vector<MaintenanceCost> maintenance;
+};
+// Like doctor(), with the forecast.
+expected<Diagnosis, Error> diagnose(const ClientOptions& options, const DoctorOptions& call);
+
+}  // namespace redlock::admin
