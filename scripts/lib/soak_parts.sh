@@ -46,7 +46,7 @@ in_processes() { # QUEUE SEED SERIES [SERVER]
 part_sweep() {
   local mode
   needs dev sim_run sim_tables
-  for mode in '' agents libraries resumes durable cluster one-shard isolation restarts cohorts slow contention overload flood \
+  for mode in '' agents libraries resumes durable cluster one-shard isolation restarts cohorts slow contention overload flood upkeep \
     adoptions routine; do
     step --after build-dev cpu "sweep-${mode:-plain}" \
       with_first_seed SEED scripts/sweep --minutes 1 ${mode:+"--$mode"} build/dev/tests/model/sim_run

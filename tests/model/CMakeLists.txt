@@ -61,14 +61,17 @@ redlock_simulation(sim_overload main 300 --overload)
 redlock_simulation(sim_flood main 30 --flood)
 redlock_simulation(sim_routine main 300 --routine)
 redlock_simulation(sim_routine_agents main 100 --routine --agents)
+redlock_simulation(sim_upkeep main 100 --upkeep)
+redlock_simulation(sim_upkeep_agents main 40 --upkeep --agents)
 redlock_simulation(sim_rival_votes main 1 --slow --from 190172045706205) # nodes fail while a waiter has a key that the holder needs
 redlock_simulation(sim_replaced_link main 1 --slow --from 190172045700220) # an extension is repeated on a new connection
-# Rare situations: a node that settles and then dies, a replaced connection, a second round in the queue, and permits that differ.
-foreach(seed 6002677 6011055 6041968 6006089 6040987)
+# Rare situations: a node that settles and then dies, a replaced connection, a second round in the queue, permits that differ,
+# and two bursts at once.
+foreach(seed 6002677 6011055 6041968 6006089 6040987 8027753)
   redlock_simulation(sim_routine_${seed} main 1 --routine --from ${seed})
 endforeach()
 # A take meets a lock of its own agent while a node hangs, and a distant node completes a majority.
-foreach(seed 7001434 7003670)
+foreach(seed 7001434 7003670 9004084)
   redlock_simulation(sim_routine_${seed} main 1 --routine --agents --from ${seed})
 endforeach()
 foreach(mode agents libraries resumes durable cluster one-shard isolation cohorts overload adoptions routine)

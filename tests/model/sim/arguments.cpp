@@ -18,7 +18,7 @@ constexpr std::string_view kUsage =
                [--expect KIND | --expect-two-holders | --expect-fault]
                                                        fails unless a seed has such a fault
        always: [--unguarded] [--turns] [--several | --ring | --slow | --contention | --overload |
-               --flood | --routine]
+               --flood | --routine | --upkeep]
                [--lists] [--agents | --libraries | --resumes | --durable]
                [--cluster | --one-shard | --isolation | --development | --deletions]
                [--restarts] [--cohorts] [--adoptions] [--ttls]
@@ -77,6 +77,7 @@ constexpr Mode kModes[] = {
     {"--ttls", &Arguments::ttls},
     {"--deletions", &Arguments::deletions},
     {"--routine", &Arguments::routine},
+    {"--upkeep", &Arguments::upkeep},
 };
 
 void add_system_options(test::CommandLine& line, Arguments& args) {
@@ -111,6 +112,7 @@ void add_shrink_options(test::CommandLine& line, Smaller& smaller) {
 }  // namespace
 
 Swarm Arguments::drawn(std::uint64_t seed) const {
+  if (upkeep) return Swarm::draw_upkeep(seed, agents);
   if (routine) return Swarm::draw_routine(seed, agents);
   auto swarm = ring ? Swarm::draw_ring(seed) : slow ? Swarm::draw_slow(seed) : Swarm::draw(seed);
   if (contention) swarm = Swarm::draw_contention(seed);

@@ -260,6 +260,7 @@ void Process::on_connected(int node, const Readable& made) {
   link.state = LinkState::up;
   links_changed_at_ = truth();
   link.silence.connected(truth());
+  link.role.connected(truth());
   const auto took = truth() - link.attempt_began;
   if (link.rtt.smoothed() == Micros{0}) link.rtt.sample(took);
   for (auto& o : link.outstanding)
@@ -301,7 +302,7 @@ void Process::try_connect(int node) {
     const bool late = world_.queue.now() - link.attempt_began > limit;
     Readable event;
     event.node = node;
-    if (server.state() != Server::State::up || late) {
+    if (server.state() != Server::State::up || late || !sentinels_name_master(node)) {
       event.kind = Readable::Kind::refused;
       const bool is_silent =
           late || server.state() == Server::State::stopped || !world_.swarm.refused_fails_fast;

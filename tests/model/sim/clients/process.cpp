@@ -66,6 +66,7 @@ void Process::start(std::vector<std::string> names) {
     links_[i].first_deadline = world_.queue.now() + world_.swarm.connect_timeout;
     connect(static_cast<int>(i), Micros{0});
   }
+  if (swarm.has_upkeep) post(world_.queue.now(), [this] { poll_sentinels(); });
   arm();
 }
 
@@ -219,6 +220,7 @@ void Process::run_iteration() {
   auto work = std::exchange(work_, {});
   for (auto& item : work)
     if (alive()) item();
+  if (alive()) leave_former_masters();
   if (iteration_end_wanted_) {
     iteration_end_wanted_ = false;
     client_->on_iteration_end();
@@ -288,6 +290,7 @@ void Process::answer(int node, const client::RequestTag& tag, const core::Reply&
                      std::string_view text) {
   world_.trace(truth(), name_, "hears from node", node, "round", static_cast<std::uint32_t>(tag.round),
                "slot", tag.slot, "reply", reply.kind, "cause", to_string(reply.cause));
+  if (client::RoleWatch::suggests_failover(reply.cause)) on_former_master(node);
   client_->on_reply(core::node_at(node), tag, reply, text);
 }
 

@@ -20,9 +20,11 @@
 
 #include "lock/client/client.h"
 #include "lock/client/interface/host.h"
+#include "lock/client/nodes/role_watch.h"
 #include "lock/client/nodes/silence.h"
 #include "lock/core/guard/verification_schedule.h"
 #include "lock/core/vote/rtt.h"
+#include "lock/redis/replication/former_master.h"
 #include "tests/lock/client/node_host.h"
 #include "tests/model/sim/clients/observer.h"
 #include "tests/model/sim/nodes/cluster.h"
@@ -161,6 +163,9 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
     std::size_t unsent = 0;  // how many requests at the end of `outstanding` are not sent yet
     core::Micros next_due = core::Micros::max();  // no request times out before this
     client::Silence silence;
+    client::RoleWatch role;
+    bool is_leaving = false;  // it reconnects at the end of this loop iteration
+    redis::FormerMaster former_master;
     Way way;
     core::ServerId server;  // according to the latest check
     int voter = 0;          // the node whose server answers here; another one if this address is an alias
@@ -242,6 +247,13 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   void on_survey(int node, const std::vector<Cluster::Report>& reports);
   bool aim_at_owner(int node);
   void complete(int node, core::Reading& reading, bool is_whole);
+
+  // ---- in process_failovers.cpp
+  void on_former_master(int node);
+  void leave_former_masters();
+  [[nodiscard]] bool sentinels_name_master(int node);
+  void poll_sentinels();
+  void find_demoted(int node, core::Verification& found);
 
   // ---- in process_subscriptions.cpp
   void subscribe(int node, core::Micros delay);

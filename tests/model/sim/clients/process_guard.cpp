@@ -182,6 +182,8 @@ void Process::on_verification(int node, core::Verification found, core::Instant 
   links_[static_cast<std::size_t>(node)].list_read_at = asked;
   has_met_list_ = has_met_list_ || shows_our_list(found);
   if (auto& slot = links_[static_cast<std::size_t>(node)].slot) slot->complete(found);
+  find_demoted(node, found);
+  if (found.reading.failed == Cause::none && !found.reading.master) on_former_master(node);
   links_[static_cast<std::size_t>(node)].schedule.verified(found);
   if (found.reading.failed == Cause::none)
     links_[static_cast<std::size_t>(node)].clock_read_at = world_.queue.now();

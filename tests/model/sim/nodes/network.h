@@ -129,8 +129,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void kill_leftovers();
 
   // ---- used by the server
-  std::deque<Flight> unread;  // requests that arrived while the server was stopped
-  Answer half;                // the result of the first half of a check, until the second half arrives
+  core::ServerId former_master;  // set if the connection has stayed with that server after a failover
+  std::deque<Flight> unread;     // requests that arrived while the server was stopped
+  Answer half;                   // the result of the first half of a check, until the second half arrives
 
  private:
   void schedule_arrival(core::Micros at);

@@ -110,6 +110,13 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
     answer.reply = {core::ReplyKind::failed, Cause::no_owner};
     return answer;
   }
+  if (connection.former_master.known()) {
+    if (examines) answer = examine(connection, flight);
+    answer.reply = {core::ReplyKind::failed, Cause::read_only};
+    answer.found.server = connection.former_master;
+    answer.found.reading.master = answer.may_vote = false;
+    return answer;
+  }
   switch (flight.ask) {
     case Ask::request:
       if (loading) {
@@ -285,6 +292,7 @@ void Server::follow_successor() {
 
 void Server::import_from(const Server& source, bool lags) {
   has_slot_ = true;
+  promoted_from_ = {};
   take(redis_.translated(source.redis_, world_.queue.now()));
   if (lags) redis_.data.keys.clear();
   forget("has got the slot");
@@ -292,6 +300,7 @@ void Server::import_from(const Server& source, bool lags) {
 
 void Server::replace(const Server& master, bool lags) {
   import_from(master, lags);
+  promoted_from_ = master.redis_.identity.history;
   promote();
 }
 

@@ -55,6 +55,9 @@ class Server {
   // Makes the node a replica of another master for a while, and then promotes it. Before that, it usually
   // gets the data of `source`. If `source` is null, it gets its own old snapshot.
   void demote(core::Micros how_long, Server* source);
+  // A planned failover. The node's address leads to the new master after `lag`, but open connections stay.
+  void switch_over(core::Micros lag);
+  bool has_stale_sentinel = false;  // the first of its three Sentinels names a dead address
   void attach_replica();
   void back_up();
   // For a `volatile-*` policy: evicts some keys, and may then reset the statistics.
@@ -74,6 +77,7 @@ class Server {
 
   // ---- as a member of a cluster; see cluster.h
   [[nodiscard]] bool has_slot() const { return has_slot_; }
+  [[nodiscard]] core::ServerId promoted_from() const { return promoted_from_; }  // a history
   void lose_slot();
   // A master that loses its slots by a failover becomes a replica. It must be promoted before it gets any
   // again.
@@ -145,6 +149,7 @@ class Server {
   core::Micros loading_until_{0};
   bool writable_replica_ = false;
   bool has_slot_ = true;
+  core::ServerId promoted_from_;
   bool is_migrating_ = false;
   bool splits_keys_ = false;
   bool has_moved_mark_ = false;

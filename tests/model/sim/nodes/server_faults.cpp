@@ -131,6 +131,19 @@ void Server::demote(Micros how_long, Server* source) {
   });
 }
 
+void Server::switch_over(Micros lag) {
+  attach_replica();
+  redis_.identity.master = redis_.identity.from_snapshot = writable_replica_ = false;
+  world_.trace(world_.queue.now(), "node", index_, "hands over to its replica");
+  world_.queue.after(lag, [this] {
+    for (const auto& connection : connections_) connection->former_master = redis_.identity.run_id;
+    for (const auto& subscription : subscriptions_) subscription->sever(false);
+    note_later_ends();
+    redis_.identity.run_id = new_id();
+    promote();
+  });
+}
+
 void Server::redirect(Server* to) {
   world_.trace(world_.queue.now(), "the address of node", index_, "leads to node",
                to != nullptr ? to->index_ : index_);

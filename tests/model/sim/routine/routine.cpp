@@ -34,6 +34,15 @@ Swarm Swarm::draw_routine(std::uint64_t seed, bool with_agents) {
   return s;
 }
 
+// In the second turn, a majority may need the node that has failed over in the first.
+Swarm Swarm::draw_upkeep(std::uint64_t seed, bool with_agents) {
+  Swarm s = draw_routine(seed, with_agents);
+  s.has_upkeep = true;
+  s.nodes = seed % 2 == 0 ? 1 : 3;
+  s.faults_stop = s.routine_turn() * (s.nodes == 1 ? 1 : 2);
+  return s;
+}
+
 Routine::Routine(World& world, Observer& observer, std::vector<std::unique_ptr<Server>>& servers,
                  std::function<Instance()> start_instance)
     : world_(world),
@@ -51,6 +60,10 @@ void Routine::plan() {
   for (std::size_t service = 0; service < services_.size(); ++service) deploy(service);
   const Millis leader_ttl = dice_.coin() ? swarm.ttl_low : swarm.ttl_high;
   arrive(0, 1ms, {*LockName::make("leader"), {.ttl = leader_ttl}}, swarm.faults_stop - 1s);
+  // An idle client learns only from its next call that it is connected to a former master.
+  for (Micros at = 8s; swarm.has_upkeep && at < swarm.faults_stop; at += 8s)
+    for (std::size_t service = 0; service < services_.size(); ++service)
+      arrive(service, at, {*LockName::make("tick" + std::to_string(++names_)), {.ttl = swarm.ttl_high}}, 1ms);
 
   for (const Micros event : events) {
     if (dice_.chance(300000)) {

@@ -27,7 +27,9 @@ std::vector<Micros> RoutineNetwork::plan() {
   std::vector<Micros> events;
   Micros at = 0s;
   for (Micros turn = 0s; turn < swarm.faults_stop; turn += swarm.routine_turn()) {
-    if (nodes_.size() >= 3 && dice_.chance(850000))
+    if (swarm.has_upkeep && turn == 0s)
+      plan_upkeep(events.emplace_back(dice_.between(1s, 3s)));
+    else if (nodes_.size() >= 3 && dice_.chance(850000))
       plan_maintenance(events.emplace_back(turn + dice_.between(1s, 3s)));
     at = std::max(at, turn);
     for (auto left = dice_.between(1, 3); left > 0; --left) {
@@ -109,6 +111,24 @@ void RoutineNetwork::plan_maintenance(Micros at) {
       }
     });
   }
+}
+
+// One of three nodes fails over behind its name. The only node has a stale Sentinel, and its clock is set
+// back in one step or in many. Neither may cost anything.
+void RoutineNetwork::plan_upkeep(Micros at) {
+  const std::size_t node = dice_.below(nodes_.size());
+  Server& server = *servers_[node];
+  if (nodes_.size() > 1) {
+    nodes_[node].absences.push_back({at, at + world_.swarm.routine_turn() - 3s});
+    return world_.queue.at(at,
+                           [&server, lag = dice_.between(1ms, kMaxDowntime)] { server.switch_over(lag); });
+  }
+  world_.queue.at(dice_.coin() ? 0us : at, [&server] { server.has_stale_sentinel = true; });
+  const int steps = dice_.coin() ? 1 : 20;
+  const Micros total = dice_.between(1ms, Micros{world_.swarm.max_ttl} / 60);
+  const Micros pause = dice_.between(1ms, 300ms);
+  for (int step = 0; step < steps; ++step)
+    world_.queue.at(at + pause * step, [&server, by = total / steps] { server.step_clock(-by); });
 }
 
 // Messages stay in order, so a slow one also delays those that follow it on a faster route.

@@ -52,6 +52,7 @@ class RoutineNetwork {
   core::Micros plan_change(core::Micros at);
   core::Micros plan_stall(core::Micros at);
   void plan_maintenance(core::Micros at);
+  void plan_upkeep(core::Micros at);
   [[nodiscard]] core::Micros round_trip(const NodePlan& node, Period period) const;
 
   World& world_;

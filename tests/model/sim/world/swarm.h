@@ -191,6 +191,8 @@ struct Swarm {
   // The time for one node to restart, settle and vote again.
   [[nodiscard]] core::Micros routine_turn() const { return max_ttl + grace + core::Millis{10000}; }
   static Swarm draw_routine(std::uint64_t seed, bool with_agents);
+  bool has_upkeep = false;  // see RoutineNetwork::plan_upkeep()
+  static Swarm draw_upkeep(std::uint64_t seed, bool with_agents);
   // Whether a process may have hundreds of calls, so that visiting them all takes long.
   [[nodiscard]] bool has_many_calls() const { return is_flood() || is_routine; }
 

@@ -1,0 +1,56 @@
+// How a simulated process finds the master after a failover. client::RoleWatch, redis::SentinelPoll and
+// redis::FormerMaster decide, as in a real client.
+#include <string>
+#include <utility>
+
+#include "lock/redis/replication/sentinel_poll.h"
+#include "tests/model/sim/clients/process.h"
+
+namespace redlock::sim {
+
+// In the other modes, connections break at random anyway.
+void Process::on_former_master(int node) {
+  Link& link = links_[static_cast<std::size_t>(node)];
+  if (world_.swarm.is_routine && link.state == LinkState::up && link.role.must_reconnect(truth()))
+    link.is_leaving = true;
+}
+
+void Process::leave_former_masters() {
+  for (int node = 0; Link & link : links_) {
+    if (std::exchange(link.is_leaving, false) && link.connection != nullptr) reconnect(node);
+    ++node;
+  }
+}
+
+// The stale Sentinel answers first.
+bool Process::sentinels_name_master(int node) {
+  using redis::SentinelPoll;
+  if (!server(node).has_stale_sentinel) return true;
+  const SentinelPoll::Address master{"master", 1};
+  const bool is_up = links_[static_cast<std::size_t>(node)].state == LinkState::up;
+  SentinelPoll poll(3, is_up ? SentinelPoll::Previous::connected : SentinelPoll::Previous::unknown, master);
+  for (const SentinelPoll::Address& named : {SentinelPoll::Address{"dead", 1}, master, master})
+    if (!poll.has_majority()) poll.add(named);
+  return poll.master() == master;
+}
+
+void Process::poll_sentinels() {
+  if (world_.calm()) return;
+  post(truth() + std::chrono::seconds(5), [this] { poll_sentinels(); });
+  for (int node = 0; Link & link : links_) link.is_leaving |= !sentinels_name_master(node++);
+}
+
+// The two servers of the only shard have swapped roles once the former owner has given up the slot.
+void Process::find_demoted(int node, core::Verification& found) {
+  if (!found.reading.ownership || !found.reading.ownership->is_alone) return;
+  const int owner = server(node).index();
+  const int other = 1 - owner;
+  if (found.reading.settling && !servers_[static_cast<std::size_t>(other)]->has_slot()) {
+    found.only_replica = "server:" + std::to_string(other);
+    found.promoted_from = server(node).promoted_from();
+  }
+  links_[static_cast<std::size_t>(node)].former_master.complete(
+      found, {"server", static_cast<std::uint16_t>(owner)});
+}
+
+}  // namespace redlock::sim
