@@ -1,5 +1,5 @@
 // Counts the locks of a program for Prometheus, with the library prometheus-cpp. Link the CMake target
-// redlock::prometheus. docs/operate/monitoring/README.md explains each metric.
+// redlock::prometheus. docs/operate/monitoring/README.md lists the metrics.
 //
 //   auto registry = std::make_shared<::prometheus::Registry>();
 //   auto manager = redlock::LockManager::create(
