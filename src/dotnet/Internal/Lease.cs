@@ -23,6 +23,7 @@ internal abstract class Lease(LockRequest request, Log log)
     private CancellationTokenSource? term; // a leader's
     private volatile bool isLost;
     private bool isReleased;
+    private int lossReports;
     private long endsAt; // on the Stopwatch, once the holder was told that the lease is about to end
 
     public LockRequest Request => request;
@@ -138,10 +139,16 @@ internal abstract class Lease(LockRequest request, Log log)
             this.isLost = true;
             LossSignals.Cancel(this.term, cause);
             LossSignals.Cancel(this.loss, cause);
-            if (this.isGranted && !request.IsProbe)
-            {
-                log.Loss(request, cause);
-            }
+            this.ReportLoss(cause);
+        }
+    }
+
+    /// <summary>Logs and counts a lease's first loss. It cancels no token, since a loss may show only at the release.</summary>
+    public void ReportLoss(LossCause cause)
+    {
+        if (this.isGranted && !request.IsProbe && Interlocked.Increment(ref this.lossReports) == 1)
+        {
+            log.Loss(request, cause);
         }
     }
 

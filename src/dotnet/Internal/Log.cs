@@ -33,6 +33,7 @@ internal sealed partial class Log(ILogger? logger)
 
     public void Loss(LockRequest request, LossCause cause) => this.Post(() =>
     {
+        Telemetry.Lost(request, cause); // first, since the logger may block or throw
         if (logger is not null)
         {
             LockEnded(logger, request.Label, cause switch
@@ -41,10 +42,9 @@ internal sealed partial class Log(ILogger? logger)
                 LossCause.Closed => "was lost, because its provider was disposed",
                 LossCause.Shutdown => "is still in use at shutdown; it is kept until its handle is disposed or the process ends",
                 _ when request.Limits.MaxHold > 0 => "was lost, because it reached its maxHold or could not be extended",
-                _ => "was lost, because its lease could not be extended",
+                _ => "was lost, because its lease could not be extended or was gone from the servers",
             });
         }
-        Telemetry.Lost(request, cause);
     });
 
     /// <summary>Writes the pending lines on this thread, as before the logger is disposed.</summary>

@@ -9,6 +9,7 @@ internal static unsafe partial class Native
     public const int Ok = 0;
     public const int Cancelled = 2;
     public const int Contended = 3;
+    public const int Lost = 8;
     public const int Closed = 10;
     public const int BadHandle = 100;
     public const int NoEvent = 101;

@@ -190,6 +190,10 @@ internal sealed class NativeBackend : IBackend
                 break;
             case Native.EventKind.Released when this.Remove(next.Tag) is { } lease:
                 this.granted.Remove(lease);
+                if (next.Status == Native.Lost)
+                {
+                    lease.ReportLoss(LossCause.Expired);
+                }
                 lease.Released.TrySetResult();
                 break;
             case Native.EventKind.Log:
