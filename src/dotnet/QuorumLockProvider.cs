@@ -28,14 +28,13 @@ public sealed class QuorumLockProvider :
     /// <param name="options">The servers and other settings.</param>
     /// <param name="logger">Gets what an operator should know. Without one, only long outages are written to stderr.</param>
     public QuorumLockProvider(QuorumLockOptions options, ILogger? logger = null)
-        : this(new NativeBackend(options ?? throw new ArgumentNullException(nameof(options)), logger))
-    {
-    }
+        : this(new NativeBackend(options ?? throw new ArgumentNullException(nameof(options)), logger)) =>
+        this.Logger = logger;
 
     internal QuorumLockProvider(IBackend backend) => this.backend = backend;
 
     private QuorumLockProvider(QuorumLockProvider owner, HoldLimits limits) =>
-        (this.backend, this.owner, this.limits) = (owner.backend, owner, limits);
+        (this.backend, this.owner, this.limits, this.Logger) = (owner.backend, owner, limits, owner.Logger);
 
     /// <summary>Ends the threads of a forgotten provider, once its locks have been released.</summary>
     ~QuorumLockProvider()
@@ -45,6 +44,8 @@ public sealed class QuorumLockProvider :
             _ = Task.Run(forgotten.CloseWhenIdle);
         }
     }
+
+    internal ILogger? Logger { get; }
 
     internal TimeSpan WaitAtStartup { get; init; }
 

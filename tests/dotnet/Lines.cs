@@ -27,7 +27,7 @@ internal sealed class Lines : ILoggerProvider, ILogger
     public bool IsEnabled(LogLevel logLevel) => true;
 
     public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-        this.pending.Writer.TryWrite(formatter(state, exception));
+        this.pending.Writer.TryWrite($"{formatter(state, exception)} {exception?.Message}");
 
     public void Dispose()
     {

@@ -17,6 +17,7 @@ internal enum LossCause
 internal abstract class Lease(LockRequest request, Log log)
 {
     private readonly TaskCompletionSource answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly LossScope? scope = LossScope.Current;
     private volatile bool isGranted;
     private long grantedAt;
     private CancellationTokenSource? loss; // created when the application asks for it
@@ -136,6 +137,7 @@ internal abstract class Lease(LockRequest request, Log log)
             {
                 return;
             }
+            this.scope?.NoteLoss(); // before the holder can react
             this.isLost = true;
             LossSignals.Cancel(this.term, cause);
             LossSignals.Cancel(this.loss, cause);
@@ -148,6 +150,7 @@ internal abstract class Lease(LockRequest request, Log log)
     {
         if (this.isGranted && !request.IsProbe && Interlocked.Increment(ref this.lossReports) == 1)
         {
+            this.scope?.NoteLoss();
             log.Loss(request, cause);
         }
     }
