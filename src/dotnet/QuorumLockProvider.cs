@@ -51,6 +51,9 @@ public sealed class QuorumLockProvider :
 
     internal CancellationToken HostStopping { get; init; }
 
+    /// <summary>While this returns true, disposal is left to the <see cref="ProviderOwner"/>.</summary>
+    internal Func<bool>? DefersDisposal { get; set; }
+
     private IBackend? OwnBackend => this.owner is null ? this.backend : null;
 
     /// <summary>Returns a view of this provider whose locks have other limits. It is cheap, and needs no disposal.</summary>
@@ -121,6 +124,10 @@ public sealed class QuorumLockProvider :
     public void Dispose()
     {
         GC.SuppressFinalize(this);
+        if (this.DefersDisposal?.Invoke() == true)
+        {
+            return;
+        }
         if (this.HostStopping.IsCancellationRequested)
         {
             this.backend.Drain();
@@ -134,7 +141,10 @@ public sealed class QuorumLockProvider :
     ValueTask IAsyncDisposable.DisposeAsync()
     {
         GC.SuppressFinalize(this);
-        this.OwnBackend?.Drain();
+        if (this.DefersDisposal?.Invoke() != true)
+        {
+            this.OwnBackend?.Drain();
+        }
         return default;
     }
 

@@ -72,7 +72,8 @@ public static class QuorumLockRegistration
 
     private static IServiceCollection Register(IServiceCollection services, Func<IServiceProvider, QuorumLockProvider> create)
     {
-        services.RemoveAll<QuorumLockProvider>().AddSingleton(create);
+        services.RemoveAll<ProviderOwner>().AddSingleton(resolver => new ProviderOwner(resolver, create(resolver)));
+        services.RemoveAll<QuorumLockProvider>().AddSingleton(resolver => resolver.GetRequiredService<ProviderOwner>().Locks);
         services.AddHostedService(resolver => new EarlyStart(resolver.GetRequiredService<QuorumLockProvider>(), LoggerOf(resolver)));
         foreach (var type in (Type[])[
             typeof(IDistributedLockProvider), typeof(IDistributedSemaphoreProvider), typeof(IDistributedReaderWriterLockProvider)])
