@@ -7,12 +7,14 @@ namespace QuorumLock;
 public sealed class InMemoryLocks
 {
     private readonly MemoryLocks locks = new();
+    private readonly bool? fencing;
 
-    /// <inheritdoc cref="QuorumLockOptions.Fencing"/>
+    /// <summary>Whether handles have a <see cref="QuorumLockHandle.FencingToken"/>. Unless this is set, <c>AddQuorumLock</c>
+    /// follows the application's <see cref="QuorumLockOptions.Fencing"/>.</summary>
     public bool Fencing
     {
-        get => this.locks.Fencing;
-        init => this.locks.Fencing = value;
+        get => this.fencing ?? false;
+        init => this.fencing = value;
     }
 
     /// <summary>While this is not null, acquisitions throw a <see cref="QuorumLockException"/> with this cause.</summary>
@@ -23,9 +25,12 @@ public sealed class InMemoryLocks
     }
 
     /// <summary>Creates a provider. Several of them stand for several processes.</summary>
-    public QuorumLockProvider CreateProvider() => new(new MemoryBackend(this.locks));
+    public QuorumLockProvider CreateProvider() => this.CreateProvider(new());
 
     /// <summary>Makes the holders of a lock lose it. Their tokens are cancelled when this returns.</summary>
     /// <param name="name">The name of the lock.</param>
     public void Lose(string name) => this.locks.Lose(lease => lease.Request.Names.Contains(name), LossCause.Expired);
+
+    internal QuorumLockProvider CreateProvider(QuorumLockOptions options) =>
+        new(new MemoryBackend(this.locks) { Fencing = this.fencing ?? options.Fencing, Ttl = options.Ttl });
 }

@@ -19,9 +19,9 @@ public static class QuorumLockRegistration
     /// <param name="configure">Changes further settings, after <c>Configure&lt;QuorumLockOptions&gt;</c>.</param>
     public static IServiceCollection AddQuorumLock(
         this IServiceCollection services, string? nodes, Action<QuorumLockOptions>? configure = null) =>
-        Register(services, resolver =>
+        Register(services.RemoveAll<Arguments>().AddSingleton(new Arguments(nodes, configure)), resolver =>
         {
-            var options = ReadOptions(resolver, nodes, configure);
+            var options = ReadOptions(resolver, resolver.GetServices<IValidateOptions<QuorumLockOptions>>());
             return new(options, LoggerOf(resolver))
             {
                 WaitAtStartup = options.WaitAtStartup,
@@ -29,11 +29,14 @@ public static class QuorumLockRegistration
             };
         });
 
-    /// <summary>Registers locks that need no servers, for tests, in place of any earlier ones.</summary>
+    /// <summary>Registers locks that need no servers, for tests, in place of any earlier ones. They keep the
+    /// application's <see cref="QuorumLockOptions.Fencing"/> and <see cref="QuorumLockOptions.Ttl"/>.</summary>
     /// <param name="services">The application's services.</param>
-    /// <param name="locks">Lets the test inject failures.</param>
-    public static IServiceCollection AddQuorumLock(this IServiceCollection services, InMemoryLocks locks) =>
-        Register(services, _ => locks.CreateProvider());
+    /// <param name="locks">Lets the test inject failures. C# selects this overload for <c>AddQuorumLock(null)</c>, so null
+    /// means the servers of <c>Configure&lt;QuorumLockOptions&gt;</c>.</param>
+    public static IServiceCollection AddQuorumLock(this IServiceCollection services, InMemoryLocks? locks) => locks is null
+        ? services.AddQuorumLock(nodes: null)
+        : Register(services, resolver => locks.CreateProvider(ReadOptionsForTest(resolver)));
 
     /// <summary>Adds a check that is healthy if the servers grant a lock within 2 s.</summary>
     /// <param name="checks">The application's health checks.</param>
@@ -49,9 +52,26 @@ public static class QuorumLockRegistration
 
     private static ILogger? LoggerOf(IServiceProvider resolver) => resolver.GetService<ILoggerFactory>()?.CreateLogger<QuorumLockProvider>();
 
-    // The arguments are not registered as options, since a later AddQuorumLock() replaces them.
-    private static QuorumLockOptions ReadOptions(IServiceProvider resolver, string? nodes, Action<QuorumLockOptions>? configure)
+    // A test host may lack the servers and secrets that the application's callbacks and validators expect.
+    private static QuorumLockOptions ReadOptionsForTest(IServiceProvider resolver)
     {
+        try
+        {
+            return ReadOptions(resolver, []);
+        }
+        catch (Exception error)
+        {
+            if (LoggerOf(resolver) is { } logger)
+            {
+                Log.Line(logger, LogLevel.Warning, "InMemoryLocks ignores the QuorumLockOptions, because configuring them failed.", error);
+            }
+            return new();
+        }
+    }
+
+    private static QuorumLockOptions ReadOptions(IServiceProvider resolver, IEnumerable<IValidateOptions<QuorumLockOptions>> validators)
+    {
+        var (nodes, configure) = resolver.GetService<Arguments>() ?? new(null, null);
         var arguments = new ConfigureOptions<QuorumLockOptions>(options =>
         {
             List<string> configured = [.. options.Nodes];
@@ -67,7 +87,7 @@ public static class QuorumLockRegistration
         return new OptionsFactory<QuorumLockOptions>(
             resolver.GetServices<IConfigureOptions<QuorumLockOptions>>().Append(arguments),
             resolver.GetServices<IPostConfigureOptions<QuorumLockOptions>>(),
-            resolver.GetServices<IValidateOptions<QuorumLockOptions>>()).Create(Options.Options.DefaultName);
+            validators).Create(Options.Options.DefaultName);
     }
 
     private static IServiceCollection Register(IServiceCollection services, Func<IServiceProvider, QuorumLockProvider> create)
@@ -82,4 +102,7 @@ public static class QuorumLockRegistration
         }
         return services;
     }
+
+    // These are not registered as options, since a later AddQuorumLock() for servers replaces them.
+    private sealed record Arguments(string? Nodes, Action<QuorumLockOptions>? Configure);
 }

@@ -26,6 +26,78 @@ public sealed class Registration
         Assert.Equal(HealthStatus.Unhealthy, (await health.CheckHealthAsync()).Status);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task LocksInMemoryKeepTheApplicationsFencingAndTtl(bool usesOptionsPattern)
+    {
+        static void Configure(QuorumLockOptions options) => (options.Fencing, options.Ttl) = (true, TimeSpan.FromSeconds(25));
+        var services = new ServiceCollection();
+        _ = usesOptionsPattern ? services.AddQuorumLock("").Configure<QuorumLockOptions>(Configure) : services.AddQuorumLock("", Configure);
+        services.AddOptions<QuorumLockOptions>().Validate(options => options.Nodes.Count > 0);
+        using var resolver = services.AddQuorumLock(new InMemoryLocks()).BuildServiceProvider();
+        using var held = await resolver.GetRequiredService<QuorumLockProvider>().AcquireAsync("a");
+        Assert.Equal((1, TimeSpan.FromSeconds(25)), (held.FencingToken, held.RemainingValidity));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task TheFencingOfATestOverridesTheApplications(bool fencing)
+    {
+        var services = new ServiceCollection().AddQuorumLock("", options => options.Fencing = !fencing);
+        using var resolver = services.AddQuorumLock(new InMemoryLocks { Fencing = fencing }).BuildServiceProvider();
+        using var held = await resolver.GetRequiredService<QuorumLockProvider>().AcquireAsync("a");
+        Assert.Equal(fencing, held.FencingToken is not null);
+    }
+
+    [Fact]
+    public async Task LocksInMemoryWorkWithoutTheApplicationsSecrets()
+    {
+        var lines = new Lines();
+        var services = new ServiceCollection().AddLogging(logging => logging.AddProvider(lines));
+        services.AddQuorumLock("", _ => throw new KeyNotFoundException("Vault:Url"));
+        using var resolver = services.AddQuorumLock(new InMemoryLocks()).BuildServiceProvider();
+        using var held = await resolver.GetRequiredService<QuorumLockProvider>().AcquireAsync("a");
+        await lines.UntilAsync("Vault:Url");
+    }
+
+    [Fact]
+    public void ANullArgumentSelectsTheServersOfTheOptions()
+    {
+        var services = new ServiceCollection().Configure<QuorumLockOptions>(options => options.Nodes.Add(RealNodes.Urls));
+        using var resolver = services.AddQuorumLock(null!).BuildServiceProvider();
+        using var rival = new QuorumLockProvider(RealNodes.Urls);
+        var name = Guid.NewGuid().ToString();
+        using var held = resolver.GetRequiredService<QuorumLockProvider>().AcquireLock(name);
+        Assert.Null(rival.TryAcquireLock(name));
+    }
+
+    [Theory]
+    [InlineData(typeof(IDistributedLockProvider), true)]
+    [InlineData(typeof(IDistributedSemaphoreProvider), false)]
+    [InlineData(typeof(IDistributedReaderWriterLockProvider), true)]
+    [InlineData(typeof(object), false)] // the application's own alias
+    public async Task TheProviderIsDisposedAfterItsUsers(Type alias, bool isAsync)
+    {
+        var services = new ServiceCollection().AddQuorumLock(new InMemoryLocks()).AddSingleton<Ledger>();
+        var resolver = services.AddSingleton<object>(each => each.GetRequiredService<QuorumLockProvider>()).BuildServiceProvider();
+        var ledger = resolver.GetRequiredService<Ledger>();
+        var locks = (QuorumLockProvider)resolver.GetRequiredService(alias);
+        await (isAsync ? resolver.DisposeAsync().AsTask() : Task.Run(resolver.Dispose));
+        Assert.True(ledger.IsWritten);
+        Assert.Throws<ObjectDisposedException>(() => locks.TryAcquireLock("a"));
+    }
+
+    [Fact]
+    public void TheApplicationMayDisposeARegisteredProvider()
+    {
+        using var resolver = new ServiceCollection().AddQuorumLock(new InMemoryLocks()).BuildServiceProvider();
+        var locks = resolver.GetRequiredService<IDistributedLockProvider>();
+        resolver.GetRequiredService<QuorumLockProvider>().Dispose();
+        Assert.Throws<ObjectDisposedException>(() => locks.TryAcquireLock("a"));
+    }
+
     [Fact]
     public async Task AServerThatIsDownIsLoggedWithoutItsPassword()
     {
@@ -71,5 +143,16 @@ public sealed class Registration
     {
         var options = new QuorumLockOptions { Nodes = { nodes }, Settings = { [setting] = value } };
         Assert.Equal(QuorumLockError.Invalid, Assert.Throws<QuorumLockException>(() => new QuorumLockProvider(options)).Error);
+    }
+
+    private sealed class Ledger(QuorumLockProvider locks) : IDisposable
+    {
+        public bool IsWritten { get; private set; }
+
+        public void Dispose()
+        {
+            using var held = locks.AcquireLock("ledger");
+            this.IsWritten = true;
+        }
     }
 }

@@ -7,6 +7,10 @@ internal sealed class MemoryBackend(MemoryLocks locks) : IBackend
 {
     private volatile bool isDisposed;
 
+    public bool Fencing { get; init; }
+
+    public TimeSpan? Ttl { get; init; }
+
     public Lease Begin(LockRequest request, long waitMilliseconds)
     {
         ObjectDisposedException.ThrowIf(this.isDisposed, typeof(QuorumLockProvider));
@@ -51,7 +55,9 @@ internal sealed class MemoryLease(MemoryLocks locks, MemoryBackend backend, Lock
 
     public MemoryBackend Backend => backend;
 
-    protected override TimeSpan Validity => TimeSpan.FromMilliseconds(this.Request.Limits.Ttl is > 0 and var ttl ? ttl : 10_000);
+    protected override TimeSpan Validity => this.Request.Limits.Ttl is > 0 and var ttl
+        ? TimeSpan.FromMilliseconds(ttl)
+        : backend.Ttl >= NativeSettings.MinTtl ? backend.Ttl.Value : NativeSettings.DefaultTtl;
 
     protected override TimeSpan Margin => TimeSpan.Zero;
 

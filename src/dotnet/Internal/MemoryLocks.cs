@@ -6,8 +6,6 @@ internal sealed class MemoryLocks
     private readonly List<MemoryLease> all = []; // the holders and waiters of all names
     private long lastFencingToken;
 
-    public bool Fencing { get; set; }
-
     public QuorumLockError? Failure { get; set; }
 
     public void Add(MemoryLease lease)
@@ -68,7 +66,7 @@ internal sealed class MemoryLocks
             var ahead = this.all.TakeWhile(each => each != lease).Where(each => each.Request.Names.Any(wanted.Names.Contains));
             if (ahead.Take(room).Count() < room && ahead.All(each => each.Answered.IsCompleted && each.Request.Mode == wanted.Mode))
             {
-                lease.BeginHold(this.Fencing ? ++this.lastFencingToken : null);
+                lease.BeginHold(lease.Backend.Fencing ? ++this.lastFencingToken : null);
             }
         }
     }

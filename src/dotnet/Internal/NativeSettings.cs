@@ -12,10 +12,10 @@ internal sealed class NativeSettings
         [("trace", LogLevel.Trace), ("info", LogLevel.Information), ("warning", LogLevel.Warning), ("error", LogLevel.Error)];
 
     public static readonly TimeSpan MinTtl = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan DefaultTtl = TimeSpan.FromSeconds(10);
 
     private const int ProbeTimeoutMs = 2000;
     private const int MinLastTryMs = 500;
-    private static readonly TimeSpan DefaultTtl = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan DefaultMaxTtl = TimeSpan.FromSeconds(30);
     private readonly Log log;
     private readonly TimeSpan maxTtl;
