@@ -1,6 +1,6 @@
 # The mutants of *.toml that name a finder are all in one copy of the pure layers, which is compiled once.
 # `--break NAME` activates one. scripts/mutants builds each mutant alone, and also asks the unit tests.
-set(layers lock/core lock/client storage/core admin/rules databases/record agent/keeper databases/sql)
+set(layers lock/core lock/client lock/redis storage/core admin/rules databases/record agent/keeper databases/sql)
 set(copy "${CMAKE_CURRENT_BINARY_DIR}/mutated")
 set(generator "${PROJECT_SOURCE_DIR}/scripts/shared/mutants.py")
 list(TRANSFORM layers REPLACE ".+" "${PROJECT_SOURCE_DIR}/src/\\0/*" OUTPUT_VARIABLE patterns)
@@ -14,6 +14,7 @@ redlock_command_test(mutants_apply GROUP quick ENVIRONMENT PYTHONDONTWRITEBYTECO
   COMMAND "${Python3_EXECUTABLE}" "${PROJECT_SOURCE_DIR}/scripts/mutants" --check)
 
 list(FILTER sources INCLUDE REGEX "\\.cpp$")
+list(FILTER sources EXCLUDE REGEX "/src/lock/redis/") # the simulator uses only some of its headers
 string(REPLACE "${PROJECT_SOURCE_DIR}/src/" "${copy}/src/" sources "${sources}")
 set(sql_sources ${sources})
 list(FILTER sql_sources INCLUDE REGEX "/src/databases/sql/")
