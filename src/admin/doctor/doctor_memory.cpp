@@ -160,9 +160,9 @@ void check_state(const NodeFacts& node, Findings& out) {
         return out.add(Severity::error, "replica", node,
                        "the node is a replica or is read-only, so it cannot vote",
                        "use the primary server, or promote this one and wait for its quarantine to end");
-      return out.add(
-          Severity::error, "replica", node, "the node is a replica, so it cannot vote",
-          "use the master, or promote this replica (REPLICAOF NO ONE) and wait for its quarantine to end");
+      return out.add(Severity::error, "replica", node, "the node is a replica, so it cannot vote",
+                     "use the master; only if that is off for good, promote this replica (REPLICAOF NO ONE) "
+                     "and wait for its quarantine to end");
     case GuardState::mismatched:
       if (!probe.conversion_advice.empty())
         return out.add(Severity::error, "guard-mismatch", node, "a development client cannot use this node",

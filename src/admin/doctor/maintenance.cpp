@@ -70,7 +70,7 @@ MaintenanceCost without_spare_node(std::string_view event, Millis ttl, Millis pa
   MaintenanceCost cost{event, pause, ttl, survived};
   cost.what =
       (pause == Millis{0} ? "no new locks until the database is back, if its commits are durable"
-                          : "no new locks until " + seconds_text(pause) + " after the node is back") +
+                          : "no new locks until about " + seconds_text(pause) + " after the node is back") +
       "; leases with a TTL of " + duration_text(ttl) +
       (survived == Millis{0} ? " can be lost" : " survive " + duration_text(survived) + " of downtime");
   if (survived < core::kUsualDowntime) {

@@ -99,9 +99,9 @@ std::string InitCall::refusal(std::size_t i) const {
     return probe.state == GuardState::mismatched ? mismatch_text(probe, settings_of(options_))
                                                  : std::string();
   if (probe.state == GuardState::replica)
-    return probe.database
-               ? "the node is a replica or is read-only, so it cannot vote; use the primary server"
-               : "the node is a replica; only masters vote (to promote this node, run REPLICAOF NO ONE)";
+    return probe.database ? "the node is a replica or is read-only, so it cannot vote; use the primary server"
+                          : "the node is a replica; only masters vote (if its master is off for good, run "
+                            "REPLICAOF NO ONE)";
   if (probe.write_error.cause == Cause::out_of_memory)
     return probe.write_error.text + "; raise maxmemory first";
   if (probe.found.evicts) return core::why_evicting(probe.found).text();

@@ -142,6 +142,11 @@ Loss explain_loss(const std::optional<Error>& error, const AcquireArguments& loc
   if (decide({Cause::held}))
     return {"the lease's keys were removed, possibly by 'redlock break'",
             "'redlock inspect' shows the current holder"};
+  if (count({Cause::own_clock}) > 0 && nodes.size() == 1)
+    return {
+        "the clocks of this machine and the node moved apart, because one was set, stopped or ran at the "
+        "wrong rate",
+        "check both clocks, and avoid pausing either machine"};
   if (count({Cause::own_clock}) > 0)
     return {"this machine's clock stopped (as happens when a VM is paused) or is running at the wrong rate",
             "check the clock source, and avoid pausing the machine"};

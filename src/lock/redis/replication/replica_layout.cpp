@@ -90,11 +90,9 @@ std::string split_brain_remedy(const ReplicaLayout& layout) {
     return remedy + ", and let this user verify it with CONFIG GET; or keep at most two replicas";
   if (layout.replicas == 1)
     return remedy +
-           " (a promoted server then cannot vote until the old master returns), or remove the replica. To "
-           "move "
-           "the node there, run FAILOVER on the master, never REPLICAOF NO ONE on the replica (runbook: "
-           "\"Move the "
-           "only node\")";
+           " (a promoted server then cannot vote until the old master returns), or remove the replica. "
+           "To move the node there, run FAILOVER on the master, never REPLICAOF NO ONE on the replica "
+           "(see \"Move the only node\" in the runbook)";
   return remedy + ", or remove the replicas";
 }
 
