@@ -309,6 +309,7 @@ void Client::on_verified(core::Node node, const core::Verification* found) {
     context_.settling.record(node, verdict, found->reading);
     context_.first_contact.record(node, verdict.cause);
     context_.quarantine.record(node, verdict.cause);
+    sessions_.on_refusal(node, verdict.cause);
     context_.first_contact.verified(node, found->reading);
     round_trip = core::elapsed(found->reading.sent, found->reading.received);
   }

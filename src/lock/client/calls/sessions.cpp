@@ -176,7 +176,8 @@ core::Instant Sessions::join(CallId lease, const core::CommonLease& common, std:
 // ---- the host's events ------------------------------------------------------------------------------------
 
 void Sessions::on_timer(std::uint32_t slot, core::Instant now) {
-  slots_.each_at(slot, [&](Entry& entry) { step(entry, {.nodes = down_ | context_.settling.at(now)}); });
+  const core::NodeSet absent = down_ | former_masters_ | context_.settling.at(now);
+  slots_.each_at(slot, [&](Entry& entry) { step(entry, {.nodes = absent}); });
 }
 
 const std::string* Sessions::key_of(RequestTag tag) {
@@ -202,6 +203,7 @@ bool Sessions::awaits(RequestTag tag) {
 }
 
 void Sessions::on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text) {
+  reply.is_vote() && reply.counted() ? former_masters_.remove(node) : on_refusal(node, reply.cause);
   Entry* entry = find(tag);
   if (entry == nullptr || !entry->value.session.concerned_by(tag.round))
     releases_.on_reply_to_origin(node, tag, reply);
