@@ -208,6 +208,8 @@ class LostLease(ClusterTest):
         replica.call("CLUSTER", "FAILOVER", "TAKEOVER")
         for holder, cause in zip(holders, ("resharding", "failover"), strict=True):
             reason = holder.communicate(timeout=support.LIMIT)[1].splitlines()[-1].partition("': ")[2]
+            reason, _, remedy = reason.partition("; ")
+            self.assertIn("a TTL of at least 30s", remedy)
             self.assertIn(cause, reason)
             self.assertNotRegex(reason, "restart|reconfigure")
 

@@ -136,6 +136,7 @@ class Advice(FirstContactTest):
         self.expect(self.redlock(*options, "init"), 0)
         self.cluster.nodes[2].command("FLUSHALL")
         self.expect(self.redlock("--nodes", self.urls().split(",")[2], "init"), 0)
+        self.cluster.nodes[0].command("CLIENT", "PAUSE", 500)  # or a majority may answer before the stray node
         command = self.redlock(*options, "acquire", "--try", "job").stderr.split("run: ")[1].strip()
         variables = {"PATH": f"{Path(PROGRAM).parent}:/usr/bin:/bin", "REDLOCK_CONFIG": "/dev/null"}
         subprocess.run(f"{command} --yes", shell=True, env=variables, check=True, capture_output=True)

@@ -54,14 +54,14 @@ class Campaign(ElectionTest):
         hosts = [self.candidate(value, "--ttl", "2s") for value in "ab"]
         eventually(lambda: self.lines("terms"), "a host leads")
         time.sleep(2)
-        node = self.nodes[0]
-        mark = node.ask("GET", "redlock:guard")
-        node.ask("SET", "redlock:guard", mark.replace("default", "another"))
+        node = self.cluster.nodes[0]
+        mark = node.command("GET", "redlock:guard")
+        node.command("SET", "redlock:guard", mark.replace("default", "another"))
         self.assertEqual(self.candidate("c").wait(LIMIT), 64)
         time.sleep(6)
         self.assertEqual([host.poll() for host in hosts], [None, None])
         terms = len(self.lines("terms"))
-        node.ask("SET", "redlock:guard", mark)
+        node.command("SET", "redlock:guard", mark)
         eventually(lambda: self.lines("terms")[terms:], "a host leads again")
         self.assertEqual(self.lines("overlaps"), [])
 

@@ -53,7 +53,7 @@ class SendWindowTest : public testing::Test {
   }
 
   FakeHost host{3};
-  SendWindow window{host, 3};
+  SendWindow window{host, 3, 256};
 };
 
 TEST_F(SendWindowTest, OnlyFinalRepliesOfAMajorityMakeRoom) {
@@ -83,7 +83,7 @@ TEST_F(SendWindowTest, TheInitialLimitFollowsTheShortestTtl) {
   send(1, 4s);
   EXPECT_EQ(window.limit(), 800);
   send(1, 100ms);
-  EXPECT_EQ(window.limit(), 512);
+  EXPECT_EQ(window.limit(), 256);
 }
 
 TEST_F(SendWindowTest, WithALongTtlARiseByTheCallsWaitIsEvidence) {
