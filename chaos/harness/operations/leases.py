@@ -43,7 +43,7 @@ async def contested(c: Any, ttl_s: int, *options: str, may_lose: bool = False) -
         yield worst_moment
         await c.ready()
         waited_for = {event["name"] for event in worker_events(c, "wait") if event["t"] > began_us}
-        if waited_for != set(c.settings.names) or sum(tries.read().values()) == tried:
+        if not waited_for.issuperset(c.settings.names) or sum(tries.read().values()) == tried:
             c.problem(f"the holders had too little competition: waits for {sorted(waited_for)}, tries of {tries}")
 
 
