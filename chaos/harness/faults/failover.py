@@ -1,4 +1,8 @@
 """Failovers to a replica, with and without loss of data."""
+import asyncio
+from collections.abc import AsyncIterator
+from typing import Any
+
 from . import fault
 from ..proxy import Proxy
 from ..resp import Redis
@@ -39,4 +43,20 @@ async def failover(c, f):
         was = (await Redis(node.replica.host, node.replica.port).info("replication"))["role"]
         f.prove(old != new and was == "slave",
                 f"{node.label}: run_id {old[:6]} -> {new[:6]}, the former master is a {was} now")
+    yield
+
+
+@fault("failover_keeping_connections", "FAILOVER; the address follows later and only for new connections, as with DNS")
+async def failover_keeping_connections(c: Any, f: Any, lag_s: float) -> AsyncIterator[None]:
+    (node,) = f.nodes
+    before, after = (Redis("127.0.0.1", node.proxy.ports[-1]) for _ in range(2))
+    await before.call("PING")
+    await node.demote_master()
+    await asyncio.sleep(lag_s)
+    node.change_places()
+    await node.tell(f"move {node.master.address}")
+    old, new = [(await connection.info("replication"))["role"] for connection in (before, after)]
+    f.prove((old, new) == ("slave", "master"), f"{node.label}: an old connection leads to a {old}, and a new one to a {new}")
+    before.close()
+    after.close()
     yield

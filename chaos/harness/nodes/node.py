@@ -48,6 +48,7 @@ class Node:
         """Resets the node to an unused state, whatever earlier tests did to it."""
         self.cut = False
         for server in self.servers:
+            await server.redis.call("CONFIG", "SET", "min-replicas-to-write", 0)
             await server.redis.call("REPLICAOF", "NO", "ONE")
             await server.redis.call("FLUSHALL")
         self.master, self.replica = self.servers
@@ -112,18 +113,29 @@ class Node:
             await asyncio.sleep(0.05)
         raise Broken(f"{self.replica.name} is sent nothing by {self.master.name}")
 
+    async def require_replica(self) -> None:
+        await self.attach()
+        await self.put_probe("attached")
+        await self.wait_replicated("attached")
+        for server in self.servers:
+            await server.redis.call("CONFIG", "SET", "min-replicas-to-write", 1)
+
     async def detach(self):
         await self.replica.redis.call("REPLICAOF", "NO", "ONE")
         await self.replica.redis.call("FLUSHALL")
 
     async def hand_over(self):
         """Runs a coordinated FAILOVER to the replica, and then lets the node's address lead to it."""
+        await self.demote_master()
+        await self.move()
+
+    async def demote_master(self) -> None:
         await self.master.redis.call("FAILOVER")
         for _ in range(200):
             try:
                 facts = await self.master.redis.info("replication")
                 if facts["role"] == "slave" and facts.get("master_failover_state", "no-failover") == "no-failover":
-                    return await self.move()
+                    return
             except OSError:
                 pass
             await asyncio.sleep(0.05)

@@ -4,6 +4,7 @@ from collections.abc import AsyncIterator
 from typing import Any
 
 from shared.polling import poll_async
+from shared.ports import free_port
 
 from ..child import Broken
 from ..faults import fault
@@ -75,4 +76,23 @@ async def master_crash(c: Any, f: Any) -> AsyncIterator[None]:
     await set_down_after(node, node.layout.down_after_s)
     yield
     await node.start_server(old)
+    await node.wait_healthy()
+
+
+async def restart_sentinel(node: ReplicatedNode, sentinel: SiteServer, settings: list[str]) -> None:
+    sentinel.kill()
+    sentinel.settings = settings
+    await node.start_server(sentinel)
+
+
+@fault("sentinel_stale", "the first Sentinel restarts with an outdated configuration, and names a dead address")
+async def sentinel_stale(c: Any, f: Any) -> AsyncIterator[None]:
+    (node,) = f.nodes
+    first, live, dead = node.sentinels[0], node.master.announced_port, free_port()
+    correct = first.settings
+    await restart_sentinel(node, first, [line.replace(f" {live} ", f" {dead} ") for line in correct])
+    yield
+    named = [int((await sentinel.watched())["port"]) for sentinel in node.sentinels]
+    f.prove(named == [dead, live, live], f"at the end, the Sentinels name the ports {named}, and the master has {live}")
+    await restart_sentinel(node, first, correct)
     await node.wait_healthy()
