@@ -25,6 +25,7 @@ from .operations.rollout import ROLLOUT_SCENARIOS
 from .operations.rotation import ROTATION_SCENARIOS
 from .operations.scenarios import ISOLATION_SCENARIOS
 from .operations.settling_agents import SETTLING_AGENT_SCENARIOS
+from .operations.upkeep import UPKEEP_SCENARIOS
 from .flood import FLOOD_PAUSE_S, FLOODED, MANY_READERS, THROTTLE, check_load, wait_until_delivered
 from .overload import OVERLOADED, PAUSE_S, check_overload
 from .sentinels import SENTINEL_SCENARIOS
@@ -37,7 +38,7 @@ from .sites.scenarios import SITE_SCENARIOS
 EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS, **SITE_SCENARIOS,
                   **ROTATION_SCENARIOS, **CAMPAIGN_SCENARIOS, **TREE_SCENARIOS, **MISTAKE_SCENARIOS,
                   **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS, **REPLACEMENT_SCENARIOS,
-                  **COHORT_SCENARIOS, **LEASE_SCENARIOS, **SETTLING_AGENT_SCENARIOS, **APPLICATION_SCENARIOS}
+                  **COHORT_SCENARIOS, **LEASE_SCENARIOS, **SETTLING_AGENT_SCENARIOS, **APPLICATION_SCENARIOS, **UPKEEP_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
@@ -60,6 +61,8 @@ DEFAULTS_WITH_WAITERS = {"max_ttl_s": 30.0, "grace_s": 12.0, "ttls": (5,), "near
 # gets a holder. The TTL is 30 s, since the library would replace one of 10 s on a Sentinel node, which the judge cannot know.
 UNDER_HOLDERS = {"max_ttl_s": 30.0, "grace_s": 12.0, "cluster_timeout_s": 15, "ttls": (15,), "workers": [(6, 0)] * 2,
                  "worker_options": ["--long-percent", "0", "--hold-max", "300ms", "--wait-max", "10s"]}
+# Half of the requests are for free locks, so each worker shows whether it can get one.
+UPKEEP = {"workers": [(3, 50)] * 4, "worker_options": ["--long-percent", "0", "--hold-max", "300ms", "--wait-max", "2s"]}
 
 # Sections are so short that about ten fit into a cohort. Few are long, since each stops its lock for about a ttl.
 IN_COHORTS = {"locks": (HOT_LOCK, "hot-2"), "workers": [(1, 100), (24, 0), (24, 0), (24, 0)],
@@ -86,6 +89,7 @@ class Series:
     slots: int = 0           # the nodes are so many slots of a Redis Cluster
     shards: int = 3          # of that cluster, unless it needs more for the slots
     cluster_timeout_s: int = NODE_TIMEOUT_S
+    needs_replica: bool = False  # each master has one replica, and min-replicas-to-write 1
     gapless: bool = False    # the first worker must get its free locks all the time
     layout: Layout | None = None  # the only node has replicas and Sentinels
     only_processes: bool = False  # the downtime of the nodes must be exact
@@ -116,6 +120,7 @@ class Series:
 
 
 LOAD_FAULTS = ["all-empty", "restart-empty-two", "partition-client", "client-killed"]
+BOTH_WAYS = (("", ""), ("-old", ", alongside another version"))
 
 ALL = [
     Series("guarded", "guarded and fenced, every fault", "clean"),
@@ -187,6 +192,8 @@ ALL = [
            ["held-reshard", "held-reshard-mark-first"], slots=1, **UNDER_HOLDERS),
     Series("leases-failover", "leases survive CLUSTER FAILOVER of the only slot", "clean", ["held-cluster-failover"],
            slots=1, **UNDER_HOLDERS),
+    Series("leases-one-shard", "leases survive CLUSTER FAILOVER in a cluster of one shard", "clean", ["held-cluster-failover"],
+           slots=1, shards=1, needs_replica=True, **UNDER_HOLDERS),
     Series("leases-crash", "leases on one slot end safely when its master crashes", "clean", ["held-cluster-crash"],
            slots=1, **UNDER_HOLDERS),
     Series("leases-crash-five", "leases on five slots survive the crash of a master", "clean", ["held-cluster-crash"],
@@ -199,6 +206,14 @@ ALL = [
            ["held-planned-failover"], layout=Layout(1, 1, max_lag_s=10, down_after_s=30, by_name=True), **UNDER_HOLDERS),
     Series("leases-standby", "leases survive the promotion of a PostgreSQL standby", "clean", ["held-standby"],
            database="postgresql", **UNDER_HOLDERS),
+    *(Series(f"upkeep{suffix}", f"one node: a planned failover behind its address, and a clock that is set back{remark}", "clean",
+             ["master-demoted", "clock-corrected"], nodes=1, needs_replica=True, only_processes=True, old=bool(suffix), alike=False,
+             **UNDER_HOLDERS | UPKEEP)
+      for suffix, remark in BOTH_WAYS),
+    *(Series(f"upkeep-sentinel{suffix}", f"one Sentinel of three is stale{remark}", "clean", ["sentinel-stale"],
+             layout=Layout(1, 1, max_lag_s=6, down_after_s=10), max_ttl_s=6.0, grace_s=GRACE_S, ttls=(3,), old=bool(suffix),
+             alike=False, **UPKEEP)
+      for suffix, remark in BOTH_WAYS),
     # The agent of 0.2.0 refuses a lock of max_ttl. After a slow answer it stops asking the nodes, so that faults of the
     # network would have no proof.
     Series("agent-old", "redis-py through two agents of 0.2.0, which refuse free locks", "broken", ["busy"], rounds=4,
@@ -377,6 +392,8 @@ class Runner:
             await node.make_new()
             delay = (0, 0) if series.near else (c.settings.usual_delay_us, c.settings.usual_jitter_us)
             await node.tell(f"usual {delay[0]} {delay[1]}")
+            if series.needs_replica:
+                await node.require_replica()
         c.workers.other_urls = ""
         if series.sentinels:
             await c.sentinels.start(c.nodes)

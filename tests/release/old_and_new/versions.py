@@ -10,6 +10,7 @@ ROOT = HERE.parents[2]
 FORMAT_2 = "1bb6698"  # the first version with an agent
 FORMAT_3 = "9174648"  # the first version with Redis Cluster, and whose agent stores records
 FORMAT_6 = "c5f1f9e9"  # the first version whose chaos worker has --rate
+FORMAT_7 = "ae3e9de6"  # 0.6.0
 
 
 def released_versions() -> list[str]:
