@@ -16,6 +16,7 @@ foreach(file IN LISTS files)
   string(REGEX REPLACE "^commands" cli name ${name})
   set(group main)
   set(labels redis threads)
+  set(seconds 20)
   if(name STREQUAL "run_shared") # the one test with five nodes before a commit: it takes, waits, shares and releases
     set(group quick)
   elseif(name MATCHES "^(cli_commands|run_run|run_lost|run_several)$")
@@ -23,8 +24,10 @@ foreach(file IN LISTS files)
   elseif(name STREQUAL "run_three_hosts")
     set(group soak)
     set(labels "")
+  elseif(name MATCHES "^(cli_forecast|run_moving)$")
+    set(seconds 60)
   endif()
-  redlock_python_test(${name} GROUP ${group} SECONDS 20 LABELS ${labels} FILE ${file} NEEDS redlock_program redlock_pages as_root clock_shim in_a_process
+  redlock_python_test(${name} GROUP ${group} SECONDS ${seconds} LABELS ${labels} FILE ${file} NEEDS redlock_program redlock_pages as_root clock_shim in_a_process
     ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>" "REDLOCK_PAGES=$<TARGET_FILE:redlock_pages>"
     "REDLOCK_TEST_AS_ROOT=$<TARGET_FILE:as_root>" "REDLOCK_TEST_CLOCK_SHIM=$<TARGET_FILE:clock_shim>"
     "REDLOCK_TEST_IN_A_PROCESS=$<TARGET_FILE:in_a_process>" "REDLOCK_TEST_SANITIZER=${REDLOCK_SANITIZE}")

@@ -1,0 +1,112 @@
+"""What `doctor` forecasts for restarts and failovers is what then happens, with the default settings."""
+
+import json
+import subprocess
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+from server_features import Feature, skip_without
+from support import Node, OwnNodesTest, eventually, main
+
+from shared.redis_cluster import Cluster, wait_until
+from shared.redis_server import RedisServer
+from shared.relay import Relay
+
+DOWNTIME = 2  # seconds; with the time to restart, this stays below the 3 s that the advice covers
+SLACK = 5  # seconds by which the measured pause may differ
+
+
+def wait_writable(server: RedisServer) -> None:
+    wait_until(lambda: server.call("DEL", "nothing") == 0, "the master accepts writes")
+
+
+def restart(node: Node) -> None:
+    node.kill()
+    time.sleep(DOWNTIME)
+    node.start()
+
+
+class Forecast(OwnNodesTest):
+    count = 5
+    options = ("--repl-diskless-sync-delay", "0")
+    are_new = True
+
+    def forecast(self, nodes: str, event: str, *options: str) -> dict[str, Any]:
+        report = json.loads(self.redlock("--nodes", nodes, "doctor", "--json", *options).stdout)
+        return {entry["event"]: entry for entry in report["maintenance"]}[event]
+
+    def holder(self, nodes: str, name: str, *options: str) -> Any:
+        holder = self.start("--nodes", nodes, "run", *options, name, "--", "sh", "-c", "echo on; exec cat", stdin=subprocess.PIPE)
+        self.assertEqual(holder.stdout.readline(), "on\n")
+        return holder
+
+    def check(self, nodes: str, event: str, cause: Callable[[], None], default_survives: bool) -> None:
+        """`cause` returns once the node accepts writes again."""
+        self.expect(self.redlock("--nodes", nodes, "init"), 0)
+        forecast = self.forecast(nodes, event)
+        ttl = forecast["ttl_ms"] / 1000
+        self.assertEqual(forecast["advised_ttl_ms"] is None, default_survives, forecast)
+        holders = {}
+        if default_survives:
+            self.assertTrue(forecast["max_downtime_ms"] is None or forecast["max_downtime_ms"] >= 3000, forecast)
+        else:
+            self.assertEqual(forecast["max_downtime_ms"], 0)
+            advice = "--ttl", f"{forecast['advised_ttl_ms']}ms"
+            self.assertIsNone(self.forecast(nodes, event, *advice)["advised_ttl_ms"])
+            holders["advised"] = self.holder(nodes, "advised", *advice)
+        holders["default"] = self.holder(nodes, "default")
+        time.sleep(ttl / 3 - 0.3)  # the worst moment is just before an extension
+
+        cause()
+        began = time.monotonic()
+        self.expect(self.redlock("--nodes", nodes, "run", "--wait", "55s", "free", "--", "true"), 0)
+        pause = time.monotonic() - began
+        self.assertAlmostEqual(pause, forecast["pause_ms"] / 1000, delta=SLACK)
+        time.sleep(max(0, ttl - pause))  # a lease that is not extended has expired by then
+        for name, holder in holders.items():
+            survives = default_survives or name == "advised"
+            self.expect(self.redlock("--nodes", nodes, "run", "--try", name, "--", "true"), 75 if survives else 0)
+            _, log = holder.communicate()
+            self.assertEqual(holder.returncode, 0 if survives else 76, log)
+
+    def test_each_topology(self) -> None:
+        """They run in parallel, since each mostly waits for its quarantine."""
+        skip_without(Feature.CLUSTER)
+        alone, master, *three = self.cluster.nodes
+        replica = Node(self.directory, *self.options, "--replicaof", master.host, master.port)
+        self.addCleanup(replica.kill)
+        address = Relay(master.port)
+        self.addCleanup(address.close)
+        shard = self.enterContext(Cluster(masters=1, replicas=1))
+        for server in (master, replica, *shard.servers):
+            server.call("CONFIG", "SET", "min-replicas-to-write", 1)
+        wait_writable(master)
+        wait_writable(shard.servers[0])
+
+        def fail_over() -> None:
+            master.call("FAILOVER")
+            eventually(lambda: replica.facts("INFO", "replication")["role"] == "master", "the replica is promoted")
+            time.sleep(DOWNTIME)
+            address.lead_to(replica.port)
+            wait_writable(replica)
+
+        def fail_over_shard() -> None:
+            shard.fail_over(shard.servers[1])
+            wait_writable(shard.servers[1])
+
+        cases = {
+            "one node": (alone.url(), "restart", lambda: restart(alone), True),
+            "three nodes": (",".join(node.url() for node in three), "restart", lambda: restart(three[0]), True),
+            "a replica behind an address": (f"redis://127.0.0.1:{address.port}", "failover", fail_over, False),
+            "one shard": (shard.url("locks"), "planned_failover", fail_over_shard, True),
+        }
+        with ThreadPoolExecutor(len(cases)) as pool:  # a restarted server ends with its thread
+            for topology, result in {name: pool.submit(self.check, *case) for name, case in cases.items()}.items():
+                with self.subTest(topology):
+                    result.result()
+
+
+if __name__ == "__main__":
+    main()
