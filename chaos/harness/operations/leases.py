@@ -1,4 +1,4 @@
-"""The rows of "Which leases survive" in docs/concepts/how-it-works.md. Holders go through one event with the downtime and the TTL
+"""The events of "What maintenance costs" in docs/operate/runbook.md. Holders go through one event with the downtime and the TTL
 that the manual names, while the workers wait for their locks and further clients keep trying them."""
 
 import asyncio
