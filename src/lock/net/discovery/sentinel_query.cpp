@@ -57,7 +57,8 @@ void SentinelQuery::ask(Micros limit, Done done, Previous previous, NodeUrl::End
 void SentinelQuery::on_ended(SentinelDialogue& dialogue) {
   const SentinelAnswer& answer = dialogue.answer();
   if (answer.master) {
-    poll_.add(*answer.master);
+    const auto at = std::ranges::find_if(dialogues_, [&](const auto& one) { return one.get() == &dialogue; });
+    poll_.add(static_cast<std::size_t>(at - dialogues_.begin()), *answer.master);
   } else if (answer.error.empty() &&
              (!replicas_ || count_running(answer.replicas) > count_running(*replicas_))) {
     replicas_ = answer.replicas;

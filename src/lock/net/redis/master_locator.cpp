@@ -41,7 +41,7 @@ void MasterLocator::locate(Done done) {
     }
     address_.transport = NodeUrl::Transport::tcp;
     chosen_ = *found.master;
-    previous_ = SentinelQuery::Previous::unreachable;  // until connected()
+    previous_ = SentinelQuery::Previous::failing;  // until connected()
     address_.host = chosen_.host;
     address_.port = chosen_.port;
     done(std::nullopt);
@@ -68,7 +68,7 @@ std::string MasterLocator::named() const {
 void MasterLocator::connected() {
   connected_ = true;
   if (is_in_url()) return role_.connected(os::transport_clock());
-  previous_ = SentinelQuery::Previous::connected;
+  previous_ = SentinelQuery::Previous::working;
   ask_at_ = asked_at_ + shared_.ask_again;
   events_.moved();
 }
@@ -130,6 +130,7 @@ void MasterLocator::ask_again(Micros now) {
   asked_at_ = now;
   ask_at_ = now + shared_.ask_again;
   query([this](const SentinelAnswer& found) {
+    if (found.master == chosen_) previous_ = SentinelQuery::Previous::working;
     log_.warn_once(found.master ? "" : kNobodyKnows + found.error + "; keeping the current connection");
     if (!found.master || *found.master == chosen_) return events_.moved();
     events_.leave(
@@ -141,12 +142,14 @@ void MasterLocator::ask_again(Micros now) {
 // the Sentinels are asked at most once a second.
 void MasterLocator::ask_soon() {
   if (!connected_) return;
+  previous_ = SentinelQuery::Previous::failing;
   ask_at_ = std::min(ask_at_, asked_at_ + std::chrono::seconds(1));
   if (!query_.is_asking()) events_.moved();
 }
 
 void MasterLocator::cancel() {
-  if (std::exchange(connected_, false)) previous_ = SentinelQuery::Previous::unknown;
+  connected_ = false;
+  if (previous_ == SentinelQuery::Previous::working) previous_ = SentinelQuery::Previous::unknown;
   refusal_ = Cause::none;
   locating_ = nullptr;
   query_.cancel();

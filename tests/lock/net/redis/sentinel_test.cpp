@@ -146,6 +146,26 @@ TEST(Sentinel, AStaleOneIsOutvoted) {
   EXPECT_EQ(former.accepted(), 0);
 }
 
+TEST(Sentinel, InATieTheFirstInTheUrlDecidesUnlessItsMasterRefusesWrites) {
+  FakeServer former([](int connection, const Arguments& arguments) -> Act {
+    if (arguments[0] == "SET") return {.bytes = "-NOREPLICAS Not enough good replicas to write.\r\n"};
+    return redis("master")(connection, arguments);
+  });
+  FakeServer promoted(redis("master"));
+  FakeServer slow([answer = address(former.port())](int, const Arguments&) -> Act {
+    std::this_thread::sleep_for(core::Millis{20});
+    return {.bytes = answer};
+  });
+  FakeServer fast(always(address(promoted.port())));
+  Transport transport(through({slow.port(), fast.port()}), {.connect_timeout = core::Millis{10000}});
+  transport.connection->start();
+  transport.acquire("k");
+  ASSERT_TRUE(transport.run_for_replies(1));
+  EXPECT_EQ(transport.replies[0].reply.cause, Cause::misconfigured);
+  ASSERT_TRUE(transport.run_until([&] { return transport.ups == 2; }));
+  EXPECT_EQ(promoted.accepted(), 1);
+}
+
 TEST(Sentinel, InATieTheClientFindsTheRunningMasterAndStaysThere) {
   FakeServer master(redis("master"));
   FakeServer stale(always(address(free_port())));

@@ -28,9 +28,10 @@ bool Process::sentinels_name_master(int node) {
   if (!server(node).has_stale_sentinel) return true;
   const SentinelPoll::Address master{"master", 1};
   const bool is_up = links_[static_cast<std::size_t>(node)].state == LinkState::up;
-  SentinelPoll poll(3, is_up ? SentinelPoll::Previous::connected : SentinelPoll::Previous::unknown, master);
-  for (const SentinelPoll::Address& named : {SentinelPoll::Address{"dead", 1}, master, master})
-    if (!poll.has_majority()) poll.add(named);
+  SentinelPoll poll(3, is_up ? SentinelPoll::Previous::working : SentinelPoll::Previous::unknown, master);
+  for (std::size_t position = 0;
+       const SentinelPoll::Address& named : {SentinelPoll::Address{"dead", 1}, master, master})
+    if (!poll.has_majority()) poll.add(position++, named);
   return poll.master() == master;
 }
 
