@@ -21,8 +21,8 @@ class FencingFloor {
     if (counter.expires != in_ms(now) + record::Counter::kTtl || max_ttl == core::Millis{0}) return;
     const core::Fencing floor = read(now, max_ttl);
     counter.expires = in_ms(std::max(now, core::Micros{counter.value})) + max_ttl;
-    const bool is_far_above_client =
-        core::Micros{counter.value - std::max(client_value, floor)} > core::Micros{max_ttl} / 2;
+    const bool is_far_above_client = core::Micros{counter.value - std::max(client_value, floor)} >
+                                     core::Micros{max_ttl} / 2 + std::chrono::minutes(1);
     if (counter.value > record::largest_token(now, max_ttl, floor) || is_far_above_client) {
       counter.expires += kHour;
       return;

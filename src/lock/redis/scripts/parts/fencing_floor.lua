@@ -10,6 +10,7 @@
 -- always would let each client's proposals change the tokens of all names.
 --include lock/redis/scripts/parts/keys.lua
 local HOUR = 3600000
+local CLIENT_LAG_US = 60000000  -- a client's clock may be this far behind
 -- In microseconds for each ms of max_ttl. A holder's token may be ahead of the clock by half of max_ttl. The ceiling rises in
 -- steps, so that it is rarely written, and usually equal on all nodes.
 local TOKEN_SLACK = 500
@@ -42,7 +43,7 @@ end
 local function counter_ttl(node, value, client_value)
   local now_us, max_ttl = node.now_us, node.max_ttl
   local is_covered = node.ceiling and value <= node.limit and
-    value <= math.max(tonumber(client_value), node.floor) + max_ttl * TOKEN_SLACK
+    value <= math.max(tonumber(client_value), node.floor) + max_ttl * TOKEN_SLACK + CLIENT_LAG_US
   if is_covered and (value > node.ceiling or not node.is_stored) then
     local step = max_ttl * CEILING_STEP
     local ceiling = math.max(node.ceiling, value - value % step + step)
