@@ -350,6 +350,15 @@ bool is_about_to_share(const core::Session& request, core::Sharing wanted) {
          request.votes().alike().nodes.count() >= core::quorum_of(request.setup().nodes);
 }
 
+// Whether the call's whole wait lay between a refused attempt and the first answer of the wait queue. The key
+// in the way may have been that of another attempt, and be long gone.
+bool has_missed_all_answers(const Call& call, const core::Session& request, core::Instant now) {
+  const core::Votes& votes = request.votes();
+  return request.waits_in_queue() && votes.round() == core::Round{2} && !votes.is_answered() &&
+         call.deadline.has_passed(now) &&
+         core::passed(votes.t0() + call.deadline.timeout(), *call.deadline.at());
+}
+
 bool is_joining(const Call& call) {
   return call.queue != nullptr && call.queue->is_joiner(call);
 }
@@ -459,7 +468,9 @@ Error Admission::why_waiting(const Call& call) const {
   const auto holder_seen = history.holder_seen(call.setup.sharing);
   const core::Micros memory = core::holder_memory(call.deadline.timeout());
   core::TimeoutEvidence evidence;
-  if (history.obstacle || history.latest_share) {
+  const bool is_outdated = request != nullptr && history.obstacle == core::Obstacle{ErrorCode::contended} &&
+                           has_missed_all_answers(call, request->value.session, scheduler_.now());
+  if ((history.obstacle || history.latest_share) && !is_outdated) {
     const core::Obstacle obstacle = history.obstacle.value_or(core::Obstacle{ErrorCode::contended});
     evidence = {.seen = obstacle.code,
                 .is_stall = obstacle.is_stall,
