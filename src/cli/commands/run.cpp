@@ -118,6 +118,9 @@ Acquired acquire_or_stand_by(const ClientOptions& client, const RunArguments& ar
     Acquired acquired = acquire_locks(client, arguments.lock, signals, output, on_wait);
     const bool persists = arguments.campaign && has_started && !arguments.lock.options.wait;
     if (acquired.lease || !persists || acquired.failure->exit > kSignalBase) return acquired;
+    // Only a restart gets a new password from a URL or a variable.
+    if (acquired.failure->exit == number(Exit::denied) && !client.password_file && !client.credentials)
+      return acquired;
     if (std::exchange(reported, acquired.failure->exit) != acquired.failure->exit)
       output.note(acquired.failure->message + "; still standing by");
     on_wait();

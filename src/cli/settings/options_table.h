@@ -181,7 +181,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "after losing the lock, wait for it again and restart CMD",
    .more = "redlock first waits until every process that CMD started has exited. Reaching --max-hold counts as a loss, "
            "and --wait limits each wait. Without --wait, errors such as a node with different settings end redlock only "
-           "at its start. If CMD exits by itself, so does redlock."},
+           "at its start; refused credentials do so at any time, unless they come from a file or a command. If CMD exits by itself, so does redlock."},
   {.name = "max-hold", .kind = Kind::duration, .value = "D", .commands = "run",
    .default_text = "no limit", .field = "AcquireOptions::max_hold",
    .help = "maximum time to hold the lock; CMD is terminated if it does not finish in time"},

@@ -65,6 +65,15 @@ class Campaign(ElectionTest):
         eventually(lambda: self.lines("terms")[terms:], "a host leads again")
         self.assertEqual(self.lines("overlaps"), [])
 
+    def test_a_refused_login_that_cannot_change_ends_a_campaign(self) -> None:
+        self.candidate("a")
+        eventually(lambda: self.lines("terms"), "a host leads")
+        standby = self.candidate("b")
+        eventually(lambda: self.cluster.nodes[0].command("EXISTS", "redlock:line:lock:boss"), "a host stands by")
+        for node in self.cluster.nodes:
+            node.command("ACL", "SETUSER", "default", "-@write", "-@scripting")
+        self.assertEqual(standby.wait(LIMIT), 77)
+
     def test_sigterm_ends_the_campaign_even_if_the_command_then_loses_the_lock(self) -> None:
         host = self.candidate("a", "--max-hold", "3s", script="trap '' TERM; kill $PPID; exec sleep 600")
         self.assertEqual((host.wait(LIMIT), len(self.lines("terms"))), (76, 1))
