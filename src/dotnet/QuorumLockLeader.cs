@@ -15,7 +15,7 @@ public abstract class QuorumLockLeader(QuorumLockProvider locks, string name, IL
 
     /// <summary>Does the leader's work. The lock is released only after this has ended. If it returns or throws before it was
     /// cancelled, the service ends like any <see cref="BackgroundService"/>, and another instance takes over. But a
-    /// <see cref="QuorumLockException"/> only ends its term, as does any outcome after it has lost a lock that it acquired.</summary>
+    /// <see cref="QuorumLockException"/> only ends its term, as does any exception after it has lost a lock that it acquired.</summary>
     /// <param name="held">For its fencing token. Do not dispose it.</param>
     /// <param name="cancellationToken">Is cancelled if the lock is lost or the host stops.</param>
     protected abstract Task LeadAsync(QuorumLockHandle held, CancellationToken cancellationToken);
@@ -62,10 +62,10 @@ public abstract class QuorumLockLeader(QuorumLockProvider locks, string name, IL
         catch (Exception error) when (IsOver() || otherLocks.HasLoss)
         {
             this.Report(error); // database drivers throw their own exceptions when they are cancelled
-        }
-        if (!IsOver() && otherLocks.HasLoss)
-        {
-            this.Warn($"This instance campaigns again for '{name}', because its work has lost another lock.", null);
+            if (!IsOver())
+            {
+                this.Warn($"This instance campaigns again for '{name}', because its work has lost another lock.", null);
+            }
             return false;
         }
         return !IsOver();

@@ -63,8 +63,8 @@ public sealed class Leading
     [Theory]
     [InlineData(typeof(OperationCanceledException))]
     [InlineData(typeof(IOException))] // as from a database driver that is cancelled
-    [InlineData(null)] // as from a loop that checks the token
-    public async Task TheLossOfASecondLockEndsOnlyTheTerm(Type? reaction)
+    [InlineData(null)] // the work may be complete, and must not run twice
+    public async Task AnExceptionAfterTheLossOfASecondLockEndsOnlyTheTerm(Type? reaction)
     {
         using var locks = this.servers.CreateProvider();
         using var leader = await StartAsync(locks, this.lines, async term =>
@@ -76,8 +76,11 @@ public sealed class Leading
                 await React(reaction);
             }
         });
-        Assert.Equal(2, await leader.EndAsync());
-        await this.lines.UntilAsync("'outbox'");
+        Assert.Equal(reaction is null ? 1 : 2, await leader.EndAsync());
+        if (reaction is not null)
+        {
+            await this.lines.UntilAsync("'outbox'");
+        }
     }
 
     [Theory]
