@@ -249,9 +249,10 @@ void check_persistence(const NodeFacts& node, Findings& out) {
   if (out.options.guard.enabled)
     out.add(
         Severity::note, "persistence", node,
-        what + "; this is safe because a restarted node is quarantined and grants no new locks for " +
+        what +
+            "; this is safe because a restarted node is quarantined and grants no new locks for at least " +
             out.settle_text(),
-        "no action needed; holders keep their leases if the node is back within about half the lease TTL");
+        "no action needed");
   else
     out.add(Severity::error, "persistence", node, what + "; without the guard, a lock can be granted twice",
             "enable the guard, or set appendonly yes and appendfsync always");

@@ -52,17 +52,17 @@ Topology topology_of(const std::vector<NodeFacts>& nodes) {
 }
 
 std::string seconds_text(Millis time) {
-  return duration_text(std::chrono::ceil<std::chrono::seconds>(time));
+  return duration_text(std::chrono::round<std::chrono::seconds>(time));
 }
 
 MaintenanceCost with_spare_node(std::string_view event, Millis ttl, Millis quarantine) {
-  return {.event = event,
-          .ttl = ttl,
-          .what = "no pause, and no lease is lost",
-          .remedy =
-              "maintain one node at a time, and wait for 'redlock probe NODE --wait 2m' in between, which "
-              "takes about " +
-              seconds_text(quarantine)};
+  return {
+      .event = event,
+      .ttl = ttl,
+      .what = "no pause, and no lease is lost",
+      .remedy =
+          "maintain one node at a time, and wait until 'redlock probe NODE' succeeds, which takes about " +
+          seconds_text(quarantine)};
 }
 
 MaintenanceCost without_spare_node(std::string_view event, Millis ttl, Millis pause, Millis grace) {
@@ -75,9 +75,9 @@ MaintenanceCost without_spare_node(std::string_view event, Millis ttl, Millis pa
       (survived == Millis{0} ? " can be lost" : " survive " + duration_text(survived) + " of downtime");
   if (survived < core::kUsualDowntime) {
     cost.advised_ttl = core::ttl_to_survive(core::kUsualDowntime, grace);
-    cost.remedy = "use a TTL of " + duration_text(*cost.advised_ttl) + "; ";
+    cost.remedy = "use a TTL of " + duration_text(*cost.advised_ttl) + ", with a max_ttl that permits it; ";
   }
-  cost.remedy += "ttl and max_ttl must be at least " + duration_text(core::ttl_to_survive(Millis{0}, grace)) +
+  cost.remedy += "the TTL must be at least " + duration_text(core::ttl_to_survive(Millis{0}, grace)) +
                  " plus twice the downtime, which includes detecting a crash";
   return cost;
 }
