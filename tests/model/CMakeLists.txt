@@ -66,8 +66,8 @@ redlock_simulation(sim_upkeep_agents main 40 --upkeep --agents)
 redlock_simulation(sim_rival_votes main 1 --slow --from 190172045706205) # nodes fail while a waiter has a key that the holder needs
 redlock_simulation(sim_replaced_link main 1 --slow --from 190172045700220) # an extension is repeated on a new connection
 # Rare situations: a node that settles and then dies, a replaced connection, a second round in the queue, permits that differ,
-# two bursts at once, and a wait that hears no answer.
-foreach(seed 6002677 6011055 6041968 6006089 6040987 8027753 10008366)
+# two bursts at once, a wait that hears no answer, and a network that slows down quickly.
+foreach(seed 6002677 6011055 6041968 6006089 6040987 8027753 10008366 10021527)
   redlock_simulation(sim_routine_${seed} main 1 --routine --from ${seed})
 endforeach()
 # A take meets a lock of its own agent while a node hangs, and a distant node completes a majority.

@@ -1,6 +1,7 @@
 #include "lock/client/nodes/send_window.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdint>
 
 namespace redlock::client {
@@ -110,8 +111,9 @@ void SendWindow::adapt(const Request& request, core::Instant now) {
   const core::Micros ttl = shortest_ttl_;
   const core::Micros rise = std::min(mean_wait_, ttl / 2) / kRisesPerWait;
   // Any rise may be the network's. So the evidence must be strong, unless the limit is in use.
+  const double backlog = in_flight() - std::sqrt(in_flight());  // less what random arrivals explain
   const bool endangers_leases = trend_->queueing() > std::min(ttl / 16, kMaxQueueTime) &&
-                                in_flight() >= load_for(std::min(ttl / kQueueTimesPerTtl, kMaxQueueTime));
+                                backlog >= load_for(std::min(ttl / kQueueTimesPerTtl, kMaxQueueTime));
   const bool fails_calls = trend_->queueing() > std::max(mean_wait_, kNetworkRise);
   const bool is_limited = was_lowered_ || request.reached_limit;
   if (is_limited ? trend_->queueing() > rise : endangers_leases || fails_calls) {
