@@ -213,7 +213,7 @@ TEST_F(DoctorTest, Eviction) {
 TEST_F(DoctorTest, Persistence) {
   set(1, "appendfsync", "everysec");
   auto found = doctor();
-  EXPECT_TRUE(found.only(Severity::note, "persistence", 1, "for 30s")) << found.text();
+  EXPECT_TRUE(found.only(Severity::note, "persistence", 1, "at least 30s")) << found.text();
   auto plain = as("doctor");
   plain.guard.enabled = false;
   found = doctor(plain);

@@ -46,30 +46,33 @@ class ElectionTest(OwnNodesTest):
 
 
 class Campaign(ElectionTest):
+    def leader_and_standby(self) -> tuple[subprocess.Popen[str], subprocess.Popen[str]]:
+        leader = self.candidate("a")
+        eventually(lambda: self.lines("terms"), "a host leads")
+        standby = self.candidate("b")
+        eventually(lambda: self.cluster.nodes[0].command("EXISTS", "redlock:line:lock:boss"), "a host stands by")
+        return leader, standby
+
     def test_a_command_that_exits_ends_the_campaign(self) -> None:
         for code in (0, 76):
             self.assertEqual(self.candidate("a", script=f"exit {code}").wait(LIMIT), code)
 
     def test_a_node_with_other_settings_ends_a_campaign_only_at_its_start(self) -> None:
-        hosts = [self.candidate(value, "--ttl", "2s") for value in "ab"]
-        eventually(lambda: self.lines("terms"), "a host leads")
-        time.sleep(2)
+        leader, standby = self.leader_and_standby()
         node = self.cluster.nodes[0]
         mark = node.command("GET", "redlock:guard")
         node.command("SET", "redlock:guard", mark.replace("default", "another"))
         self.assertEqual(self.candidate("c").wait(LIMIT), 64)
-        time.sleep(6)
-        self.assertEqual([host.poll() for host in hosts], [None, None])
-        terms = len(self.lines("terms"))
+        assert standby.stderr
+        self.assertTrue(any("still standing by" in line for line in standby.stderr))
+        leader.terminate()
+        leader.wait(LIMIT)
         node.command("SET", "redlock:guard", mark)
-        eventually(lambda: self.lines("terms")[terms:], "a host leads again")
+        eventually(lambda: self.lines("terms")[-1][0] == "b", "the standby leads")
         self.assertEqual(self.lines("overlaps"), [])
 
     def test_a_refused_login_that_cannot_change_ends_a_campaign(self) -> None:
-        self.candidate("a")
-        eventually(lambda: self.lines("terms"), "a host leads")
-        standby = self.candidate("b")
-        eventually(lambda: self.cluster.nodes[0].command("EXISTS", "redlock:line:lock:boss"), "a host stands by")
+        _, standby = self.leader_and_standby()
         for node in self.cluster.nodes:
             node.command("ACL", "SETUSER", "default", "-@write", "-@scripting")
         self.assertEqual(standby.wait(LIMIT), 77)
