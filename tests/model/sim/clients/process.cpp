@@ -141,7 +141,10 @@ client::Random Process::random() {
   // it is in real random tokens.
   const auto self = static_cast<std::uint64_t>(id_) + 1;
   // The factor is odd: which permit a client prefers follows from the token's last bits.
-  return {Token{self, is_agent_ ? dice_.next() : ++next_token_ * 1001 + self}, dice_.next()};
+  std::uint64_t low = is_agent_ ? dice_.next() : ++next_token_ * 1001 + self;
+  // Real clients prefer random permits. With consecutive ones, a single collision would shift all later ones.
+  if (world_.swarm.is_routine && !is_agent_) low = low * 1000 + Dice(low).below(1000);
+  return {Token{self, low}, dice_.next()};
 }
 
 void Process::wake_at(std::optional<core::Instant> at) {
