@@ -33,6 +33,10 @@ NodeSet QueueView::answered_since(NodeSet others, Round since) const {
   return others.where([&](Node node) { return at(node).heartbeat >= since; });
 }
 
+NodeSet QueueView::voters(NodeSet others) const {
+  return others.where([&](Node node) { return at(node).counted; });
+}
+
 std::uint64_t QueueView::majority_owner(int quorum, NodeSet nodes, NodeSet assumed, Instant now) const {
   const NodeSet live = nodes.where(
       [&](Node node) { return at(node).holder != 0 && !(at(node).timed && passed(at(node).free_at, now)); });
@@ -50,8 +54,7 @@ bool QueueView::somebody_has(int quorum, NodeSet others, Round since, Instant no
 
 std::uint64_t QueueView::possible_holder(int quorum, NodeSet others, Round since, Instant now) const {
   const NodeSet recent = answered_since(others, since);
-  const NodeSet voting = recent.where([&](Node node) { return at(node).counted; });
-  return majority_owner(quorum, recent, others - voting, now);
+  return majority_owner(quorum, recent, others - voters(recent), now);
 }
 
 NodeSet QueueView::answered(NodeSet others, Round heartbeat) const {

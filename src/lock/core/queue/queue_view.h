@@ -33,6 +33,8 @@ class QueueView {
   [[nodiscard]] NodeSet answered(NodeSet others, Round heartbeat) const;
   // The same for `since` or any later heartbeat.
   [[nodiscard]] NodeSet answered_since(NodeSet others, Round since) const;
+  // The nodes whose vote counted in their latest answer.
+  [[nodiscard]] NodeSet voters(NodeSet others) const;
   // True if the key is free on one of the nodes in `others` that answered this heartbeat.
   [[nodiscard]] bool has_free_key(NodeSet others, Round heartbeat) const;
   // True if one of the nodes in `others` gave its key to a client that joined the queue before us.

@@ -81,7 +81,7 @@ void QueueWait::plan(Instant now) {
                     .has_arrival = request_.arrival != kNoArrival,
                     .is_unsubscribed = mostly_unsubscribed(),
                     .has_votes = !voted_.empty(),
-                    .soon = setup_.soon,
+                    .soon = setup_.soon && !may_hear_of_holder(now),
                     .exchanges_permits = has_chosen_permit() || permits_differ(),
                     .may_take_free = !request_.take_free && is_free(now),
                     .raises_counters = fencing_ != kNoFencing,
@@ -89,6 +89,12 @@ void QueueWait::plan(Instant now) {
                     .early_beats = early_beats_,
                     .free_at = view_.free_at(quorum() - voted_.count(), others(), latest, now)},
                    now);
+}
+
+// True if only nodes that have yet to answer can show that a client has the lock. More heartbeats would make
+// their answers too old.
+bool QueueWait::may_hear_of_holder(Instant now) const {
+  return !votes_.tally().pending().empty() && possible_holder(now) != 0 && !somebody_has_it(now);
 }
 
 void QueueWait::ask_soon(Instant now) {
@@ -287,9 +293,12 @@ SplitVotes QueueWait::split_votes(Instant now) const {
   const bool names_owners = !has_permits(setup_.sharing);
   // If a majority includes nodes without a vote, its owner may still wait.
   const NodeSet voting = others() - votes_.tally().unknown();
-  // Earlier answers may name a holder whose release is just reaching the nodes.
-  const bool is_confirmed = passed(*split_since_, votes_.t0() + round_trip()) &&
-                            view_.somebody_has(quorum(), voting, heartbeats_.latest(), now);
+  // Answers from before our vote may name a holder whose release is just reaching the nodes. Later ones count
+  // even if their node has failed since, because that is when the holder needs our keys.
+  const auto after_vote =
+      static_cast<Round>(static_cast<std::uint32_t>(heartbeats_.latest()) - std::max(early_beats_ - 1, 0));
+  const bool is_confirmed = names_owners && passed(*split_since_, votes_.t0() + round_trip()) &&
+                            view_.somebody_has(quorum(), view_.voters(others()), after_vote, now);
   return {
       .reaches_too_few = down > setup_.nodes - quorum(),
       .early_beats = early_beats_,

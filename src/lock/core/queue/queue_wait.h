@@ -150,6 +150,7 @@ class QueueWait {
   [[nodiscard]] Micros too_long() const;
   [[nodiscard]] Micros least_validity() const;
   void plan(Instant now);
+  [[nodiscard]] bool may_hear_of_holder(Instant now) const;
   void record_vote(Node node, Round heartbeat, Reply reply, Instant now);
   void record_refusal(Node node, Round heartbeat, const Reply& reply, Instant now);
   void drop_vote(Node node);

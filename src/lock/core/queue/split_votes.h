@@ -54,7 +54,7 @@ struct SplitVotes {
   };
 
   if (split.reaches_too_few) return WaitOutcome::back_off;
-  if (split.other_has_majority && split.holder_may_need_keys) return WaitOutcome::withdraw;
+  if (split.holder_may_need_keys) return WaitOutcome::withdraw;
   if (split.early_beats == 0) return WaitOutcome::waiting;
   // Without a pause, the nodes would give us the same permits again.
   if (split.has_chosen_permit)
