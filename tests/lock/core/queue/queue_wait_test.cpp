@@ -271,5 +271,16 @@ TEST(QueueWait, VotesAreRenewedBeforeTheyEnd) {  // L5
   EXPECT_EQ(driver.wait.outcome(), Outcome::waiting);
 }
 
+TEST(QueueWait, FreeKeysAloneShowNoRival) {  // L13
+  WaitDriver unopposed(3);
+  unopposed.all(Round{3}, test::free_key(5), 1ms, 3);
+  EXPECT_FALSE(unopposed.wait.has_met_rival());
+
+  WaitDriver opposed(3);
+  opposed.all(Round{3}, test::free_key(5), 1ms, 2);
+  opposed.reply(2, Round{3}, queued(30s, 5), 1ms);
+  EXPECT_TRUE(opposed.wait.has_met_rival());
+}
+
 }  // namespace
 }  // namespace redlock::core
