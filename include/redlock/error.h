@@ -109,8 +109,9 @@ struct REDLOCK_API Error {
 
   // Prints message(). An application's own operator takes precedence.
   template <class Traits>
-  friend std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
-                                                      const redlock::detail::Fallback<Error>& error) {
+  friend std::basic_ostream<char, Traits>& operator<<(
+      std::basic_ostream<char, Traits>& out,
+      const redlock::detail::Fallback<Error, const volatile Error&>& error) {
     return out << error.value.message();
   }
   // An operator for a type that an Error converts to, such as std::optional<Error>, must not win, or it would

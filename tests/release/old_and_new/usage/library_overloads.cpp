@@ -18,6 +18,13 @@ struct nlohmann::adl_serializer<std::chrono::milliseconds> {
   }
 };
 
+// Before the operator below, which would accept these too.
+std::string printed_through_conversions(const redlock::Error& error) {
+  std::ostringstream out;
+  out << std::cref(error) << redlock::Error(error);
+  return out.str();
+}
+
 std::ostream& operator<<(std::ostream& out, const std::optional<redlock::Error>& error) {
   return error ? out << *error : out;
 }
@@ -32,6 +39,7 @@ int main() {
 
   const std::pair<const char*, bool> uses[] = {
       {"operator<<", printed.str() == error.message() + error.message() + error.message()},
+      {"conversion", printed_through_conversions(error) == error.message() + error.message()},
       {"what", thrown.what() == error.message() && thrown.error().detail == "detail"},
       {"json", options.ttl.count() == 5},
       {"formatter", fmt::format("{}", options.ttl) == "5ms"}};
