@@ -25,6 +25,8 @@ std::string remedy_of_refusal(const NodeProbe& probe, bool guarded) {
     case Cause::authentication:
     case Cause::permission:
       return "check the password and the user's permissions (ACL)";
+    case Cause::read_only:
+      return "use the master instead of its replica, or check that all Sentinels name the same master";
     default:
       return "check that the node is a standalone Redis or Valkey master, not a cluster member";
   }

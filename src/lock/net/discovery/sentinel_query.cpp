@@ -43,12 +43,12 @@ SentinelQuery::SentinelQuery(HostContext& shared, const NodeUrl& url, const std:
                                                             std::bind_front(&SentinelQuery::on_ended, this)));
 }
 
-void SentinelQuery::ask(Micros limit, Done done, Previous previous, NodeUrl::Endpoint address) {
+void SentinelQuery::ask(Micros limit, Done done, Patience patience) {
   done_ = std::move(done);
   unanswered_ = dialogues_.size();
   ends_at_ = Micros::max();
-  patience_ = (limit - os::transport_clock()) / 4;
-  poll_ = {dialogues_.size(), previous, std::move(address)};
+  patience_ = (limit - os::transport_clock()) / (patience == Patience::brief ? 4 : 1);
+  poll_ = redis::SentinelPoll(dialogues_.size());
   replicas_.reset();
   for (const auto& one : dialogues_)
     if (done_) one->begin(limit);
@@ -63,8 +63,8 @@ void SentinelQuery::on_ended(SentinelDialogue& dialogue) {
              (!replicas_ || count_running(answer.replicas) > count_running(*replicas_))) {
     replicas_ = answer.replicas;
   }
-  if (--unanswered_ == 0 || poll_.has_majority()) return finish();
-  if (!poll_.is_urgent() && !replicas_) return;
+  if (--unanswered_ == 0 || poll_.is_decided()) return finish();
+  if (!poll_.master() && !replicas_) return;
   ends_at_ = std::min(ends_at_, os::transport_clock() + patience_);
   moved_();
 }

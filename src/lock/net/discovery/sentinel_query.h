@@ -1,8 +1,8 @@
 // Asks the Sentinels of a master for its address or its replicas, within a time limit. All are asked at
-// once, and the query ends as soon as a majority agree (redis::SentinelPoll). Once a usable answer is there,
-// silent Sentinels get only a quarter of the time.
+// once, and the query ends as soon as redis::SentinelPoll has decided.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -19,7 +19,8 @@ namespace redlock::net {
 class SentinelQuery {
  public:
   using Done = std::function<void(SentinelAnswer)>;
-  using Previous = redis::SentinelPoll::Previous;
+  // How long silent Sentinels are awaited after the first usable answer: a quarter of the time, or all of it.
+  enum class Patience : std::uint8_t { brief, full };
 
   // `moved` is called when deadline() may have become earlier, so that the owner can set its timer again.
   SentinelQuery(HostContext& shared, const NodeUrl& url, const std::function<void()>& moved,
@@ -28,9 +29,8 @@ class SentinelQuery {
   SentinelQuery& operator=(const SentinelQuery&) = delete;
 
   // Asks until `limit`, a time of transport_clock(). Calls `done` once, perhaps before ask() returns, but not
-  // after cancel(). The owner must call expire() at deadline(). The last two arguments are for the poll.
-  void ask(core::Micros limit, Done done, Previous previous = Previous::unknown,
-           NodeUrl::Endpoint address = {});
+  // after cancel(). The owner must call expire() at deadline().
+  void ask(core::Micros limit, Done done, Patience patience = Patience::brief);
   [[nodiscard]] core::Micros deadline() const;
   void expire(core::Micros now);
   void cancel();

@@ -41,7 +41,7 @@ void MasterLocator::locate(Done done) {
     }
     address_.transport = NodeUrl::Transport::tcp;
     chosen_ = *found.master;
-    previous_ = SentinelQuery::Previous::failing;  // until connected()
+    is_unproven_ = true;
     address_.host = chosen_.host;
     address_.port = chosen_.port;
     done(std::nullopt);
@@ -57,7 +57,9 @@ void MasterLocator::query(SentinelQuery::Done done) {
     if (found.master && os::transport_clock() - asked_at_ < shared_.connect_timeout) timeouts_ = 0;
     done(std::move(found));
   };
-  query_.ask(asked_at_ + limit, std::move(ended), previous_, chosen_);
+  // A single quick answer may be stale. It must not end a connection, nor cause one failure after another.
+  using enum SentinelQuery::Patience;
+  query_.ask(asked_at_ + limit, std::move(ended), connected_ || is_unproven_ ? full : brief);
 }
 
 std::string MasterLocator::named() const {
@@ -68,7 +70,7 @@ std::string MasterLocator::named() const {
 void MasterLocator::connected() {
   connected_ = true;
   if (is_in_url()) return role_.connected(os::transport_clock());
-  previous_ = SentinelQuery::Previous::working;
+  is_unproven_ = false;
   ask_at_ = asked_at_ + shared_.ask_again;
   events_.moved();
 }
@@ -130,7 +132,6 @@ void MasterLocator::ask_again(Micros now) {
   asked_at_ = now;
   ask_at_ = now + shared_.ask_again;
   query([this](const SentinelAnswer& found) {
-    if (found.master == chosen_) previous_ = SentinelQuery::Previous::working;
     log_.warn_once(found.master ? "" : kNobodyKnows + found.error + "; keeping the current connection");
     if (!found.master || *found.master == chosen_) return events_.moved();
     events_.leave(
@@ -142,14 +143,12 @@ void MasterLocator::ask_again(Micros now) {
 // the Sentinels are asked at most once a second.
 void MasterLocator::ask_soon() {
   if (!connected_) return;
-  previous_ = SentinelQuery::Previous::failing;
   ask_at_ = std::min(ask_at_, asked_at_ + std::chrono::seconds(1));
   if (!query_.is_asking()) events_.moved();
 }
 
 void MasterLocator::cancel() {
   connected_ = false;
-  if (previous_ == SentinelQuery::Previous::working) previous_ = SentinelQuery::Previous::unknown;
   refusal_ = Cause::none;
   locating_ = nullptr;
   query_.cancel();

@@ -93,8 +93,8 @@ class MasterLocator {
   Events events_;
   SentinelQuery query_;
   NodeUrl::Endpoint chosen_;  // by the latest query
-  SentinelQuery::Previous previous_ = SentinelQuery::Previous::unknown;
-  int timeouts_ = 0;  // of recent queries
+  bool is_unproven_ = false;  // no connection to it has succeeded since
+  int timeouts_ = 0;          // of recent queries
   client::RoleWatch role_;
   bool connected_ = false;
   Cause refusal_ = Cause::none;  // why the connection ends with this loop iteration

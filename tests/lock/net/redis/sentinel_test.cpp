@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "redlock/admin.h"
 #include "tests/support/fake_server.h"
 #include "tests/support/mentions.h"
 #include "tests/support/redis_server.h"
@@ -33,6 +34,13 @@ std::string address(std::uint16_t port) {
 // Gives the same reply to every command, AUTH included.
 FakeServer::Handler always(std::string bytes) {
   return [bytes = std::move(bytes)](int, const Arguments&) { return Act{.bytes = bytes}; };
+}
+
+FakeServer::Handler after(core::Millis delay, std::string bytes) {
+  return [delay, bytes = std::move(bytes)](int, const Arguments&) {
+    std::this_thread::sleep_for(delay);
+    return Act{.bytes = bytes};
+  };
 }
 
 NodeUrl through(const std::vector<std::uint16_t>& sentinels) {
@@ -129,12 +137,8 @@ TEST(Sentinel, AStaleOneIsOutvoted) {
   FakeServer master(redis("master"));
   FakeServer former(redis("master"));
   FakeServer stale(always(address(former.port())));
-  const auto later = [answer = address(master.port())](int, const Arguments&) -> Act {
-    std::this_thread::sleep_for(core::Millis{20});
-    return {.bytes = answer};
-  };
-  FakeServer second(later);
-  FakeServer third(later);
+  FakeServer second(after(core::Millis{20}, address(master.port())));
+  FakeServer third(after(core::Millis{20}, address(master.port())));
   TransportOptions options;
   options.connect_timeout = core::Millis{10000};
   options.ask_again = core::Millis{20};
@@ -145,43 +149,41 @@ TEST(Sentinel, AStaleOneIsOutvoted) {
   EXPECT_EQ(former.accepted(), 0);
 }
 
-TEST(Sentinel, InATieTheFirstInTheUrlDecidesUnlessItsMasterRefusesWrites) {
-  FakeServer former([](int connection, const Arguments& arguments) -> Act {
-    if (arguments[0] == "SET") return {.bytes = "-NOREPLICAS Not enough good replicas to write.\r\n"};
-    return redis("master")(connection, arguments);
-  });
-  FakeServer promoted(redis("master"));
-  FakeServer slow([answer = address(former.port())](int, const Arguments&) -> Act {
-    std::this_thread::sleep_for(core::Millis{20});
-    return {.bytes = answer};
-  });
-  FakeServer fast(always(address(promoted.port())));
+// A client that tried the other address would stay there, while new clients use the first.
+TEST(Sentinel, InATieTheFirstInTheUrlDecidesEvenIfItsMasterIsDown) {  // S1
+  FakeServer unrelated(redis("master"));
+  FakeServer slow(after(core::Millis{20}, address(free_port())));
+  FakeServer fast(always(address(unrelated.port())));
   Transport transport(through({slow.port(), fast.port()}), {.connect_timeout = core::Millis{10000}});
   transport.connection->start();
-  transport.acquire("k");
-  ASSERT_TRUE(transport.run_for_replies(1));
-  EXPECT_EQ(transport.replies[0].reply.cause, Cause::misconfigured);
-  ASSERT_TRUE(transport.run_until([&] { return transport.ups == 2; }));
-  EXPECT_EQ(promoted.accepted(), 1);
+  ASSERT_TRUE(transport.run_until([&] { return slow.accepted() >= 4 || transport.ups > 0; }));
+  EXPECT_EQ(unrelated.accepted(), 0);
 }
 
-TEST(Sentinel, InATieTheClientFindsTheRunningMasterAndStaysThere) {
+TEST(Sentinel, AfterAFailureTheClientWaitsForDistantSentinels) {
   FakeServer master(redis("master"));
   FakeServer stale(always(address(free_port())));
-  FakeServer slow([answer = address(master.port())](int, const Arguments&) -> Act {
-    std::this_thread::sleep_for(core::Millis{600});
-    return {.bytes = answer};
-  });
+  FakeServer second(after(core::Millis{600}, address(master.port())));
+  FakeServer third(after(core::Millis{600}, address(master.port())));
   TransportOptions options;
   options.connect_timeout = core::Millis{2000};
   options.ask_again = core::Millis{20};
-  Transport transport(through({stale.port(), slow.port()}), options);
+  Transport transport(through({stale.port(), second.port(), third.port()}), options);
   transport.connection->start();
   ASSERT_TRUE(transport.run_until_up());
   const int before = stale.accepted();
   ASSERT_TRUE(transport.run_until([&] { return stale.accepted() >= before + 3; }));
   EXPECT_EQ(transport.ups, 1);
   EXPECT_TRUE(transport.connection->is_up());
+}
+
+TEST(Sentinel, TheSecondOfTwoIsNotAwaited) {
+  FakeServer master(redis("master"));
+  FakeServer first(always(address(master.port())));
+  FakeServer silent(always(""));
+  Transport transport(through({first.port(), silent.port()}), {.connect_timeout = core::Millis{600000}});
+  transport.connection->start();
+  EXPECT_TRUE(transport.run_until_up());
 }
 
 TEST(Sentinel, TheConnectTimeoutEndsTheQueryToTheSentinels) {
@@ -292,6 +294,15 @@ TEST(Sentinel, AReplicaIsNotUsedAsAMaster) {
   now = master.port();
   ASSERT_TRUE(transport.run_until_up());
   EXPECT_EQ(sentinel.accepted(), replica.accepted() + 1);
+}
+
+TEST(Sentinel, DoctorSuspectsThemIfTheyNameAReplica) {
+  FakeServer replica(redis("slave"));
+  FakeServer sentinel(always(address(replica.port())));
+  const auto found =
+      admin::doctor({.nodes = {"redis+sentinel://127.0.0.1:" + std::to_string(sentinel.port()) + "/m"}});
+  ASSERT_TRUE(found) << found.error().message();
+  EXPECT_TRUE(mentions(found->front().remedy, {"Sentinels"}));
 }
 
 TEST(Sentinel, TheClientLeavesAServerThatBecameAReplica) {

@@ -27,11 +27,10 @@ bool Process::sentinels_name_master(int node) {
   using redis::SentinelPoll;
   if (!server(node).has_stale_sentinel) return true;
   const SentinelPoll::Address master{"master", 1};
-  const bool is_up = links_[static_cast<std::size_t>(node)].state == LinkState::up;
-  SentinelPoll poll(3, is_up ? SentinelPoll::Previous::working : SentinelPoll::Previous::unknown, master);
+  SentinelPoll poll(3);
   for (std::size_t position = 0;
        const SentinelPoll::Address& named : {SentinelPoll::Address{"dead", 1}, master, master})
-    if (!poll.has_majority()) poll.add(position++, named);
+    if (!poll.is_decided()) poll.add(position++, named);
   return poll.master() == master;
 }
 
