@@ -32,8 +32,10 @@ if(NOT REDLOCK_GENERIC_POSIX)
 endif()
 
 # Distant nodes and short waits, for which the library must be optimized.
-redlock_test(network_test GROUP main SECONDS 30 FOLDERS api/network NEEDS redlock_program LINK redlock_fixtures)
-target_compile_definitions(network_test PRIVATE REDLOCK_PROGRAM="$<TARGET_FILE:redlock_program>")
+if(TARGET redlock_program)
+  redlock_test(network_test GROUP main SECONDS 30 FOLDERS api/network NEEDS redlock_program LINK redlock_fixtures)
+  target_compile_definitions(network_test PRIVATE REDLOCK_PROGRAM="$<TARGET_FILE:redlock_program>")
+endif()
 
 # The scripts on the nodes, and the simulator's model of them alongside a real server.
 redlock_test(scripts_test GROUP main SECONDS 40 LABELS redis FOLDERS redis/scripts redis/scripts/load NEEDS clock_shim
