@@ -85,7 +85,7 @@ def chart(alone: list[Row], loaded: list[Row], workers: int, hot: list[dict[str,
 
 
 def curves(points: list[dict[str, Any]], capacity: float, title: str, subtitle: str) -> str:
-    """Draws useful throughput against offered load. All `points` have the same `members`, and their load increases."""
+    """Draws useful throughput against offered load. The load of the `points` increases, and `members` may drop out."""
     left, right, top, bottom, label_height = 60, WIDTH - 245, 70, 370, 17
     loads = [point["offered_per_s"] for point in points]
     xs = [left + 20 + (right - left - 20) * math.log(load / loads[0], loads[-1] / loads[0]) for load in loads]
@@ -111,7 +111,9 @@ def curves(points: list[dict[str, Any]], capacity: float, title: str, subtitle: 
     parts.append(text(left + 4, y(capacity) - 6, f"capacity of redlock: {number(capacity)}", MUTED))
     label_y = math.inf
     # From the lowest curve upwards, so that the labels of curves that end together are stacked.
-    for rows in sorted(zip(*(point["members"] for point in points)), key=lambda rows: float(rows[-1]["per_s"])):
+    names = [row["name"] for row in points[0]["members"]]
+    series = [[row for point in points for row in point["members"] if row["name"] == name] for name in names]
+    for rows in sorted(series, key=lambda rows: float(rows[-1]["per_s"])):
         last = rows[-1]
         color, dashes = STROKES[last["name"]]
         stroke = f'fill="none" stroke="{color}" stroke-width="{3 if last["ours"] else 2}" stroke-dasharray="{dashes}"'

@@ -12,7 +12,7 @@ from .overview import redis_clients
 from .processes import TIMEOUT_S
 from .table import LINE, number
 
-LOADS = (2000, 4000, 8000, 16_000, 32_000, 64_000)  # requests per second
+LOADS = (2000, 4000, 8000, 16_000, 32_000, 64_000, 128_000)  # requests per second
 QUICK_LOADS = (200, 400)
 
 
@@ -40,8 +40,11 @@ def offer(run: Any, name: str, per_s: int) -> Row | None:
 def orders(run: Any) -> dict[str, Any]:
     run.say(LINE.format("", "offered", "useful", "late", "p50, ms", "p99"))
     points: list[dict[str, Any]] = []
+    names = ["blocking", "npm-redlock", "redlocknet"]
     for per_s in QUICK_LOADS if run.quick else LOADS:
-        rows = [row for name in ("blocking", "npm-redlock", "redlocknet") if (row := offer(run, name, per_s))]
+        rows = [row for name in names if (row := offer(run, name, per_s))]
+        # A client that has collapsed would need minutes to work off a still higher load.
+        names = [row["name"] for row in rows if row["ours"] or row["per_s"] > 0]
         for row in rows:
             waits = (row["acquire_us"] and row["acquire_us"][which] / 1000 for which in ("p50", "p99"))
             run.say(LINE.format("  " + row["title"], *map(number, (per_s, row["per_s"], row["late_per_s"], *waits))))
