@@ -17,6 +17,13 @@ std::string write_list_under_mark(RedisModel& redis, const Flight& flight) {
   return fits ? redis.write_voters(flight.voters) : redis.data.voters;
 }
 
+Answer from_former_master(Answer answer, core::ServerId former_master) {
+  answer.reply = {core::ReplyKind::failed, Cause::read_only};
+  answer.found.server = former_master;
+  answer.found.reading.master = answer.may_vote = false;
+  return answer;
+}
+
 }  // namespace
 
 Server::Server(World& world, int index, SkewedClock clock)
@@ -110,13 +117,8 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
     answer.reply = {core::ReplyKind::failed, Cause::no_owner};
     return answer;
   }
-  if (connection.former_master.known()) {
-    if (examines) answer = examine(connection, flight);
-    answer.reply = {core::ReplyKind::failed, Cause::read_only};
-    answer.found.server = connection.former_master;
-    answer.found.reading.master = answer.may_vote = false;
-    return answer;
-  }
+  if (connection.former_master.known())
+    return from_former_master(examines ? examine(connection, flight) : answer, connection.former_master);
   switch (flight.ask) {
     case Ask::request:
       if (loading) {
