@@ -15,6 +15,7 @@ using core::ReplyKind;
 void Process::send(core::Node node, client::RequestTag tag, const core::Request& request,
                    std::string_view key, Micros timeout_cap) {
   preempt();
+  ++requests_sent_;
   is_agent_ ? on_send(request) : observer_.sent(*this, core::index(node), tag, request, key, timeout_cap);
   Outstanding o;
   o.tag = tag;

@@ -259,11 +259,14 @@ void Process::run_timers() {
 }
 
 // Each read of the clock takes a microsecond, so a timer that is set again to the past shows as a long call.
+// Timers that each send a request do not spin. After a late wake-up, hundreds of removals can be due at once.
 void Process::wake_client() {
   constexpr Micros kMaxBusy{1000};
+  constexpr Micros kPerRequest{2};
   const Micros began = own_time();
+  const std::int64_t sent_before = requests_sent_;
   client_->on_wake();
-  const Micros busy = own_time() - began;
+  const Micros busy = own_time() - began - kPerRequest * (requests_sent_ - sent_before);
   if (busy > kMaxBusy && !world_.swarm.has_many_calls())
     observer_.violation("L4: the timers of " + name_ + " blocked its loop for " + verify::seconds(busy) +
                         " s");

@@ -293,6 +293,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   core::Micros stopped_until_{0};  // until when the process is paused, or busy with the last loop iteration
   core::Micros lag_{0};            // how long the current loop iteration has run
   core::Micros stolen_{0};         // for how long the process has not run, in total
+  std::int64_t requests_sent_ = 0;
   core::Micros links_changed_at_{0};
   std::optional<core::Instant> wake_wanted_;
   std::optional<core::Micros> wake_;
