@@ -41,16 +41,18 @@ int SendWindow::initial_limit() const {
   return static_cast<int>(std::clamp<std::int64_t>(shortest_ttl_ / kTtlPerRequest, min_initial_limit_, kMax));
 }
 
-// Also true without a majority. Requests then fail at once, and their errors name the nodes.
+// Without a majority, all remaining nodes count, since the next majority will need them.
 bool SendWindow::majority_has_fewer_than(int requests) const {
   const core::NodeSet serving = nodes_ - failed_;
-  const int quorum = core::quorum_of(nodes_.count());
-  return serving.where([&](core::Node node) { return unanswered_[node] < requests; }).count() >= quorum ||
-         serving.count() < quorum;
+  const int needed = std::min(core::quorum_of(nodes_.count()), serving.count());
+  return serving.where([&](core::Node node) { return unanswered_[node] < requests; }).count() >= needed;
 }
 
 void SendWindow::on_sent(core::NodeSet nodes) {
   nodes.each([&](core::Node node) { ++unanswered_[node]; });
+  // Without nodes, not even a flood reaches the limit.
+  if (failed_ == nodes_ && was_lowered_ && !core::passed(reached_at_ + kMemory, host_.now()))
+    reached_at_ = host_.now();
   if (majority_has_fewer_than(in_flight() + 1)) return;  // it was repeated for a minority
   Request& request = requests_.emplace_back();
   if (in_flight() <= kLight && !limit_) return;

@@ -2,11 +2,13 @@
 // Otherwise every reply would come after its call's deadline, and extensions would wait behind those requests
 // until their leases expire. docs/internals/waiting.md explains the rules. The invariants are:
 //
-//   W1  An acquisition is in flight from its first round until a majority has sent a final reply. A call that
-//       gives up does not relieve the nodes. Other requests do not count, and never wait.
+//   W1  An acquisition is in flight from its first round until a majority has sent a final reply, or all
+//       remaining nodes during an outage. A call that gives up does not relieve the nodes. Other requests do
+//       not count, and never wait.
 //   W2  All calls share one limit, from 1 to kMax. They are throttled only while it is reached.
 //   W3  Only evidence of a queue on the nodes lowers the limit, and any other measured reply lets it grow.
-//   W4  The evidence is forgotten once the limit has not been reached for kMemory.
+//   W4  The evidence is forgotten once the limit has not been reached for kMemory. A call while all nodes
+//       are down counts as reaching it.
 #pragma once
 
 #include <deque>

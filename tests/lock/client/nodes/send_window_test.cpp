@@ -67,12 +67,21 @@ TEST_F(SendWindowTest, OnlyFinalRepliesOfAMajorityMakeRoom) {
   EXPECT_TRUE(window.has_room());
 }
 
-TEST_F(SendWindowTest, ANodeThatIsDownMakesNoRoomButAnOutageHoldsNothingBack) {
+TEST_F(SendWindowTest, ANodeThatIsDownMakesNoRoomAndAnOutageFloodsNoRemainingNode) {
   send(kInitial);
   reply(0, kInitial, kDown);
   reply(1, 1);
   EXPECT_FALSE(window.has_room());
   reply(1, 1, kDown);
+  EXPECT_FALSE(window.has_room());
+  reply(2, 1);
+  EXPECT_TRUE(window.has_room());
+}
+
+TEST_F(SendWindowTest, AnOutageOfAllNodesHoldsNothingBack) {
+  send(kInitial);
+  for (int node = 0; node < 3; ++node) reply(node, 1, kDown);
+  send(kInitial);
   EXPECT_TRUE(window.has_room());
 }
 
@@ -179,6 +188,23 @@ TEST_F(SendWindowTest, ALimitIsForgottenASecondAfterItWasLastReached) {
   host.advance(2ms);
   send(1);
   EXPECT_EQ(window.limit(), kInitial);
+}
+
+TEST_F(SendWindowTest, ALimitOutlastsAnOutageOnlyIfCallsKeepArriving) {
+  const auto limit_after_outage = [&](core::Micros between_calls) {
+    for (int call = 0; call < 10; ++call) {
+      send(1);
+      for (int node = 0; node < 3; ++node) reply(node, 1, kDown);
+      host.advance(between_calls);
+    }
+    for (int node = 0; node < 3; ++node) window.on_node_up(core::node_at(node));
+    send(1);
+    return window.limit();
+  };
+  overload();
+  EXPECT_LT(limit_after_outage(500ms), 30);
+  serve(1);
+  EXPECT_EQ(limit_after_outage(2s), kInitial);
 }
 
 TEST_F(SendWindowTest, ALimitIsNotForgottenWhileTheQueueDrains) {
