@@ -141,6 +141,18 @@ TEST(SessionTry, SetsNoTimerToThePastWhileItWaitsForASilentNode) {  // L4
   call.attempt();
 
   call.now = 7490ms;  // shortly before the try's limit
+  for (int node = 0; node < 4; ++node) call.reply(node, node < 2 ? held() : granted());
+  EXPECT_TRUE(call.wake_at(7500ms).empty());
+  EXPECT_GT(call.deadline(), 7500ms);
+}
+
+TEST(SessionTry, WithoutAVoteWaitsForASilentNodeOnlyUntilItsLimit) {
+  Try call;
+  for (int node = 0; node < 3; ++node) call.reply(node, test::disconnected());
+  ASSERT_EQ(call.wake_at(call.deadline()), Lines{"want_attempt"});
+  call.attempt();
+
+  call.now = 7490ms;  // shortly before the try's limit
   for (int node = 0; node < 4; ++node) call.reply(node, held());
   EXPECT_EQ(call.deadline(), 7500ms);
   EXPECT_EQ(call.wake_at(7500ms).back(), "failed contended");
