@@ -141,7 +141,7 @@ TEST(SessionTry, SetsNoTimerToThePastWhileItWaitsForASilentNode) {  // L4
   call.attempt();
 
   call.now = 7490ms;  // shortly before the try's limit
-  for (int node = 0; node < 4; ++node) call.reply(node, node < 2 ? held() : granted());
+  for (int node = 0; node < 4; ++node) call.reply(node, node < 2 ? held() : test::granted());
   EXPECT_TRUE(call.wake_at(7500ms).empty());
   EXPECT_GT(call.deadline(), 7500ms);
 }
