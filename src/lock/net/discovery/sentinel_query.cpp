@@ -43,11 +43,11 @@ SentinelQuery::SentinelQuery(HostContext& shared, const NodeUrl& url, const std:
                                                             std::bind_front(&SentinelQuery::on_ended, this)));
 }
 
-void SentinelQuery::ask(Micros limit, Done done, Patience patience) {
+void SentinelQuery::ask(Micros limit, Done done, Wait wait) {
   done_ = std::move(done);
   unanswered_ = dialogues_.size();
   ends_at_ = Micros::max();
-  patience_ = (limit - os::transport_clock()) / (patience == Patience::brief ? 4 : 1);
+  straggler_timeout_ = (limit - os::transport_clock()) / (wait == Wait::brief ? 4 : 1);
   poll_ = redis::SentinelPoll(dialogues_.size());
   replicas_.reset();
   for (const auto& one : dialogues_)
@@ -65,7 +65,7 @@ void SentinelQuery::on_ended(SentinelDialogue& dialogue) {
   }
   if (--unanswered_ == 0 || poll_.is_decided()) return finish();
   if (!poll_.master() && !replicas_) return;
-  ends_at_ = std::min(ends_at_, os::transport_clock() + patience_);
+  ends_at_ = std::min(ends_at_, os::transport_clock() + straggler_timeout_);
   moved_();
 }
 

@@ -20,7 +20,7 @@ class SentinelQuery {
  public:
   using Done = std::function<void(SentinelAnswer)>;
   // How long silent Sentinels are awaited after the first usable answer: a quarter of the time, or all of it.
-  enum class Patience : std::uint8_t { brief, full };
+  enum class Wait : std::uint8_t { brief, full };
 
   // `moved` is called when deadline() may have become earlier, so that the owner can set its timer again.
   SentinelQuery(HostContext& shared, const NodeUrl& url, const std::function<void()>& moved,
@@ -30,7 +30,7 @@ class SentinelQuery {
 
   // Asks until `limit`, a time of transport_clock(). Calls `done` once, perhaps before ask() returns, but not
   // after cancel(). The owner must call expire() at deadline().
-  void ask(core::Micros limit, Done done, Patience patience = Patience::brief);
+  void ask(core::Micros limit, Done done, Wait wait = Wait::brief);
   [[nodiscard]] core::Micros deadline() const;
   void expire(core::Micros now);
   void cancel();
@@ -47,7 +47,7 @@ class SentinelQuery {
   Done done_;  // empty while no query is running
   std::size_t unanswered_ = 0;
   core::Micros ends_at_{0};
-  core::Micros patience_{0};  // for silent Sentinels
+  core::Micros straggler_timeout_{0};  // for silent Sentinels
   redis::SentinelPoll poll_;
   std::optional<std::vector<SentinelReplica>> replicas_;  // the list with the most running ones
 };

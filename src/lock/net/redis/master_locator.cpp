@@ -58,7 +58,7 @@ void MasterLocator::query(SentinelQuery::Done done) {
     done(std::move(found));
   };
   // A single quick answer may be stale. It must not end a connection, nor cause one failure after another.
-  using enum SentinelQuery::Patience;
+  using enum SentinelQuery::Wait;
   query_.ask(asked_at_ + limit, std::move(ended), connected_ || is_unproven_ ? full : brief);
 }
 
