@@ -110,9 +110,9 @@ def curves(points: list[dict[str, Any]], capacity: float, title: str, subtitle: 
     parts.append(f'<path d="M{left} {y(capacity)}H{right}" stroke="{GREY}" stroke-dasharray="6 4"/>')
     parts.append(text(left + 4, y(capacity) - 6, f"capacity of redlock: {number(capacity)}", MUTED))
     label_y = math.inf
-    # From the lowest curve upwards, so that the labels of curves that end together are stacked.
     names = [row["name"] for row in points[0]["members"]]
     series = [[row for point in points for row in point["members"] if row["name"] == name] for name in names]
+    # From the lowest curve upwards, so that the labels of curves that end together are stacked.
     for rows in sorted(series, key=lambda rows: float(rows[-1]["per_s"])):
         last = rows[-1]
         color, dashes = STROKES[last["name"]]

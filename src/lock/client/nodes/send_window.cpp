@@ -50,7 +50,7 @@ bool SendWindow::majority_has_fewer_than(int requests) const {
 
 void SendWindow::on_sent(core::NodeSet nodes) {
   nodes.each([&](core::Node node) { ++unanswered_[node]; });
-  // Without nodes, not even a flood reaches the limit.
+  // W4: while all nodes are down, requests fail at once, so even a flood would not reach the limit.
   if (failed_ == nodes_ && was_lowered_ && !core::passed(reached_at_ + kMemory, host_.now()))
     reached_at_ = host_.now();
   if (majority_has_fewer_than(in_flight() + 1)) return;  // it was repeated for a minority
