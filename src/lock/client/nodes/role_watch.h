@@ -5,6 +5,7 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 
 #include "lock/core/base/time.h"
 #include "redlock/error.h"
@@ -23,9 +24,18 @@ class RoleWatch {
     return cause == Cause::read_only || cause == Cause::master_down || cause == Cause::misconfigured;
   }
 
-  void connected(core::Micros now) { connected_ = now; }
+  void connected(core::Micros now) {
+    connected_ = now;
+    refuses_since_.reset();
+  }
+  void on_write() { refuses_since_.reset(); }
   // Call this whenever the server shows such a role. Returns true if it is time to reconnect.
-  [[nodiscard]] bool must_reconnect(core::Micros now) {
+  [[nodiscard]] bool must_reconnect(core::Micros now, Cause cause = Cause::read_only) {
+    // The current master also lacks its replica while that restarts, and it still serves reads.
+    if (cause == Cause::misconfigured) {
+      refuses_since_ = refuses_since_.value_or(now);
+      if (now - *refuses_since_ < kMaxInterval) return false;
+    }
     if (now >= forget_at_) since_ = now;
     forget_at_ = now + 2 * kMaxInterval;
     return now - connected_ >= std::clamp((now - since_) / 8, kMinInterval, kMaxInterval);
@@ -37,6 +47,7 @@ class RoleWatch {
   core::Micros connected_{0};
   core::Micros since_{0};
   core::Micros forget_at_{0};
+  std::optional<core::Micros> refuses_since_;  // as a master, on this connection
 };
 
 }  // namespace redlock::client

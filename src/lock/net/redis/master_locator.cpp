@@ -78,6 +78,7 @@ void MasterLocator::connected() {
 Pipeline::OnReply MasterLocator::watched(Pipeline::OnReply on_reply) {
   return [this, on_reply = std::move(on_reply)](const client::RequestTag& tag, const core::Reply& reply,
                                                 std::string_view text) {
+    if (reply.kind == ReplyKind::granted) role_.on_write();
     // A master that only lacks replicas is left once another one is named.
     if (client::RoleWatch::suggests_failover(reply.cause))
       reply.cause == Cause::misconfigured && !is_in_url() ? ask_soon() : on_refusal(reply.cause);
@@ -95,7 +96,7 @@ Pipeline::OnCheck MasterLocator::watched(Pipeline::OnCheck on_check) {
 }
 
 void MasterLocator::on_refusal(Cause cause) {
-  if (!connected_ || (is_in_url() && !role_.must_reconnect(os::transport_clock()))) return;
+  if (!connected_ || (is_in_url() && !role_.must_reconnect(os::transport_clock(), cause))) return;
   refusal_ = cause;
   shared_.iteration_end->request();
 }

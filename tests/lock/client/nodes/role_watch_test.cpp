@@ -40,5 +40,18 @@ TEST(RoleWatch, AnOldConnectionIsReplacedAtOnce) {
   EXPECT_FALSE(watch.is_repeated());
 }
 
+TEST(RoleWatch, AMasterIsLeftOnlyIfItRefusesWritesForFiveSeconds) {
+  RoleWatch watch;
+  watch.connected(1s);
+  EXPECT_FALSE(watch.must_reconnect(1h, Cause::misconfigured));
+  watch.on_write();
+  EXPECT_FALSE(watch.must_reconnect(2h, Cause::misconfigured));
+  EXPECT_FALSE(watch.must_reconnect(2h + 4s, Cause::misconfigured));
+  EXPECT_TRUE(watch.must_reconnect(2h + 5s, Cause::misconfigured));
+  watch.connected(2h + 5s);
+  EXPECT_FALSE(watch.must_reconnect(2h + 7s, Cause::misconfigured));
+  EXPECT_TRUE(watch.must_reconnect(2h + 8s, Cause::read_only));
+}
+
 }  // namespace
 }  // namespace redlock::client

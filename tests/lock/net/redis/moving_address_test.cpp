@@ -16,32 +16,52 @@ namespace {
 
 using core::ReplyKind;
 
-// The first connections reach the former master, as while a DNS name has yet to follow a failover.
-TEST(MovingAddress, TheClientReconnectsUntilItLeadsToAMaster) {
-  for (const std::string refusal : {"-READONLY You can't write against a read only replica.\r\n",
-                                    "-NOREPLICAS Not enough good replicas to write.\r\n"}) {
-    std::atomic<bool> has_followed{false};
-    std::atomic<int> last_stale{0};
-    FakeServer name(after_handshake([&](int connection, const Arguments&) {
-      if (!has_followed) last_stale = connection;
-      return Act{.bytes = connection <= last_stale ? refusal : "+OK\r\n"};
-    }));
-    Transport transport(tcp_url(name.port()));
-    transport.connection->start();
-    const auto began = std::chrono::steady_clock::now();
-    const auto is_granted = [&] {
-      const auto slot = transport.acquire("k");
-      std::this_thread::sleep_for(core::Millis{20});
-      return transport.run_for_replies(transport.replies.size() + 1) &&
-             transport.reply_to(slot).reply.kind == ReplyKind::granted;
-    };
-    for (int i = 0; i < 500 && !is_granted(); ++i) has_followed = name.accepted() >= 3;
-    EXPECT_EQ(transport.replies.back().reply.kind, ReplyKind::granted);
-    EXPECT_GE(std::chrono::steady_clock::now() - began, (name.accepted() - 1) * std::chrono::seconds(1));
-    EXPECT_EQ(
-        std::ranges::count_if(transport.log, [](const auto& line) { return has_substr(line, "retrying"); }),
-        1);
+constexpr auto kReadOnly = "-READONLY You can't write against a read only replica.\r\n";
+constexpr auto kNoReplicas = "-NOREPLICAS Not enough good replicas to write.\r\n";
+
+bool is_granted(Transport& transport) {
+  const auto slot = transport.acquire("k");
+  std::this_thread::sleep_for(core::Millis{20});
+  return transport.run_for_replies(transport.replies.size() + 1) &&
+         transport.reply_to(slot).reply.kind == ReplyKind::granted;
+}
+
+// The first two connections reach the former master, as while a DNS name has yet to follow a failover.
+void expect_two_reconnects(const char* refusal, std::chrono::seconds interval) {
+  FakeServer name(after_handshake(
+      [&](int connection, const Arguments&) { return Act{.bytes = connection < 2 ? refusal : "+OK\r\n"}; }));
+  Transport transport(tcp_url(name.port()));
+  transport.connection->start();
+  const auto began = std::chrono::steady_clock::now();
+  int tries = 0;
+  while (!is_granted(transport)) ASSERT_LT(++tries, 1000);
+  EXPECT_EQ(name.accepted(), 3);
+  EXPECT_GE(std::chrono::steady_clock::now() - began, 2 * interval);
+  EXPECT_EQ(
+      std::ranges::count_if(transport.log, [](const auto& line) { return has_substr(line, "retrying"); }), 1);
+}
+
+TEST(MovingAddress, TheClientLeavesAReplicaUntilItLeadsToAMaster) {
+  expect_two_reconnects(kReadOnly, std::chrono::seconds(1));
+}
+
+TEST(MovingAddress, TheClientLeavesAMasterWhoseReplicasStayAway) {
+  expect_two_reconnects(kNoReplicas, std::chrono::seconds(5));
+}
+
+// A new connection might be refused, for example after a change of the password.
+TEST(MovingAddress, ShortRefusalsOfAMasterKeepTheConnection) {
+  std::atomic<bool> refuses{false};
+  FakeServer master(after_handshake(
+      [&](int, const Arguments&) { return Act{.bytes = refuses ? kNoReplicas : "+OK\r\n"}; }));
+  Transport transport(tcp_url(master.port()));
+  transport.connection->start();
+  const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(6);
+  while (std::chrono::steady_clock::now() < until) {
+    refuses = !refuses;
+    EXPECT_NE(is_granted(transport), refuses.load());
   }
+  EXPECT_EQ(master.accepted(), 1);
 }
 
 }  // namespace
