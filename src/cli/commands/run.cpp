@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstdlib>
@@ -26,6 +27,7 @@
 #include "cli/run/run_health.h"
 #include "cli/run/supervisor.h"
 #include "cli/settings/databases.h"
+#include "cli/settings/secrets.h"
 #include "cli/system/standard_error.h"
 #include "cli/system/text.h"
 #include "lock/config/default_ttl.h"
@@ -105,6 +107,11 @@ struct Course {
   RunRecord record;
 };
 
+// Only a restart gets a new password from a variable, or from a URL, which overrides a file or a command.
+bool rereads_credentials(const ClientOptions& client) {
+  return (client.password_file || client.credentials) && std::ranges::none_of(client.nodes, has_password);
+}
+
 // Acquires the locks. Once a campaign has stood by or led, an error such as a node with different settings
 // must not end it on all hosts at once.
 Acquired acquire_or_stand_by(const ClientOptions& client, const RunArguments& arguments, bool has_started,
@@ -118,12 +125,10 @@ Acquired acquire_or_stand_by(const ClientOptions& client, const RunArguments& ar
     Acquired acquired = acquire_locks(client, arguments.lock, signals, output, on_wait);
     const bool persists = arguments.campaign && has_started && !arguments.lock.options.wait;
     if (acquired.lease || !persists || acquired.failure->exit > kSignalBase) return acquired;
-    // Only a restart gets a new password from a URL or a variable.
-    if (acquired.failure->exit == number(Exit::denied) && !client.password_file && !client.credentials)
-      return acquired;
+    if (acquired.failure->exit == number(Exit::denied) && !rereads_credentials(client)) return acquired;
     if (std::exchange(reported, acquired.failure->exit) != acquired.failure->exit)
       output.note(acquired.failure->message + "; still standing by");
-    on_wait();
+    health.on_error();
     pollfd pending{signals.descriptor(), POLLIN, 0};
     ::poll(&pending, 1, kRetryIntervalMs);
     if (const auto signal = end_requested(signals)) {

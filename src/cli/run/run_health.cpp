@@ -28,6 +28,7 @@ void RunHealth::enter(Stage stage, const MultiLease* lease) {
 Health RunHealth::check(bool standby_is_good) const {
   const std::lock_guard lock(mutex_);
   if (stage_ == Stage::starting) return {false, fmt::format("acquiring '{}'", title_)};
+  if (stage_ == Stage::failing) return {false, fmt::format("cannot acquire '{}'; see the log", title_)};
   if (stage_ == Stage::ended) return {false, "the command has exited"};
   if (stage_ == Stage::leading) {
     const bool valid = lease_->valid_for().count() > 0;

@@ -33,11 +33,13 @@ class RunHealth {
                                const Output& output);
   // Call this when the first attempt has failed, and the wait begins.
   void on_wait() { enter(Stage::waiting, nullptr); }
+  // Call this when an attempt has ended in an error that may last, such as different settings.
+  void on_error() { enter(Stage::failing, nullptr); }
   // The listening socket, or -1.
   [[nodiscard]] int descriptor() const { return server_ ? server_->descriptor() : -1; }
 
  private:
-  enum class Stage { starting, waiting, leading, ended };
+  enum class Stage { starting, waiting, failing, leading, ended };
 
   void enter(Stage stage, const MultiLease* lease);
   [[nodiscard]] Health check(bool standby_is_good) const;

@@ -46,10 +46,10 @@ class ElectionTest(OwnNodesTest):
 
 
 class Campaign(ElectionTest):
-    def leader_and_standby(self) -> tuple[subprocess.Popen[str], subprocess.Popen[str]]:
+    def leader_and_standby(self, *standby_options: str) -> tuple[subprocess.Popen[str], subprocess.Popen[str]]:
         leader = self.candidate("a")
         eventually(lambda: self.lines("terms"), "a host leads")
-        standby = self.candidate("b")
+        standby = self.candidate("b", *standby_options)
         eventually(lambda: self.cluster.nodes[0].command("EXISTS", "redlock:line:lock:boss"), "a host stands by")
         return leader, standby
 
@@ -70,6 +70,27 @@ class Campaign(ElectionTest):
         node.command("SET", "redlock:guard", mark)
         eventually(lambda: self.lines("terms")[-1][0] == "b", "the standby leads")
         self.assertEqual(self.lines("overlaps"), [])
+
+    def test_a_standby_is_not_ready_while_its_settings_are_refused(self) -> None:
+        address = f"127.0.0.1:{free_port()}"
+        self.leader_and_standby("--health", address)
+        node = self.cluster.nodes[0]
+        mark = node.command("GET", "redlock:guard")
+        node.command("SET", "redlock:guard", mark.replace("default", "another"))
+        becomes(address, 503, "cannot acquire")
+        node.command("SET", "redlock:guard", mark)
+        becomes(address, 200)
+
+    def test_a_password_in_a_url_cannot_change_although_there_is_a_password_file(self) -> None:
+        file = Path(self.path("password"))
+        file.write_text("unused\n")
+        for node in self.cluster.nodes:
+            node.command("ACL", "SETUSER", "app", "on", ">first", "~*", "&*", "+@all")
+        nodes = ",".join(f"redis://app:first@127.0.0.1:{node.port}" for node in self.cluster.nodes)
+        _, standby = self.leader_and_standby("--nodes", nodes, "--password-file", str(file))
+        for node in self.cluster.nodes:
+            node.command("ACL", "SETUSER", "app", "-@write", "-@scripting")
+        self.assertEqual(standby.wait(LIMIT), 77)
 
     def test_a_refused_login_that_cannot_change_ends_a_campaign(self) -> None:
         _, standby = self.leader_and_standby()
