@@ -13,8 +13,8 @@ using core::Micros;
 
 namespace {
 
-// If all Sentinels fail, the query reports only the cause with the largest weight. A wrong password weighs
-// most, since only people can correct it.
+// If the Sentinels name no master, the query reports only the cause with the largest weight. A wrong password
+// weighs most, since only people can correct it.
 int weight(Cause cause) {
   switch (cause) {
     case Cause::authentication:
@@ -64,8 +64,8 @@ void SentinelQuery::on_ended(SentinelDialogue& dialogue) {
     replicas_ = answer.replicas;
   }
   if (--unanswered_ == 0 || poll_.is_decided()) return finish();
-  if (!poll_.master() && !replicas_) return;
-  ends_at_ = std::min(ends_at_, os::transport_clock() + straggler_timeout_);
+  const bool is_usable = poll_.master() || replicas_;
+  ends_at_ = is_usable ? std::min(ends_at_, os::transport_clock() + straggler_timeout_) : Micros::max();
   moved_();
 }
 
@@ -79,9 +79,12 @@ void SentinelQuery::finish() {
 
 SentinelAnswer SentinelQuery::failures() const {
   SentinelAnswer all{.cause = Cause::not_connected};
-  for (const auto& one : dialogues_) {
-    (all.error += all.error.empty() ? "" : "; ") += one->answer().error;
-    if (weight(one->answer().cause) > weight(all.cause)) all.cause = one->answer().cause;
+  for (std::size_t i = 0; i < dialogues_.size(); ++i) {
+    const SentinelAnswer& answer = dialogues_[i]->answer();
+    all.error += i == 0 ? "" : "; ";
+    all.error +=
+        answer.master ? url_.sentinels[i].label() + " names " + answer.master->label() : answer.error;
+    if (weight(answer.cause) > weight(all.cause)) all.cause = answer.cause;
   }
   return all;
 }

@@ -14,7 +14,7 @@ using core::ReplyKind;
 
 namespace {
 
-constexpr auto kNobodyKnows = "no Sentinel reported the master's address: ";
+constexpr auto kNobodyKnows = "the Sentinels determined no master: ";
 
 }  // namespace
 

@@ -21,16 +21,21 @@ class SentinelPoll {
 
   void add(std::size_t position, Address named) { answers_[position] = std::move(named); }
 
-  // Only the order in the URL decides a tie. If clients preferred the server that works for them, they would
-  // lock on different masters.
+  // The order in the URL decides a tie of all Sentinels. If clients preferred the server that works for them,
+  // they would lock on different masters. Any other tie stays open: the missing Sentinel might reverse the
+  // decision when it returns, and neither master would know of the other's locks.
   [[nodiscard]] std::optional<Address> master() const {
-    const auto first_best =
-        std::ranges::max_element(answers_, {}, [this](const Answer& one) { return votes(one.second); });
-    return answers_.empty() ? std::nullopt : std::optional(first_best->second);
+    if (answers_.empty()) return std::nullopt;
+    const auto support = [this](const Answer& one) { return votes(one.second); };
+    const Answer& best = *std::ranges::max_element(answers_, {}, support);
+    const bool is_tie = std::ranges::any_of(answers_, [&](const Answer& one) {
+      return one.second != best.second && support(one) == support(best);
+    });
+    return is_tie && answers_.size() < sentinels_ ? std::nullopt : std::optional(best.second);
   }
   // Whether master() has a majority, or half of the votes including the first Sentinel's.
   [[nodiscard]] bool is_decided() const {
-    if (answers_.empty()) return false;
+    if (!master()) return false;
     const bool wins_tie = answers_.contains(0) && answers_.at(0) == *master();
     return 2 * votes(*master()) + (wins_tie ? 1 : 0) > sentinels_;
   }

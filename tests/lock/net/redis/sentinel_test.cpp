@@ -160,6 +160,51 @@ TEST(Sentinel, InATieTheFirstInTheUrlDecidesEvenIfItsMasterIsDown) {  // S1
   EXPECT_EQ(unrelated.accepted(), 0);
 }
 
+// Holders that moved to the other master would lose their keys on the one that all clients return to.
+TEST(Sentinel, WhileOneFailsAStaleOneDecidesNoTie) {  // S1
+  FakeServer master(redis("master"));
+  FakeServer unrelated(redis("master"));
+  FakeServer stale(always(address(unrelated.port())));
+  FakeServer second(always(address(master.port())));
+  std::atomic<bool> fails{false};
+  FakeServer third([&, answer = address(master.port())](int, const Arguments&) {
+    return fails ? Act{.close = true} : Act{.bytes = answer};
+  });
+  const NodeUrl url = through({stale.port(), second.port(), third.port()});
+  TransportOptions options;
+  options.connect_timeout = core::Millis{10000};
+  options.ask_again = core::Millis{20};
+  Transport holder(url, options);
+  holder.connection->start();
+  ASSERT_TRUE(holder.run_until_up());
+  fails = true;
+  const int before = third.accepted();
+  ASSERT_TRUE(holder.run_until([&] { return third.accepted() >= before + 3; }));
+  EXPECT_TRUE(holder.connection->is_up());
+  EXPECT_EQ(holder.ups, 1);
+
+  Transport newcomer(url, options);
+  newcomer.connection->start();
+  const auto slot = newcomer.acquire("k");
+  ASSERT_TRUE(newcomer.run_for_replies(1));
+  EXPECT_EQ(newcomer.reply_to(slot).reply.kind, ReplyKind::unknown);
+  for (const FakeServer* named : {&master, &unrelated})
+    EXPECT_THAT(newcomer.reply_to(slot).text, HasSubstr("names 127.0.0.1:" + std::to_string(named->port())));
+  EXPECT_EQ(unrelated.accepted(), 0);
+}
+
+TEST(Sentinel, InATieADistantOneIsAwaited) {
+  FakeServer master(redis("master"));
+  FakeServer stale(always(address(free_port())));
+  FakeServer second(always(address(master.port())));
+  FakeServer third(after(core::Millis{1100}, address(master.port())));
+  Transport transport(through({stale.port(), second.port(), third.port()}),
+                      {.connect_timeout = core::Millis{4000}});
+  transport.connection->start();
+  ASSERT_TRUE(transport.run_until_up());
+  EXPECT_EQ(stale.accepted(), 1);
+}
+
 TEST(Sentinel, AfterAFailureTheClientWaitsForDistantSentinels) {
   FakeServer master(redis("master"));
   FakeServer stale(always(address(free_port())));
@@ -240,7 +285,7 @@ TEST(Sentinel, EveryBadReplyIsReportedInOneLine) {
     EXPECT_THAT(got.text, Not(HasSubstr("\n")));
     EXPECT_EQ(got.reply.cause, fault.cause) << got.text;
     EXPECT_TRUE(got.reply.never_sent());
-    EXPECT_TRUE(any_mentions(transport.log, {"no Sentinel", got.text})) << got.text;
+    EXPECT_TRUE(any_mentions(transport.log, {"no master", got.text})) << got.text;
   }
 }
 
@@ -350,7 +395,7 @@ TEST(Sentinel, IsAskedRegularlyWhetherTheMasterChanged) {
   ASSERT_TRUE(transport.run_until([&] { return sentinel.accepted() >= before + 3; }));
   EXPECT_EQ(transport.ups, 1);
   const auto is_warning = [](const std::string& line) {
-    return static_cast<bool>(mentions(line, {"no Sentinel", "current connection"}));
+    return static_cast<bool>(mentions(line, {"no master", "current connection"}));
   };
   EXPECT_EQ(std::count_if(transport.log.begin(), transport.log.end(), is_warning), 1);
   now = promoted.port();
