@@ -1,5 +1,5 @@
-// Masters behind scripted Sentinels: whom the client believes, and how it handles each
-// reply. It closes a connection to a server that is not a master.
+// Masters behind scripted Sentinels: how the client handles each reply. It closes a connection to a server
+// that is not a master.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -10,56 +10,17 @@
 #include <vector>
 
 #include "redlock/admin.h"
+#include "tests/lock/net/redis/scripted_sentinels.h"
 #include "tests/support/fake_server.h"
 #include "tests/support/mentions.h"
 #include "tests/support/redis_server.h"
 #include "tests/support/substrings.h"
 #include "tests/support/transport.h"
 
-namespace redlock::test {
+namespace redlock::test::sentinels {
 namespace {
 
 using core::ReplyKind;
-
-std::string bulk(const std::string& text) {
-  return "$" + std::to_string(text.size()) + "\r\n" + text + "\r\n";
-}
-std::string address(const std::string& host, const std::string& port) {
-  return "*2\r\n" + bulk(host) + bulk(port);
-}
-std::string address(std::uint16_t port) {
-  return address("127.0.0.1", std::to_string(port));
-}
-
-// Gives the same reply to every command, AUTH included.
-FakeServer::Handler always(std::string bytes) {
-  return [bytes = std::move(bytes)](int, const Arguments&) { return Act{.bytes = bytes}; };
-}
-
-FakeServer::Handler after(core::Millis delay, std::string bytes) {
-  return [delay, bytes = std::move(bytes)](int, const Arguments&) {
-    std::this_thread::sleep_for(delay);
-    return Act{.bytes = bytes};
-  };
-}
-
-NodeUrl through(const std::vector<std::uint16_t>& sentinels) {
-  NodeUrl url;
-  url.transport = NodeUrl::Transport::sentinel;
-  url.master = "mymaster";
-  for (const auto port : sentinels) url.sentinels.push_back({"127.0.0.1", port});
-  return url;
-}
-
-// A server that grants every request, and reports `role` as its role.
-FakeServer::Handler redis(const std::string& role) {
-  return [role](int connection, const Arguments& arguments) -> Act {
-    if (arguments[0] == "INFO" && arguments[1] == "replication")
-      return {.bytes = bulk("role:" + role + "\r\n")};
-    if (auto answer = handshake_answer(connection, arguments); !answer.empty()) return {.bytes = answer};
-    return {.bytes = arguments[0] == "SET" ? "+OK\r\n" : ":1\r\n"};
-  };
-}
 
 TEST(Sentinel, IsAskedOnlyForTheMastersAddress) {
   RedisServer master({.durable = false, .password = "secret", .settings = {}});
@@ -81,7 +42,7 @@ TEST(Sentinel, IsAskedOnlyForTheMastersAddress) {
 }
 
 TEST(Sentinel, HasItsOwnUserAndPassword) {
-  FakeServer master(redis("master"));
+  FakeServer master(with_role("master"));
   const auto answer = address(master.port());
   FakeServer sentinel([answer](int, const Arguments& arguments) -> Act {
     return {.bytes = arguments[0] == "AUTH" ? "+OK\r\n" : answer};
@@ -101,7 +62,7 @@ TEST(Sentinel, HasItsOwnUserAndPassword) {
 }
 
 TEST(Sentinel, GetsMoreTimeAfterATimeout) {  // L10
-  FakeServer master(redis("master"));
+  FakeServer master(with_role("master"));
   FakeServer sentinel([answer = address(master.port())](int, const Arguments&) -> Act {
     std::this_thread::sleep_for(core::Millis{450});
     return {.bytes = answer};
@@ -121,7 +82,7 @@ TEST(Sentinel, MayAnswerWithAHostName) {
 }
 
 TEST(Sentinel, OneThatKnowsTheMasterIsEnough) {
-  FakeServer master(redis("master"));
+  FakeServer master(with_role("master"));
   FakeServer ignorant(always("*-1\r\n"));
   FakeServer silent(always(""));
   FakeServer knows(always(address(master.port())));
@@ -133,104 +94,6 @@ TEST(Sentinel, OneThatKnowsTheMasterIsEnough) {
 }
 
 // The stale one answers first, and its server would grant locks too.
-TEST(Sentinel, AStaleOneIsOutvoted) {
-  FakeServer master(redis("master"));
-  FakeServer former(redis("master"));
-  FakeServer stale(always(address(former.port())));
-  FakeServer second(after(core::Millis{20}, address(master.port())));
-  FakeServer third(after(core::Millis{20}, address(master.port())));
-  TransportOptions options;
-  options.connect_timeout = core::Millis{10000};
-  options.ask_again = core::Millis{20};
-  Transport transport(through({stale.port(), second.port(), third.port()}), options);
-  transport.connection->start();
-  ASSERT_TRUE(transport.run_until([&] { return stale.accepted() >= 5; }));
-  EXPECT_EQ(transport.ups, 1);
-  EXPECT_EQ(former.accepted(), 0);
-}
-
-// A client that tried the other address would stay there, while new clients use the first.
-TEST(Sentinel, InATieTheFirstInTheUrlDecidesEvenIfItsMasterIsDown) {  // S1
-  FakeServer unrelated(redis("master"));
-  FakeServer slow(after(core::Millis{20}, address(free_port())));
-  FakeServer fast(always(address(unrelated.port())));
-  Transport transport(through({slow.port(), fast.port()}), {.connect_timeout = core::Millis{10000}});
-  transport.connection->start();
-  ASSERT_TRUE(transport.run_until([&] { return slow.accepted() >= 4 || transport.ups > 0; }));
-  EXPECT_EQ(unrelated.accepted(), 0);
-}
-
-// Holders that moved to the other master would lose their keys on the one that all clients return to.
-TEST(Sentinel, WhileOneFailsAStaleOneDecidesNoTie) {  // S1
-  FakeServer master(redis("master"));
-  FakeServer unrelated(redis("master"));
-  FakeServer stale(always(address(unrelated.port())));
-  FakeServer second(always(address(master.port())));
-  std::atomic<bool> fails{false};
-  FakeServer third([&, answer = address(master.port())](int, const Arguments&) {
-    return fails ? Act{.close = true} : Act{.bytes = answer};
-  });
-  const NodeUrl url = through({stale.port(), second.port(), third.port()});
-  TransportOptions options;
-  options.connect_timeout = core::Millis{10000};
-  options.ask_again = core::Millis{20};
-  Transport holder(url, options);
-  holder.connection->start();
-  ASSERT_TRUE(holder.run_until_up());
-  fails = true;
-  const int before = third.accepted();
-  ASSERT_TRUE(holder.run_until([&] { return third.accepted() >= before + 3; }));
-  EXPECT_TRUE(holder.connection->is_up());
-  EXPECT_EQ(holder.ups, 1);
-
-  Transport newcomer(url, options);
-  newcomer.connection->start();
-  const auto slot = newcomer.acquire("k");
-  ASSERT_TRUE(newcomer.run_for_replies(1));
-  EXPECT_EQ(newcomer.reply_to(slot).reply.kind, ReplyKind::unknown);
-  for (const FakeServer* named : {&master, &unrelated})
-    EXPECT_THAT(newcomer.reply_to(slot).text, HasSubstr("names 127.0.0.1:" + std::to_string(named->port())));
-  EXPECT_EQ(unrelated.accepted(), 0);
-}
-
-TEST(Sentinel, InATieADistantOneIsAwaited) {
-  FakeServer master(redis("master"));
-  FakeServer stale(always(address(free_port())));
-  FakeServer second(always(address(master.port())));
-  FakeServer third(after(core::Millis{1100}, address(master.port())));
-  Transport transport(through({stale.port(), second.port(), third.port()}),
-                      {.connect_timeout = core::Millis{4000}});
-  transport.connection->start();
-  ASSERT_TRUE(transport.run_until_up());
-  EXPECT_EQ(stale.accepted(), 1);
-}
-
-TEST(Sentinel, AfterAFailureTheClientWaitsForDistantSentinels) {
-  FakeServer master(redis("master"));
-  FakeServer stale(always(address(free_port())));
-  FakeServer second(after(core::Millis{600}, address(master.port())));
-  FakeServer third(after(core::Millis{600}, address(master.port())));
-  TransportOptions options;
-  options.connect_timeout = core::Millis{2000};
-  options.ask_again = core::Millis{20};
-  Transport transport(through({stale.port(), second.port(), third.port()}), options);
-  transport.connection->start();
-  ASSERT_TRUE(transport.run_until_up());
-  const int before = stale.accepted();
-  ASSERT_TRUE(transport.run_until([&] { return stale.accepted() >= before + 3; }));
-  EXPECT_EQ(transport.ups, 1);
-  EXPECT_TRUE(transport.connection->is_up());
-}
-
-TEST(Sentinel, TheSecondOfTwoIsNotAwaited) {
-  FakeServer master(redis("master"));
-  FakeServer first(always(address(master.port())));
-  FakeServer silent(always(""));
-  Transport transport(through({first.port(), silent.port()}), {.connect_timeout = core::Millis{600000}});
-  transport.connection->start();
-  EXPECT_TRUE(transport.run_until_up());
-}
-
 TEST(Sentinel, TheConnectTimeoutEndsTheQueryToTheSentinels) {
   FakeServer silent({.greeting = {}, .on_unix_socket = false, .reads = false}, always(""));
   TransportOptions options;
@@ -322,8 +185,8 @@ TEST(Sentinel, TheErrorNamesTheReasonOfEachSentinel) {
 // The Sentinels may name a server that is a replica by now. The client asks again until they name the new
 // master.
 TEST(Sentinel, AReplicaIsNotUsedAsAMaster) {
-  FakeServer replica(redis("slave"));
-  FakeServer master(redis("master"));
+  FakeServer replica(with_role("slave"));
+  FakeServer master(with_role("master"));
   std::atomic<std::uint16_t> now{replica.port()};
   FakeServer sentinel([&now](int, const Arguments&) { return Act{.bytes = address(now)}; });
   Transport transport(through({sentinel.port()}));
@@ -342,7 +205,7 @@ TEST(Sentinel, AReplicaIsNotUsedAsAMaster) {
 }
 
 TEST(Sentinel, DoctorSuspectsThemIfTheyNameAReplica) {
-  FakeServer replica(redis("slave"));
+  FakeServer replica(with_role("slave"));
   FakeServer sentinel(always(address(replica.port())));
   const auto found =
       admin::doctor({.nodes = {"redis+sentinel://127.0.0.1:" + std::to_string(sentinel.port()) + "/m"}});
@@ -355,9 +218,9 @@ TEST(Sentinel, TheClientLeavesAServerThatBecameAReplica) {
        {"-READONLY You can't write against a read only replica.\r\n",
         "-MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.\r\n"}) {
     FakeServer demoted([&](int connection, const Arguments& arguments) -> Act {
-      return arguments[0] == "SET" ? Act{.bytes = refusal} : redis("master")(connection, arguments);
+      return arguments[0] == "SET" ? Act{.bytes = refusal} : with_role("master")(connection, arguments);
     });
-    FakeServer promoted(redis("master"));
+    FakeServer promoted(with_role("master"));
     std::atomic<std::uint16_t> now{demoted.port()};
     FakeServer sentinel([&now](int, const Arguments&) { return Act{.bytes = address(now)}; });
     Transport transport(through({sentinel.port()}));
@@ -379,8 +242,8 @@ TEST(Sentinel, TheClientLeavesAServerThatBecameAReplica) {
 
 // A former master may not know that it was replaced. So the client asks the Sentinels regularly.
 TEST(Sentinel, IsAskedRegularlyWhetherTheMasterChanged) {
-  FakeServer former(redis("master"));
-  FakeServer promoted(redis("master"));
+  FakeServer former(with_role("master"));
+  FakeServer promoted(with_role("master"));
   std::atomic<std::uint16_t> now{former.port()};
   std::atomic<bool> knows{true};
   FakeServer sentinel(
@@ -411,9 +274,9 @@ TEST(Sentinel, IsAskedRegularlyWhetherTheMasterChanged) {
 TEST(Sentinel, IsAskedAtOnceWhenTheMasterRefusesWrites) {
   FakeServer former([](int connection, const Arguments& arguments) -> Act {
     if (arguments[0] == "SET") return {.bytes = "-NOREPLICAS Not enough good replicas to write.\r\n"};
-    return redis("master")(connection, arguments);
+    return with_role("master")(connection, arguments);
   });
-  FakeServer promoted(redis("master"));
+  FakeServer promoted(with_role("master"));
   std::atomic<std::uint16_t> now{former.port()};
   FakeServer sentinel([&now](int, const Arguments&) { return Act{.bytes = address(now)}; });
   TransportOptions options;
@@ -440,4 +303,4 @@ TEST(Sentinel, ClosingWhileASentinelIsAskedLeavesNoHandle) {
 }
 
 }  // namespace
-}  // namespace redlock::test
+}  // namespace redlock::test::sentinels
