@@ -52,6 +52,7 @@ class Runbook(unittest.TestCase):
         self.use(nodes[:5])
         self.operator.find_and_break_locks(self.client)
         run("help status")
+        run("run --ttl 3s job -- true")
 
         self.restart_empty(nodes[0])
         run("init --force --yes")
