@@ -84,12 +84,10 @@ class Campaign(ElectionTest):
     def test_a_password_in_a_url_cannot_change_although_there_is_a_password_file(self) -> None:
         file = Path(self.path("password"))
         file.write_text("unused\n")
-        for node in self.cluster.nodes:
-            node.command("ACL", "SETUSER", "app", "on", ">first", "~*", "&*", "+@all")
-        nodes = ",".join(f"redis://app:first@127.0.0.1:{node.port}" for node in self.cluster.nodes)
+        nodes = ",".join(node.url("default:any@") for node in self.cluster.nodes)
         _, standby = self.leader_and_standby("--nodes", nodes, "--password-file", str(file))
         for node in self.cluster.nodes:
-            node.command("ACL", "SETUSER", "app", "-@write", "-@scripting")
+            node.command("ACL", "SETUSER", "default", "-@write", "-@scripting")
         self.assertEqual(standby.wait(LIMIT), 77)
 
     def test_a_refused_login_that_cannot_change_ends_a_campaign(self) -> None:
