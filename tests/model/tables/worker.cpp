@@ -1,5 +1,6 @@
 #include "tests/model/tables/worker.h"
 
+#include <memory>
 #include <utility>
 
 #include "databases/record/record_text.h"
@@ -59,9 +60,12 @@ void Worker::begin_job() {
 
 // Other callers of this process try to share the lock, so that their requests share a write.
 void Worker::try_beside() {
-  const auto done = [this, job = job_](const expected<client::Granted, Error>& granted) {
+  const auto held = std::make_shared<std::string>();  // the token, once granted
+  client::LeaseEvents events;
+  events.lost = [this, held](const Error&) { workload_.history.ended(now(), *held, verify::Ending::lost); };
+  const auto done = [this, held, job = job_](const expected<client::Granted, Error>& granted) {
     if (!granted) return;
-    const std::string token = granted->token.to_string();
+    const std::string token = *held = granted->token.to_string();
     workload_.history.granted(now(), name_, job.name, token, loop_.clock.when(granted->valid_until.boot));
     workload_.history.shared(token, static_cast<std::uint16_t>(job.sharing));
     loop_.post(now() + job.hold, [this, token, call = granted->call] {
@@ -70,7 +74,7 @@ void Worker::try_beside() {
     });
   };
   const AcquireOptions tries{.ttl = job_.options.ttl, .wait = core::Millis{0}, .watchdog = false};
-  if (!host_->client().acquire({*LockName::make(job_.name), tries, job_.sharing}, done, {}))
+  if (!host_->client().acquire({*LockName::make(job_.name), tries, job_.sharing}, done, events))
     database_.fail("progress", "a try was refused");
 }
 
