@@ -22,8 +22,8 @@ class SentinelPoll {
   void add(std::size_t position, Address named) { answers_[position] = std::move(named); }
 
   // The order in the URL decides a tie of all Sentinels. If clients preferred the server that works for them,
-  // they would lock on different masters. Any other tie stays open: the missing Sentinel might reverse the
-  // decision when it returns, and neither master would know of the other's locks.
+  // they would lock on different masters. Any other tie is undecided: the missing Sentinel might reverse the
+  // result when it returns, and neither master would know of the other's locks.
   [[nodiscard]] std::optional<Address> master() const {
     if (answers_.empty()) return std::nullopt;
     const auto support = [this](const Answer& one) { return votes(one.second); };
