@@ -9,7 +9,9 @@
   }                                                                                    \
   __asm__(".symver " #name "_0_" #minor ", " #name "@REDLOCK_0." #minor)
 
-#define REDLOCK_SINCE_0_6(name, parameters, arguments) REDLOCK_ALSO_IN(6, name, parameters, arguments)
+#define REDLOCK_SINCE_0_6(name, parameters, arguments) \
+  REDLOCK_ALSO_IN(6, name, parameters, arguments);     \
+  REDLOCK_ALSO_IN(7, name, parameters, arguments)
 #define REDLOCK_SINCE_0_5(name, parameters, arguments) \
   REDLOCK_ALSO_IN(5, name, parameters, arguments);     \
   REDLOCK_SINCE_0_6(name, parameters, arguments)

@@ -186,7 +186,7 @@ ADAPTATIONS = {
     ],
 }
 # The tests of these versions need none of the changes above.
-UP_TO_DATE = ("c5f1f9e9", "ae3e9de6")
+UP_TO_DATE = ("c5f1f9e9", "ae3e9de6", "8de7b938")
 
 
 def adapted(version: str, file: Path, text: str) -> str:
