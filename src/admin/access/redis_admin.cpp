@@ -230,6 +230,7 @@ class RedisAdmin final : public NodeAdmin {
         link_, redis::Verifier(link_.tag()), guarded, timeout_,
         [&link = link_, slot = slot_, database = database_, done = std::move(done)](NodeProbe found) {
           found.found.set_lock_space(database);
+          found.found.naming = link.naming();
           found.certificate_expiry = link.certificate_expiry();
           if (slot != nullptr) found.master = master_of(*slot);
           if (slot != nullptr && found.known()) add_slot_facts(*slot, found);
@@ -249,6 +250,8 @@ class RedisAdmin final : public NodeAdmin {
   }
 
   void write_mark(const MarkOrder& order, Done<MarkAnswer> done) override {
+    if (!order.reclaim && order.expected.empty() && link_.naming() != core::Naming::confirmed)
+      return done({{}, true, Cause::other, std::string(core::kUnconfirmedServer)});
     const redis::Tag& tag = link_.tag();
     std::string resp;
     int replies = 1;

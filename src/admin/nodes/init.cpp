@@ -102,6 +102,8 @@ std::string InitCall::refusal(std::size_t i) const {
     return probe.database ? "the node is a replica or is read-only, so it cannot vote; use the primary server"
                           : "the node is a replica; only masters vote (if its master is off for good, run "
                             "REPLICAOF NO ONE)";
+  if (probe.found.may_be_stranger())
+    return std::string(core::kUnconfirmedServer) + "; start the other Sentinels, or remove them from the URL";
   if (probe.write_error.cause == Cause::out_of_memory)
     return probe.write_error.text + "; raise maxmemory first";
   if (probe.found.evicts) return core::why_evicting(probe.found).text();

@@ -34,6 +34,18 @@ std::optional<Error> refusal_of_session_locks(const core::LockRequest& request) 
   return Error{ErrorCode::invalid, std::string(why) + "; use lock=table", {}, {}};
 }
 
+// The guard does not check the replies to removals, nor to some of the guest's requests.
+bool is_for_vote(RequestTag tag) {
+  return tag.machine != Machine::release && (tag.machine != Machine::guest || tag.round != Guest::kNoVote);
+}
+
+// Only such a vote must wait for a replica (S18). Any answer to the guest may be one: after an error, a
+// client of the agent reads the lock to learn whether it has got it.
+bool may_grant(RequestTag tag, const core::Reply& vote) {
+  if (vote.kind == core::ReplyKind::granted) return !vote.rejected() || vote.renewable();
+  return tag.machine == Machine::guest && vote.is_vote() && !vote.rejected();
+}
+
 }  // namespace
 
 Client::Client(Host& host, ClientConfig config) : context_{host, with_guard_settings(std::move(config))} {
@@ -201,6 +213,7 @@ void Client::on_wake() {
         guest_->on_timer(key.slot);
         break;
       case Machine::guard:
+        if (key.slot == UnprovenVotes::kTimer.slot) return deliver_proven_votes();
         deliver_early_votes(Discard::stale);
         guard_.on_timer(now, !quiet() || !core::passed(in_use_until_, now));
         run_guard_commands();
@@ -223,35 +236,60 @@ void Client::on_reply(core::Node node, RequestTag tag, core::Reply reply, std::s
     context_.window.on_reply(node, reply);
     admission_.on_room();
   }
-  deliver(node, tag, reply, text);
+  judge_and_deliver(node, tag, reply, text, unproven_.needs_proof(node));
 }
 
-void Client::deliver(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text) {
-  context_.silent.on_reply(node, reply);
-  if (tag.machine == Machine::release) {  // the reply to a removal is no vote, so the guard does not check it
-    releases_.on_reply(node, tag, reply, text);
-    return scheduler_.finish_event();
-  }
-  if (tag.machine == Machine::guest) return on_guest_reply(node, tag, reply, text);
+void Client::judge_and_deliver(core::Node node, RequestTag tag, const core::Reply& reply,
+                               std::string_view text, bool needs_proof) {
+  if (!is_for_vote(tag)) return deliver(node, tag, reply, text);
+  const bool is_guests = tag.machine == Machine::guest;
   const bool is_extension = tag.machine == Machine::session && sessions_.holds(tag);
   core::Reply checked = guard_.check_vote(node, reply, is_extension);
   if (is_extension && checked.cause == Cause::no_owner)
     if (const auto end = sessions_.end_of_extension(tag))
       checked = guard_.check_redirected(node, checked, *end);
-  // Hold the vote back until a majority of the nodes is verified and has reported the list of voting nodes.
-  // That costs no time, since the client cannot win a lock earlier anyway. The vote was checked above, before
-  // it waits, because a later check would not show whether the node had forgotten locks when it voted.
-  if (NodeGuard::must_wait(checked))
-    return early_votes_.push_back({node, tag, checked, guard_.lists_as_of(), {}});
+  const bool peeks = is_guests && tag.round == Guest::kPeek;
+  if (peeks) checked.time_left = reply.time_left;
+  const bool keeps_text = is_guests ? peeks && checked.cause == Cause::settling : !text.empty();
   std::string why;
-  if (checked.rejected() && text.empty()) text = why = guard_.why_uncounted(node, checked.cause);
-  if (tag.machine == Machine::session) {
-    if (const std::string* key = sessions_.key_of(tag)) guard_.trim(node, *key, checked);
-    sessions_.on_reply(node, tag, checked, text);
+  if (checked.rejected() && !keeps_text) text = why = guard_.why_uncounted(node, checked.cause);
+
+  const bool starts_lease = tag.machine == Machine::session && !is_extension;
+  if (!needs_proof || !unproven_.must_hold(node, starts_lease) || !may_grant(tag, checked))
+    return deliver(node, tag, checked, text);
+  unproven_.hold({node, tag, checked, guard_.lists_as_of(), std::string(text)}, starts_lease);
+  scheduler_.arm();
+}
+
+// These votes keep the standing that their own check gave them.
+void Client::deliver_proven_votes() {
+  bool has_early_vote = false;
+  for (HeldVote& vote : unproven_.take_decided([this](const HeldVote& one) { return is_awaited(one); })) {
+    const bool is_early = NodeGuard::must_wait(vote.reply);
+    is_early ? early_votes_.push_back(std::move(vote)) : deliver(vote.node, vote.tag, vote.reply, vote.text);
+    has_early_vote = has_early_vote || is_early;
+  }
+  if (has_early_vote) deliver_early_votes(Discard::none);
+}
+
+void Client::deliver(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text) {
+  context_.silent.on_reply(node, reply);
+  // Hold the vote back until a majority of the nodes is verified and has reported the list of voting nodes.
+  // That costs no time, since the client cannot win a lock earlier anyway. The vote was checked before it
+  // waits, because a later check would not show whether the node had forgotten locks when it voted.
+  if (is_for_vote(tag) && NodeGuard::must_wait(reply))
+    return early_votes_.push_back({node, tag, reply, guard_.lists_as_of(), std::string(text)});
+  if (tag.machine == Machine::release) {
+    releases_.on_reply(node, tag, reply, text);
+  } else if (tag.machine == Machine::guest) {
+    guest_->on_reply(node, tag, reply, text);
+  } else if (tag.machine == Machine::session) {
+    if (const std::string* key = sessions_.key_of(tag)) guard_.trim(node, *key, reply);
+    sessions_.on_reply(node, tag, reply, text);
   } else if (tag.machine == Machine::multi) {
-    multi_.on_reply(node, tag, checked);
+    multi_.on_reply(node, tag, reply);
   } else {
-    extensions_.on_reply(node, tag, checked, text);
+    extensions_.on_reply(node, tag, reply, text);
   }
   scheduler_.finish_event();
 }
@@ -261,7 +299,11 @@ void Client::on_hand_over(core::Node node, std::string_view key, const core::Han
   const auto call = sessions_.awaiting(key, hand_over.token);
   if (!call) return;
   const auto t0 = sessions_.t0_of(*call, hand_over.heartbeat);
-  sessions_.on_hand_over(*call, node, hand_over, guard_.check_hand_over(node, hand_over, reading, t0));
+  core::Reply vote = guard_.check_hand_over(node, hand_over, reading, t0);
+  // A hand-over cannot wait for its proof. `unverified` makes the waiter ask the node again.
+  if (vote.counted() && reading != nullptr && !unproven_.accepts_hand_over(node, *reading))
+    vote.reject(Cause::unverified);
+  sessions_.on_hand_over(*call, node, hand_over, vote);
   // The guard's commands end all leases if this machine's clock stood still, as in a paused virtual machine.
   // Run them only now, so that they also end a lease that this message has just won.
   if (guard_.has_commands()) run_guard_commands();
@@ -299,12 +341,15 @@ void Client::on_node_down(core::Node node) {
   if (nodes_) nodes_->on_down(node);
   guard_.on_node_down(node);
   context_.quarantine.record(node, Cause::not_connected);
+  unproven_.on_node_down(node);
+  deliver_proven_votes();
 }
 
 void Client::on_verified(core::Node node, const core::Verification* found) {
   guard_.on_verified(node, found);
   std::optional<core::Micros> round_trip;
   if (found != nullptr) {
+    unproven_.on_verified(node, *found);
     const core::NodeVerdict verdict = guard_.verdict(node, found->reading);
     context_.settling.record(node, verdict, found->reading);
     context_.first_contact.record(node, verdict.cause);
@@ -315,15 +360,22 @@ void Client::on_verified(core::Node node, const core::Verification* found) {
   }
   if (nodes_) nodes_->on_verified(node, found != nullptr && guard_.votes(node, found->reading), round_trip);
   run_guard_commands();
+  deliver_proven_votes();
   scheduler_.finish_event();
   // If this verification failed, the next one may be a second away.
   deliver_early_votes(found == nullptr ? Discard::stale : Discard::none);
 }
 
+void Client::on_prompt_answer(core::Node node, const core::PromptAnswer& answer) {
+  unproven_.on_prompt_answer(node, answer);
+  deliver_proven_votes();
+  scheduler_.finish_event();
+}
+
 // Delivers the votes that deliver() held back, as far as they are decided. A round that still needs a vote
 // has a deadline of its own, so its vote waits however slowly the other nodes report their lists (L9, L10).
 void Client::deliver_early_votes(Discard discard) {
-  for (EarlyVote& vote : std::exchange(early_votes_, {})) {
+  for (HeldVote& vote : std::exchange(early_votes_, {})) {
     guard_.age_lists(vote.asked);
     if (guard_.undecided()) {
       if (discard == Discard::none ||
@@ -333,11 +385,11 @@ void Client::deliver_early_votes(Discard discard) {
       }
       vote.reply.reject(Cause::unverified);
     }
-    deliver(vote.node, vote.tag, vote.reply, vote.text);
+    judge_and_deliver(vote.node, vote.tag, vote.reply, vote.text, false);  // any proof came before
   }
 }
 
-bool Client::is_awaited(const EarlyVote& vote) {
+bool Client::is_awaited(const HeldVote& vote) {
   const RequestTag tag = vote.tag;
   if (tag.machine == Machine::guest)  // no round of its jobs takes longer
     return !core::passed(vote.asked + core::Guard::kVerifyEvery, scheduler_.now());
@@ -347,6 +399,7 @@ bool Client::is_awaited(const EarlyVote& vote) {
 
 void Client::run_guard_commands() {
   guard_.run_commands([this] {
+    unproven_.on_clock_stopped();
     sessions_.invalidate();
     if (guest_ != nullptr) guest_->on_clock_stopped();
   });
@@ -371,6 +424,7 @@ void Client::on_order_result(core::Node node, core::OrderResult result) {
 // requests sends none.
 void Client::on_check(core::Node node, const core::Reading& reading) {
   guard_.on_check(node, reading);
+  unproven_.on_check(node, reading);
   context_.settling.record(node, guard_.latest_verdict(node), reading);
   context_.first_contact.record(node, guard_.latest_verdict(node).cause);
   context_.quarantine.record(node, guard_.latest_verdict(node).cause);
@@ -405,21 +459,6 @@ std::optional<core::LiveVotes> Client::abandon(CallId lease, bool holds_back) {
   if (holds_back) admission_.hold_back(*held);
   sessions_.forget(lease);
   return votes;
-}
-
-void Client::on_guest_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text) {
-  if (tag.round != Guest::kNoVote) {
-    const core::Millis time_left = reply.time_left;
-    reply = guard_.check_vote(node, reply);
-    if (tag.round == Guest::kPeek) reply.time_left = time_left;
-    if (NodeGuard::must_wait(reply))
-      return early_votes_.push_back({node, tag, reply, guard_.lists_as_of(), std::string(text)});
-  }
-  std::string why;
-  const bool keeps_text = tag.round == Guest::kPeek && reply.cause == Cause::settling;
-  if (reply.rejected() && !keeps_text) text = why = guard_.why_uncounted(node, reply.cause);
-  guest_->on_reply(node, tag, reply, text);
-  scheduler_.finish_event();
 }
 
 }  // namespace redlock::client

@@ -24,6 +24,7 @@
 #include "lock/client/multi/multi_calls.h"
 #include "lock/client/nodes/context.h"
 #include "lock/client/nodes/node_guard.h"
+#include "lock/client/nodes/unproven_votes.h"
 #include "lock/client/observe/observed_calls.h"
 #include "lock/client/observe/observed_nodes.h"
 
@@ -77,6 +78,8 @@ class Client {
   [[nodiscard]] bool awaits_releases() const { return releases_.awaits_results(); }
   // Whether tries fail, or soon will, until a silent node answers.
   [[nodiscard]] bool refuses_tries() const { return context_.silent.is_refusing(); }
+  // Whether a grant of this node is waiting for the proof that a replica follows.
+  [[nodiscard]] bool awaits_replicas(core::Node node) const { return unproven_.has_votes_of(node); }
   // Call this before the host passes the first event.
   void set_guard_hooks(GuardHooks hooks) { guard_.set_hooks(std::move(hooks)); }
 
@@ -121,6 +124,14 @@ class Client {
   // not answer.
   void on_clock_read(core::Node node, const core::Reading* reading);
   void on_check(core::Node node, const core::Reading& reading);
+  void before_votes(core::Node node) {
+    if (unproven_.needs_proof(node)) unproven_.before_votes(node);
+  }
+  void after_votes(core::Node node) {
+    if (unproven_.needs_proof(node)) unproven_.after_votes(node);
+  }
+  // Delivers the answer to NodeInterface::prompt_replicas(). Its reading has failed if the connection ended.
+  void on_prompt_answer(core::Node node, const core::PromptAnswer& answer);
   // Handles a hand-over message: another client released `key`, and the node gave it to a call of this
   // client. `reading` is the guard check (what the node reports about itself) that came with the message, or
   // null. Its field `sent` is not set, because the message answers no request. The message may overtake
@@ -141,33 +152,28 @@ class Client {
   void on_iteration_end();
 
  private:
-  struct EarlyVote {
-    core::Node node{};
-    RequestTag tag;
-    core::Reply reply;
-    core::Instant asked;
-    std::string text;  // the text of the reply; stored only for the guest's requests
-  };
-
   [[nodiscard]] bool allows(core::Millis ttl) const;
   void detach_one(CallId lease);
   void run_guard_commands();
+  void judge_and_deliver(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text,
+                         bool needs_proof);
+  void deliver_proven_votes();
   void deliver(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text);
-  void on_guest_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text);
   // Which of the held-back votes that are still undecided are delivered as not counted.
   enum class Discard : std::uint8_t { none, stale, all };
   void deliver_early_votes(Discard discard);
-  [[nodiscard]] bool is_awaited(const EarlyVote& vote);
+  [[nodiscard]] bool is_awaited(const HeldVote& vote);
 
   // Each of these members may use those declared before it, but not those declared after it. Only
   // `sessions_` reports to a later one, through an interface.
   Context context_;
   Scheduler& scheduler_ = context_.scheduler;
   const ClientConfig& config_ = context_.config;
-  NodeGuard guard_{context_.host, scheduler_, config_};  // has votes judged, and makes nodes settle
-  Releases releases_{context_};                          // removes keys that are no longer needed
-  TokenExtensions extensions_{context_};                 // extends locks for callers that know only the token
-  HolderNotes notes_{context_.host, config_};            // tells other people who holds a lock
+  NodeGuard guard_{context_.host, scheduler_, config_};         // has votes judged, and makes nodes settle
+  UnprovenVotes unproven_{context_.host, scheduler_, config_};  // holds grants until a replica follows
+  Releases releases_{context_};                                 // removes keys that are no longer needed
+  TokenExtensions extensions_{context_};       // extends locks for callers that know only the token
+  HolderNotes notes_{context_.host, config_};  // tells other people who holds a lock
   Sessions sessions_{context_, releases_, notes_, admission_};  // drives requests and leases
   Admission admission_{context_, sessions_};                    // manages calls until they are answered
   Adoptions adoptions_{context_, sessions_, admission_};        // manages adopted leases
@@ -176,7 +182,7 @@ class Client {
   std::optional<ObservedCalls> observed_;  // reports calls and leases to the user's observer and log
   std::optional<ObservedNodes> nodes_;     // reports the state of the nodes to the user's observer
   core::Instant in_use_until_{};           // the client counts as in use until then
-  std::vector<EarlyVote> early_votes_;     // held back until the list of voting nodes is known
+  std::vector<HeldVote> early_votes_;      // held back until the list of voting nodes is known
   Guest* guest_ = nullptr;
 };
 

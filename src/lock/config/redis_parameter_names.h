@@ -26,6 +26,7 @@ enum class Meaning : std::uint8_t {
   provider,
   development,
   guard,
+  replica_proof,
   no_effect,
   refused_if_on,
   refused
@@ -58,6 +59,7 @@ inline constexpr KnownParameter kKnownParameters[] = {
     {Meaning::provider, "defaults"},
     {Meaning::development, "dev"},
     {Meaning::guard, "guard"},
+    {Meaning::replica_proof, "replicaproof"},
 
     // The ttl of a lock decides how long the client waits for a reply, and the call decides how long it
     // tries.

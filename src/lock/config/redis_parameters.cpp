@@ -27,6 +27,7 @@ constexpr const char* kServerName = "sslHost";
 constexpr const char* kCaFile = "ssl_ca_certs";
 constexpr const char* kCertificateFile = "ssl_certfile";
 constexpr const char* kKeyFile = "ssl_keyfile";
+constexpr const char* kReplicaProof = "replica_proof";
 
 const KnownParameter* find_parameter(std::string_view name) {
   const std::string plain = plain_name(name);
@@ -106,6 +107,8 @@ class RedisReader {
       case Meaning::development:
       case Meaning::guard:
         return mode_.take_mode(name, value, url_);
+      case Meaning::replica_proof:
+        return take_replica_proof(value);
       case Meaning::provider:  // redis_string.cpp decides what it means for TLS
         if (values_ != Values::plain)
           return "is only valid in a StackExchange.Redis connection string; remove it from the URL, and use "
@@ -200,6 +203,13 @@ class RedisReader {
     if (has_term(versions, "tls12") || (flags.value_or(0) & kTls12) == kTls12) return std::nullopt;
     return "must include Tls12, because TLS 1.2 cannot be disabled in this client; to require TLS 1.3, "
            "configure the server";
+  }
+
+  ParseError take_replica_proof(const std::string& value) {
+    const auto on = truth_of(lower(value));
+    if (!on) return "must be on or off";
+    if (!*on) url_.parameters.emplace_back(kReplicaProof, "off");
+    return std::nullopt;
   }
 
   ParseError take_connect_timeout(std::string_view name, const std::string& value) {
@@ -369,6 +379,10 @@ std::chrono::milliseconds connect_timeout_of(const NodeUrl& url) {
     if (name == kConnectTimeout && !url.is_database())
       return std::chrono::milliseconds(parse_number(value, kMaxConnectMilliseconds).value_or(0));
   return {};
+}
+
+bool wants_replica_proof(const NodeUrl& url) {
+  return std::ranges::none_of(url.parameters, [](const auto& one) { return one.first == kReplicaProof; });
 }
 
 std::string without_login(std::string_view node) {

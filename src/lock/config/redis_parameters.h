@@ -46,6 +46,9 @@ ParseError tls_mismatch(const NodeUrl& url, const TlsOptions& tls,
 // Returns the time for connecting that the URL of a Redis node asks for, or 0.
 std::chrono::milliseconds connect_timeout_of(const NodeUrl& url);
 
+// False if the URL of a Redis node has replica_proof=off.
+bool wants_replica_proof(const NodeUrl& url);
+
 // Returns the valid URL or connection string of a Redis node on the network without user, password and client
 // certificate. Logins for Sentinels stay: they only help to find the node.
 std::string without_login(std::string_view node);

@@ -106,6 +106,8 @@ expected<Configuration, Error> configure(const ClientOptions& options, bool admi
       return unexpected<Error>(Error{ErrorCode::invalid, std::move(*problem), {}, {}});
     fill_in_login(url, options);
     made.client.session_locks = url.session_locks;  // such a database is always the only node
+    made.client.without_replica_proof.set(core::node_at(static_cast<int>(made.host.nodes.size())),
+                                          !options::wants_replica_proof(url));
     made.client.node_labels.push_back(url.label());
     made.host.nodes.push_back(std::move(url));
   }
@@ -128,6 +130,7 @@ expected<Configuration, Error> configure(const ClientOptions& options, bool admi
   const bool guarded = options.guard.enabled && mode == options::Mode::standard && !made.client.session_locks;
   made.client.development = mode == options::Mode::development && !made.client.session_locks;
   made.host.guarded = guarded || made.client.development;
+  made.host.administers = administers;
   add_advice(options, made);
   if (mode == options::Mode::standard) made.host.deployment = options.guard.deployment;
   made.client.guard.on = guarded;

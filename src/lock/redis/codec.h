@@ -119,6 +119,9 @@ Interpreted interpret(const core::Request& request, const Value* values);
 // Returns the cause of an error reply, such as `authentication` for NOAUTH and WRONGPASS.
 Cause cause_of_error(std::string_view error_text);
 
+// Whether an error reply says that the server does not know the command, or has disabled it.
+bool is_unknown_command(std::string error_text);
+
 // Makes a server's text safe for a log: one line, printable ASCII, at most 200 characters.
 std::string clean_text(std::string_view text);
 

@@ -3,6 +3,7 @@
 // versions of Redis.
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <utility>
 
 #include "lock/redis/codec.h"
@@ -84,6 +85,13 @@ Cause cause_of_error(std::string_view error_text) {
   error_text.remove_prefix(std::min(error_text.find_first_not_of(": 0123456789-"), error_text.size()));
   const auto cause = cause_of_code(error_text);
   return cause == Cause::other ? cause_of_phrase(error_text) : cause;
+}
+
+// Redis, its forks, and proxies in front of them phrase that differently.
+bool is_unknown_command(std::string error_text) {
+  std::ranges::transform(error_text, error_text.begin(), [](unsigned char c) { return std::tolower(c); });
+  return std::ranges::any_of(std::array{"unknown", "unsupported", "not supported", "disabled"},
+                             [&](const char* word) { return error_text.find(word) != std::string::npos; });
 }
 
 std::string clean_text(std::string_view text) {

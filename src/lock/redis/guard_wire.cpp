@@ -68,8 +68,7 @@ bool shows_only_role(std::string_view info) {
   return end != std::string_view::npos && (end + 1 == info.size() || info[end + 1] == '\r');
 }
 
-void read_facts(std::string_view replication, std::string_view stats, CheckMemory& memory,
-                core::Reading& reading) {
+void read_role(std::string_view replication, CheckMemory& memory, core::Reading& reading) {
   auto& places = memory.places;
   const auto role = info_line(replication, "\nrole:", places[0]);
   reading.master = role == "master";
@@ -77,12 +76,23 @@ void read_facts(std::string_view replication, std::string_view stats, CheckMemor
   reading.replicas = parse_number<std::uint16_t>(replicas).value_or(1);
   reading.history = memory.history.of(info_line(replication, "\nmaster_replid:", places[2]), parse_server_id);
   if (!reading.history.known() && shows_only_role(replication)) reading.history = core::kHiddenHistory;
+  // Redis lists its replicas between these two lines, so a server without replicas costs a short search.
+  const bool is_in_order = places[1] > 0 && places[1] < places[2];
+  const auto lines = is_in_order ? replication.substr(places[1], places[2] - places[1]) : replication;
+  if (lines.find("\nmin_slaves_good_slaves:") != std::string_view::npos)
+    reading.replication = read_replication(replication);
+  if (role.empty() || !reading.history.known()) reading.failed = Cause::unverified;
+}
+
+void read_facts(std::string_view replication, std::string_view stats, CheckMemory& memory,
+                core::Reading& reading) {
+  read_role(replication, memory, reading);
+  auto& places = memory.places;
   const auto second = info_line(replication, "\nmaster_replid2:", places[3]);
   reading.was_replica = second != kNoHistory && second.find_first_not_of('0') != std::string_view::npos;
   reading.from_snapshot = reading.was_replica && info_field(stats, "total_net_repl_input_bytes") == "0";
   const auto evicted = parse_number<std::int64_t>(info_line(stats, "\nevicted_keys:", places[4]));
-  if (role.empty() || !reading.history.known() || !evicted || *evicted < 0)
-    reading.failed = Cause::unverified;
+  if (!evicted || *evicted < 0) reading.failed = Cause::unverified;
   reading.lost = evicted.value_or(0);
   if (memory.may_be_slot) read_migrations(stats, places[5], reading.migrations);
 }
@@ -262,6 +272,17 @@ std::optional<core::Reading> read_check(const Value* values, Sections sections, 
 std::optional<core::Reading> read_check(const Value* values, Sections sections) {
   CheckMemory none;
   return read_check(values, sections, none);
+}
+
+core::Reading read_replication_info(const Value& value) {
+  core::Reading reading;
+  if (value.type == Value::Type::bulk) {
+    CheckMemory none;
+    read_role(value.text, none, reading);
+  } else {
+    reading.failed = is_error(value) ? cause_of_error(value.text) : Cause::protocol;
+  }
+  return reading;
 }
 
 std::vector<std::uint32_t> receipted_spaces(std::string_view errors) {

@@ -74,6 +74,9 @@ std::optional<core::Reading> read_check(const Value* values, Sections sections, 
 // Does the same, but remembers nothing for the next check.
 std::optional<core::Reading> read_check(const Value* values, Sections sections);
 
+// Reads the reply to INFO replication alone: the role, the history and the replicas.
+core::Reading read_replication_info(const Value& value);
+
 // Reads the reply to TIME. Returns nothing if the value is not such a reply.
 std::optional<core::Micros> read_time(const Value& value);
 

@@ -37,6 +37,8 @@ TEST(RedisParameters, AreHonouredOrHaveNoEffect) {
       {"rediss://h?ssl_cert_reqs=required&ssl_check_hostname=false", "rediss://h?ssl[verify_peer]=1"},
       {"redis+sentinel://a,b/m?db=1&password=p&protocol=2", "redis+sentinel://:p@a,b/m/1"},
       {"redis://h?name=shop%2Forders&password=a?b=", "redis://:a%3Fb=@h"},
+      {"redis://h?replica_proof=on", "redis://h"},
+      {"redis://h?replicaProof=false", "redis://h?replica_proof=off"},
       {"valkey://h", "redis://h"},
       {"VALKEYS://h/1", "rediss://h/1"},
       {"valkeys+sentinel://a,b/m", "rediss+sentinel://a,b/m"},

@@ -26,6 +26,9 @@
 // If core::VerificationSchedule says so, the check is a whole verification. Then the host calls
 // Client::on_verified before Client::on_check.
 //
+// Replicas: a host whose nodes may have replicas calls Client::before_votes before it queues the first vote
+// of a write, and Client::after_votes before it writes. The client may call prompt_replicas() inside both.
+//
 // Withheld requests: the host does not send a request for which Client::withheld returns a reply, and
 // delivers that reply instead. It asks in send(), and again for stored requests once the first connection is
 // verified.
@@ -42,6 +45,7 @@
 
 #include "lock/core/base/time.h"
 #include "lock/core/guard/guard_facts.h"
+#include "lock/core/guard/replica_proof.h"
 #include "lock/core/guard/voters.h"
 #include "lock/core/messages/request.h"
 
@@ -83,6 +87,10 @@ class NodeInterface {
   // Reads the node's clock. The link answers once through Client::on_clock_read, and never from inside the
   // call. If reading it costs as much as a verification, the link may verify the node instead.
   virtual void read_clock() = 0;
+  // Sends the prompt and reads the replicas' offsets, after the earlier votes and their check. The link
+  // answers once through Client::on_prompt_answer, however late, and never from inside the call. Only masters
+  // with a minimum of replicas get this request.
+  virtual void prompt_replicas(core::Prompt /*prompt*/) {}
   // Makes the node settle, or stores a new mark on it, as `order` says. The link answers once through
   // Client::on_order_result, and never from inside the call. The client uses this only if the guard is on.
   virtual void carry_out(const core::GuardOrder& order) = 0;
@@ -95,7 +103,7 @@ class NodeInterface {
   // Stores, prolongs or deletes the note that says who holds a lock; see lock/core/messages/holder_note.h.
   // `note` is valid only during the call. The client does not wait for an answer.
   virtual void note_holder(const core::HolderNote& note) = 0;
-  // For errors: says why requests are not sent yet, if the node is not the reason. Usually empty.
+  // For errors: says why requests are not answered yet, if the node is not the reason. Usually empty.
   [[nodiscard]] virtual std::string delay() const { return {}; }
   // For errors: whether the server has ever replied in the expected protocol.
   [[nodiscard]] virtual bool has_shown_type() const { return false; }

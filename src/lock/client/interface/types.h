@@ -91,7 +91,8 @@ struct ClientConfig {
   std::string machine;  // this host's name, for the list of voting nodes (lock/core/guard/voter_list.h)
   std::string prefix;
   core::Millis max_ttl{30000};
-  core::Guard::Setup guard;   // without `nodes` and `max_ttl`, which the client fills in
+  core::Guard::Setup guard;               // without `nodes` and `max_ttl`, which the client fills in
+  core::NodeSet without_replica_proof{};  // the nodes with replica_proof=off
   bool waiting_line = false;  // use the nodes' wait queues; the host then sets `waiter` to a random value
   core::Waiter waiter = core::kNobody;  // this client's constant id in wait queues; kNobody: do not use them
   bool cohorts = true;                  // a released lease may pass to a caller of this client

@@ -37,6 +37,7 @@ void NodeGuard::on_verified(core::Node node, const core::Verification* found) {
     return;
   }
   answered_at_[node] = now;
+  unconfirmed_.set(node, found->may_be_stranger());
   const core::Reading& reading = found->reading;
   const bool readable = config_.guard.on && reading.failed == Cause::none;
   if (readable) {
@@ -272,6 +273,7 @@ std::optional<core::NodeVerdict> NodeGuard::reject_duplicate_vote(core::Node nod
 std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
   if (development_ && cause == Cause::mismatch) return config_.conversion_advice;
   if (cause == Cause::permission) return "the guard requires MGET, TIME and INFO";
+  if (cause == Cause::settling && unconfirmed_.has(node)) return std::string(core::kUnconfirmedServer);
   if (cause == Cause::settling && evicted_.has(node)) return core::kEvicted.text();
   if (cause == Cause::evicting && at_error_limit_.has(node)) return core::kErrorLimit.text();
   if (cause == Cause::evicting) return "if you cannot change that, " + std::string(core::kGuardOffAdvice);
@@ -324,7 +326,7 @@ void NodeGuard::run(const GuardCommand& command) {
 
 void NodeGuard::send_order(const GuardCommand& command) {
   // A failed order adds no command, so the caller may go on iterating over them.
-  if (!may_write(command.node, command.order.mark.server))
+  if (unconfirmed_.has(command.node) || !may_write(command.node, command.order.mark.server))
     return guard_.order_ended(command.node, core::OrderResult::failed, scheduler_.now(), commands_);
   // An owner that filters the writes has asked the other nodes itself.
   const bool is_first_mark = command.order.expected == core::Mark{} && !hooks_.may_write;

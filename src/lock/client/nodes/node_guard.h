@@ -145,8 +145,9 @@ class NodeGuard {
   core::Instant reread_marks_at_;  // while they stop a development client
   GuardLog log_;
   core::GuardCommands
-      deferred_;             // orders to mark empty nodes; they wait until other nodes confirm our settings
-  core::NodeSet strangers_;  // servers with foreign marks: their lists of nodes say nothing about this node
+      deferred_;               // orders to mark empty nodes; they wait until other nodes confirm our settings
+  core::NodeSet strangers_;    // servers with foreign marks: their lists of nodes say nothing about this node
+  core::NodeSet unconfirmed_;  // empty servers that too few Sentinels name (S19)
   core::PerNode<core::CheckResult> checks_{};  // the result of each node's latest check
   core::NodeSet list_follows_vote_;  // nodes whose list was read with that check, unless there is none
   core::GuardCommands commands_;

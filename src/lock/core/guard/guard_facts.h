@@ -128,6 +128,32 @@ enum class MarkState : std::uint8_t {
   garbled  // the mark's key holds something that no version of the guard wrote
 };
 
+// What a master shows of its replicas (replica_proof.h). Empty unless it has a minimum.
+struct Replication {
+  bool has_minimum = false;  // min-replicas-to-write is in effect
+  std::uint16_t good = 0;    // the replicas that count toward that minimum
+  std::uint16_t listed = 0;
+  std::uint16_t online = 0;
+  std::int64_t acknowledged = 0;         // the greatest offset of those that are online
+  std::optional<std::int64_t> offset{};  // the master's own; a hand-over message omits it
+
+  [[nodiscard]] constexpr bool lacks_replicas() const { return has_minimum && good == 0; }
+  friend constexpr bool operator==(const Replication&, const Replication&) = default;
+};
+
+inline constexpr std::string_view kAwaitsReplicas =
+    "no replica has confirmed that it still follows this master; check the replicas and their lag";
+
+// Why the client takes a server for the node's master (rule S19).
+enum class Naming : std::uint8_t {
+  confirmed,  // by the URL, by a cluster, or by a majority of the listed Sentinels
+  minority,   // fewer Sentinels name it
+  tie         // as many name another server, but only this one has our mark and replicas
+};
+
+inline constexpr std::string_view kUnconfirmedServer =
+    "the server is empty, and is initialized only once a majority of the listed Sentinels name it";
+
 // The result of one guard check. The client sends the check after a group of requests for votes, in the same
 // write. So the node executes the check directly after these requests.
 struct Reading {
@@ -142,6 +168,7 @@ struct Reading {
   // a snapshot that was saved after a backup, or while it had replicas.
   bool from_snapshot = false;
   std::uint16_t replicas = 0;
+  Replication replication{};
   std::int64_t lost = 0;  // how many keys the server has evicted since its counters were reset
   MarkState mark_state = MarkState::missing;
   Mark mark;
@@ -196,7 +223,14 @@ struct Verification {
   // node followed before it was promoted.
   std::string only_replica{};
   ServerId promoted_from{};
+  Naming naming = Naming::confirmed;
 
+  // Whether this may be an unrelated server that a stale Sentinel names. Members of the node inherit its
+  // mark.
+  [[nodiscard]] bool may_be_stranger() const {
+    return naming != Naming::confirmed && reading.failed == Cause::none &&
+           reading.mark_state == MarkState::missing;
+  }
   // A receipt that is still listed proves that there was no reset, however many other codes were dropped.
   void set_lock_space(std::uint32_t space) {
     receipt.space = space;

@@ -5,9 +5,6 @@
 // failed login, too many clients, a server without scripts, and a server of another kind than its URL says.
 #include "lock/net/discovery/handshake.h"
 
-#include <algorithm>
-#include <cctype>
-
 #include "lock/config/node_mode.h"
 #include "lock/config/password_file.h"
 #include "lock/redis/info.h"
@@ -19,14 +16,6 @@ constexpr std::string_view kClientName = "redlock";
 // No script has this hash. EVALSHA with it has no effect, but the error shows whether the server supports
 // scripts.
 constexpr std::string_view kNoScript = "0000000000000000000000000000000000000000";
-
-// Returns whether the error says that the server does not know the command. Redis, its forks, and proxies in
-// front of them phrase that differently.
-bool is_unknown_command(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(), [](unsigned char c) { return std::tolower(c); });
-  return text.find("unknown") != std::string::npos || text.find("unsupported") != std::string::npos ||
-         text.find("not supported") != std::string::npos || text.find("disabled") != std::string::npos;
-}
 
 // ElastiCache answers AUTH with one of these errors while IAM is throttled or down, and expects a retry.
 bool is_temporary_login_error(std::string_view text) {
@@ -199,7 +188,7 @@ Handshake::Step Handshake::on_error(Command command, std::string_view text) {
     complaint_ = quoted;
     if (cause == Cause::authentication) complaint_ += options::doubt_about_password(url_.password);
   }
-  if (command == Command::script && is_unknown_command(std::string(text)))
+  if (command == Command::script && redis::is_unknown_command(std::string(text)))
     return refuse(
         "EVALSHA is unavailable (" + quoted +
         "), so locks cannot be released; use a Redis master or proxy that supports EVAL and EVALSHA");

@@ -12,6 +12,7 @@
 #include "lock/core/base/time.h"
 #include "lock/net/socket/stream.h"
 #include "lock/redis/codec.h"
+#include "lock/redis/replication/sentinel_poll.h"
 #include "redlock/error.h"
 #include "redlock/node_url.h"
 
@@ -27,7 +28,13 @@ struct SentinelAnswer {
   std::optional<NodeUrl::Endpoint> master{};  // for Topic::master
   std::vector<SentinelReplica> replicas{};    // for Topic::replicas
   Cause cause = Cause::none;                  // why there is no answer
-  std::string error{};                        // what each Sentinel answered, for logs and errors
+  core::Naming naming = core::Naming::confirmed;
+  core::ServerId run_id{};  // of the master, if it was asked
+  std::string error{};      // what each Sentinel answered, for logs and errors
+
+  [[nodiscard]] std::optional<redis::SentinelPoll::Choice> choice() const {
+    return master ? std::optional(redis::SentinelPoll::Choice{*master, naming, run_id}) : std::nullopt;
+  }
 };
 
 class SentinelDialogue {

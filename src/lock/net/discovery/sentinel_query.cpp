@@ -37,7 +37,7 @@ auto count_running(const std::vector<SentinelReplica>& replicas) {
 
 SentinelQuery::SentinelQuery(HostContext& shared, const NodeUrl& url, const std::function<void()>& moved,
                              SentinelDialogue::Topic topic)
-    : url_(url), moved_(moved) {
+    : shared_(shared), url_(url), moved_(moved) {
   for (const auto& sentinel : url.sentinels)
     dialogues_.push_back(std::make_unique<SentinelDialogue>(shared, url_, sentinel, topic, moved,
                                                             std::bind_front(&SentinelQuery::on_ended, this)));
@@ -47,11 +47,13 @@ void SentinelQuery::ask(Micros limit, Done done, Wait wait) {
   done_ = std::move(done);
   unanswered_ = dialogues_.size();
   ends_at_ = Micros::max();
-  straggler_timeout_ = (limit - os::transport_clock()) / (wait == Wait::brief ? 4 : 1);
+  timeout_ = limit - os::transport_clock();
+  straggler_timeout_ = timeout_ / (wait == Wait::brief ? 4 : 1);
+  asks_servers_ = false;
   poll_ = redis::SentinelPoll(dialogues_.size());
   replicas_.reset();
   for (const auto& one : dialogues_)
-    if (done_) one->begin(limit);
+    if (done_ && !asks_servers_) one->begin(limit);
 }
 
 void SentinelQuery::on_ended(SentinelDialogue& dialogue) {
@@ -63,15 +65,52 @@ void SentinelQuery::on_ended(SentinelDialogue& dialogue) {
              (!replicas_ || count_running(answer.replicas) > count_running(*replicas_))) {
     replicas_ = answer.replicas;
   }
-  if (--unanswered_ == 0 || poll_.is_decided()) return finish();
-  const bool is_usable = poll_.master() || replicas_;
+  if (--unanswered_ == 0 || poll_.is_decided(needs_majority_)) return end_poll();
+  await_stragglers(poll_.choice() || replicas_);
+}
+
+// Clients without the guard send no verification, so for them no server can win a tie.
+void SentinelQuery::end_poll() {
+  const std::vector<NodeUrl::Endpoint> disputed = poll_.disputed();
+  if (asks_servers_ || disputed.empty() || poll_.is_decided(needs_majority_)) return finish();
+  for (const auto& one : dialogues_) one->stream().close();
+  asks_servers_ = true;
+  unanswered_ = disputed.size();
+  await_stragglers(false);
+  while (servers_.size() < disputed.size())
+    servers_.push_back(std::make_unique<ServerQuery>(shared_, url_, moved_));
+  const Micros limit = os::transport_clock() + timeout_;
+  for (std::size_t i = 0; i < disputed.size() && done_ && asks_servers_; ++i) {
+    NodeUrl server = url_;
+    server.transport = NodeUrl::Transport::tcp;
+    server.host = disputed[i].host;
+    server.port = disputed[i].port;
+    servers_[i]->ask(std::move(server), shared_.guarded || shared_.administers, limit,
+                     std::bind_front(&SentinelQuery::on_described, this, disputed[i]));
+  }
+}
+
+void SentinelQuery::on_described(const NodeUrl::Endpoint& address, const Handshake* handshake) {
+  if (handshake != nullptr)
+    poll_.describe(address,
+                   {redis::parse_server_id(handshake->identity().run_id),
+                    redis::SentinelPoll::may_win_tie(handshake->verification().reading, shared_.deployment)});
+  if (--unanswered_ == 0 || poll_.is_decided(needs_majority_)) return finish();
+  await_stragglers(poll_.choice().has_value());
+}
+
+void SentinelQuery::await_stragglers(bool is_usable) {
   ends_at_ = is_usable ? std::min(ends_at_, os::transport_clock() + straggler_timeout_) : Micros::max();
   moved_();
 }
 
 void SentinelQuery::finish() {
-  SentinelAnswer found{poll_.master(), replicas_.value_or(std::vector<SentinelReplica>())};
-  if (!found.master && !replicas_) found = failures();
+  SentinelAnswer found{.replicas = replicas_.value_or(std::vector<SentinelReplica>())};
+  if (const auto choice = poll_.choice()) {
+    found = {.master = choice->address, .naming = choice->naming, .run_id = choice->run_id};
+  } else if (!replicas_) {
+    found = failures();
+  }
   const auto done = std::exchange(done_, nullptr);
   cancel();
   done(std::move(found));
@@ -93,18 +132,23 @@ Micros SentinelQuery::deadline() const {
   Micros first = ends_at_;
   for (const auto& one : dialogues_)
     if (one->stream().is_open()) first = std::min(first, one->stream().deadline());
+  for (const auto& one : servers_)
+    if (one->is_asking()) first = std::min(first, one->deadline());
   return first;
 }
 
 void SentinelQuery::expire(Micros now) {
   for (const auto& one : dialogues_)
     if (done_) one->stream().expire(now);  // which may end the query
-  if (done_ && now >= ends_at_) finish();
+  for (const auto& one : servers_)
+    if (done_) one->expire(now);
+  if (done_ && now >= ends_at_) end_poll();
 }
 
 void SentinelQuery::cancel() {
   done_ = nullptr;
   for (const auto& one : dialogues_) one->stream().close();
+  for (const auto& one : servers_) one->cancel();
 }
 
 }  // namespace redlock::net

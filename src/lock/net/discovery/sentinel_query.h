@@ -1,5 +1,6 @@
 // Asks the Sentinels of a master for its address or its replicas, within a time limit. All are asked at
-// once, and the query ends as soon as redis::SentinelPoll has decided.
+// once, and the query ends as soon as redis::SentinelPoll has decided. If they disagree, the servers that
+// they name are asked next.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +11,7 @@
 
 #include "lock/core/base/time.h"
 #include "lock/net/discovery/sentinel_dialogue.h"
+#include "lock/net/discovery/server_query.h"
 #include "lock/net/link/host_context.h"
 #include "lock/redis/replication/sentinel_poll.h"
 #include "redlock/node_url.h"
@@ -31,6 +33,10 @@ class SentinelQuery {
   // Asks until `limit`, a time of transport_clock(). Calls `done` once, perhaps before ask() returns, but not
   // after cancel(). The owner must call expire() at deadline().
   void ask(core::Micros limit, Done done, Wait wait = Wait::brief);
+  // If half of the Sentinels have decided, later queries still await the others. Only a majority allows a
+  // first mark.
+  void require_majority(bool is_required) { needs_majority_ = is_required; }
+  [[nodiscard]] bool requires_majority() const { return needs_majority_; }
   [[nodiscard]] core::Micros deadline() const;
   void expire(core::Micros now);
   void cancel();
@@ -38,16 +44,24 @@ class SentinelQuery {
 
  private:
   void on_ended(SentinelDialogue& dialogue);
+  void end_poll();
+  void on_described(const NodeUrl::Endpoint& address, const Handshake* handshake);
+  void await_stragglers(bool is_usable);
   void finish();
   [[nodiscard]] SentinelAnswer failures() const;
 
+  HostContext& shared_;
   const NodeUrl url_;
   const std::function<void()> moved_;
   std::vector<std::unique_ptr<SentinelDialogue>> dialogues_;
-  Done done_;  // empty while no query is running
+  std::vector<std::unique_ptr<ServerQuery>> servers_;  // created for the first dispute
+  bool needs_majority_ = false;
+  bool asks_servers_ = false;
+  core::Micros timeout_{0};  // for the Sentinels, and again for the servers
+  Done done_;                // empty while no query is running
   std::size_t unanswered_ = 0;
   core::Micros ends_at_{0};
-  core::Micros straggler_timeout_{0};  // for silent Sentinels
+  core::Micros straggler_timeout_{0};  // for silent Sentinels or servers
   redis::SentinelPoll poll_;
   std::optional<std::vector<SentinelReplica>> replicas_;  // the list with the most running ones
 };

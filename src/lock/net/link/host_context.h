@@ -31,6 +31,7 @@ struct HostConfig {
   core::Millis min_node_timeout{50};
   std::string deployment;
   bool guarded = false;          // votes need the guard's checks
+  bool administers = false;      // the host serves a command such as `status`, and takes no locks
   bool looks_for_marks = false;  // guard=off, until the client has warned of guarded clients
   bool read_only = false;        // the client creates no database file and no table
   std::function<void(LogLevel, std::string_view)> log;  // may be empty

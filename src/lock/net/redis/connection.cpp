@@ -260,6 +260,10 @@ void Connection::on_handshake_failed() {
 void Connection::on_ready() {
   if (!locator_.confirm_member(handshake_.member()))
     return go_down({unknown(Cause::no_owner), "this address now belongs to another cluster member"});
+  if (events_.check && locator_.must_locate_again(handshake_.verification())) {
+    stream_.close();
+    return attempt();
+  }
   state_ = State::up;
   tried_ = true;
   up_since_ = os::transport_clock();
@@ -279,7 +283,7 @@ void Connection::on_ready() {
   verification_.reading.received = os::read_clocks();
   up_event_due_ = true;
   shared_.iteration_end->request();
-  locator_.connected();
+  locator_.connected(redis::parse_server_id(handshake_.identity().run_id));
   login_.on_accepted();
   renew_login();
 }

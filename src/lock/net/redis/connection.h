@@ -70,6 +70,7 @@ class Connection {
             core::Micros timeout_cap);
   void raw(std::string_view resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done,
            LateAnswer late = LateAnswer::dropped);
+  void end_votes() { pipeline_.end_votes(); }
   // The owner reports to it what checks find, and the verifications that it sends by raw().
   [[nodiscard]] core::VerificationSchedule& schedule() { return pipeline_.schedule(); }
   [[nodiscard]] redis::Verifier& verifier() { return pipeline_.verifier(); }
@@ -77,6 +78,9 @@ class Connection {
   // master. You may call this inside a callback of this connection, since the connection lasts
   // until the end of the loop iteration.
   void on_replica() { locator_.on_replica(); }
+  // Call this with each verification. It may show that the client should look for another master.
+  void on_verified(const core::Verification& found) { locator_.on_verified(found); }
+  [[nodiscard]] core::Naming naming() const { return locator_.naming(); }
   void set_subscriber(core::Waiter waiter, Pipeline::OnMessage heard) {
     pipeline_.set_subscriber(waiter, std::move(heard));
   }

@@ -21,11 +21,15 @@ constexpr auto kNobodyKnows = "the Sentinels determined no master: ";
 MasterLocator::MasterLocator(HostContext& shared, const NodeUrl& url, Slot* slot, NodeLog& log, Events events)
     : shared_(shared),
       has_sentinels_(url.transport == NodeUrl::Transport::sentinel),
+      url_(url),
       address_(url),
       slot_(slot),
       log_(log),
       events_(std::move(events)),
-      query_(shared, url, events_.moved) {}
+      query_(shared, url, events_.moved),
+      address_query_(shared, url_, events_.moved) {
+  query_.require_majority(shared.administers);
+}
 
 // Ask the Sentinels before each attempt: the master may have moved even if the last attempt reached it.
 void MasterLocator::locate(Done done) {
@@ -40,10 +44,10 @@ void MasterLocator::locate(Done done) {
       return done(Failure({kind, found.cause, core::kNoTimeLeft}, found.error, kNobodyKnows + found.error));
     }
     address_.transport = NodeUrl::Transport::tcp;
-    chosen_ = *found.master;
+    chosen_ = redis::ChosenMaster(*found.choice());
     is_unproven_ = true;
-    address_.host = chosen_.host;
-    address_.port = chosen_.port;
+    address_.host = found.master->host;
+    address_.port = found.master->port;
     done(std::nullopt);
   });
 }
@@ -67,21 +71,37 @@ std::string MasterLocator::named() const {
   return NodeUrl::Endpoint{address_.host, address_.port}.label();
 }
 
-void MasterLocator::connected() {
+bool MasterLocator::must_locate_again(const core::Verification& found) {
+  core::Verification named = found;
+  named.naming = naming();
+  if (!named.may_be_stranger() || query_.requires_majority()) return false;
+  query_.require_majority(true);
+  return true;
+}
+
+void MasterLocator::connected(core::ServerId run_id) {
   connected_ = true;
+  run_id_ = run_id;
+  chosen_.connected(run_id);
   if (is_in_url()) return role_.connected(os::transport_clock());
   is_unproven_ = false;
   ask_at_ = asked_at_ + shared_.ask_again;
   events_.moved();
 }
 
+void MasterLocator::on_verified(const core::Verification& found) {
+  const core::Reading& reading = found.reading;
+  if (reading.failed != Cause::none || !reading.master) return;
+  chosen_.on_verified(found);
+  query_.require_majority(shared_.administers || reading.mark_state == core::MarkState::missing);
+  if (chosen_.is_useless()) on_refusing_master();
+}
+
 Pipeline::OnReply MasterLocator::watched(Pipeline::OnReply on_reply) {
   return [this, on_reply = std::move(on_reply)](const client::RequestTag& tag, const core::Reply& reply,
                                                 std::string_view text) {
-    if (reply.kind == ReplyKind::granted) role_.on_write();
-    // A master that only lacks replicas is left once another one is named.
     if (client::RoleWatch::suggests_failover(reply.cause))
-      reply.cause == Cause::misconfigured && !is_in_url() ? ask_soon() : on_refusal(reply.cause);
+      reply.cause == Cause::misconfigured ? on_refusing_master() : on_replica();
     if (reply.cause == Cause::no_owner && slot_ != nullptr) doubt_owner();
     on_reply(tag, reply, text);
   };
@@ -95,8 +115,30 @@ Pipeline::OnCheck MasterLocator::watched(Pipeline::OnCheck on_check) {
   };
 }
 
-void MasterLocator::on_refusal(Cause cause) {
-  if (!connected_ || (is_in_url() && !role_.must_reconnect(os::transport_clock(), cause))) return;
+void MasterLocator::on_replica() {
+  if (connected_ && (!is_in_url() || role_.must_reconnect(os::transport_clock())))
+    leave_soon(Cause::read_only);
+}
+
+// Such a master is left only once the Sentinels name another one, or the address leads to another one.
+void MasterLocator::on_refusing_master() {
+  if (!is_in_url()) return ask_soon();
+  const Micros now = os::transport_clock();
+  if (!connected_ || address_query_.is_asking() || !role_.must_query(now)) return;
+  if (run_id_.known()) {
+    address_query_.ask(address_, false, now + 2 * shared_.connect_timeout,
+                       std::bind_front(&MasterLocator::on_address_checked, this));
+  } else if (role_.has_refused_for_long(now)) {
+    leave_soon(Cause::misconfigured);
+  }
+}
+
+void MasterLocator::on_address_checked(const Handshake* handshake) {
+  if (handshake != nullptr && redis::parse_server_id(handshake->identity().run_id) != run_id_)
+    leave_soon(Cause::misconfigured);
+}
+
+void MasterLocator::leave_soon(Cause cause) {
   refusal_ = cause;
   shared_.iteration_end->request();
 }
@@ -116,6 +158,7 @@ void MasterLocator::end_iteration() {
 std::optional<Micros> MasterLocator::deadline() const {
   if (slot_ != nullptr) return locating_ ? std::min(slot_->survey.due(), ask_at_) : slot_->survey.due();
   if (query_.is_asking()) return query_.deadline();
+  if (address_query_.is_asking()) return address_query_.deadline();
   return connected_ && has_sentinels() ? std::optional(ask_at_) : std::nullopt;
 }
 
@@ -124,6 +167,8 @@ void MasterLocator::expire(Micros now) {
     slot_->survey.expire(now);
   else if (query_.is_asking())
     query_.expire(now);
+  else if (address_query_.is_asking())
+    address_query_.expire(now);
   else if (connected_ && has_sentinels() && now >= ask_at_)
     ask_again(now);
 }
@@ -134,7 +179,7 @@ void MasterLocator::ask_again(Micros now) {
   ask_at_ = now + shared_.ask_again;
   query([this](const SentinelAnswer& found) {
     log_.warn_once(found.master ? "" : kNobodyKnows + found.error + "; keeping the current connection");
-    if (!found.master || *found.master == chosen_) return events_.moved();
+    if (!chosen_.is_replaced_by(found.choice())) return events_.moved();
     events_.leave(
         {unknown(Cause::not_connected), "the Sentinels report a new master, " + found.master->label()});
   });
@@ -153,6 +198,7 @@ void MasterLocator::cancel() {
   refusal_ = Cause::none;
   locating_ = nullptr;
   query_.cancel();
+  address_query_.cancel();
 }
 
 // ---- the owner of a hash slot

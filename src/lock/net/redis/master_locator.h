@@ -2,8 +2,8 @@
 // Sentinels, before each attempt to connect and every few seconds while connected. The connection is replaced
 // when the Sentinels name another master, or when its server reports that it is a replica. So after a
 // failover the client connects to the new master. For a slot of a cluster, its masters tell
-// (cluster_survey.h). An address in the URL may lead to a new master too, so role_watch.h renews a connection
-// to a replica.
+// (cluster_survey.h). An address in the URL may lead to a new master too, so role_watch.h decides when
+// to look for one.
 #pragma once
 
 #include <functional>
@@ -13,10 +13,12 @@
 #include "lock/client/nodes/role_watch.h"
 #include "lock/core/base/time.h"
 #include "lock/net/discovery/sentinel_query.h"
+#include "lock/net/discovery/server_query.h"
 #include "lock/net/link/failure.h"
 #include "lock/net/link/host_context.h"
 #include "lock/net/link/node_log.h"
 #include "lock/net/redis/pipeline.h"
+#include "lock/redis/replication/chosen_master.h"
 #include "redlock/node_url.h"
 
 namespace redlock::net {
@@ -49,6 +51,10 @@ class MasterLocator {
   // The master's "host:port", as the Sentinels named it. Empty if the URL contains the address, or if no
   // Sentinel knew the master.
   [[nodiscard]] std::string named() const;
+  [[nodiscard]] core::Naming naming() const { return chosen_.naming(); }
+  // Call this with the verification in the handshake. Returns true if the server needs a majority of the
+  // Sentinels, for which locate() has not waited.
+  [[nodiscard]] bool must_locate_again(const core::Verification& found);
   // Call this with the cluster id of the server that answered at address(). Returns false if that is not the
   // slot's owner.
   [[nodiscard]] bool confirm_member(core::ServerId member);
@@ -57,14 +63,15 @@ class MasterLocator {
 
   // Call this when the server at address() is connected. Until cancel(), the locator then asks the Sentinels
   // every few seconds whether this server is still the master.
-  void connected();
+  void connected(core::ServerId run_id);
+  void on_verified(const core::Verification& found);
   // Each function wraps a callback for the node's replies. The locator then sees each reply first, since some
   // replies show that the server is a replica.
   Pipeline::OnReply watched(Pipeline::OnReply on_reply);
   Pipeline::OnCheck watched(Pipeline::OnCheck on_check);
   // Call this when the server reports that it is a replica. The connection does not end before
   // end_iteration(), since the caller may still be reading the server's replies.
-  void on_replica() { on_refusal(Cause::read_only); }
+  void on_replica();
   void end_iteration();
 
   // The owner must call expire() at deadline(), if there is one.
@@ -77,13 +84,16 @@ class MasterLocator {
   void query(SentinelQuery::Done done);
   void ask_again(core::Micros now);
   void ask_soon();
-  void on_refusal(Cause cause);
+  void on_refusing_master();
+  void on_address_checked(const Handshake* handshake);
+  void leave_soon(Cause cause);
   void locate_owner(Done done);
   std::optional<NodeUrl::Endpoint> new_owner();
   void follow_owner(core::Micros now);
 
   HostContext& shared_;
   const bool has_sentinels_;
+  const NodeUrl url_;
   NodeUrl address_;
   Slot* slot_;
   core::ServerId member_;     // the cluster id of the server at address()
@@ -92,9 +102,11 @@ class MasterLocator {
   NodeLog& log_;
   Events events_;
   SentinelQuery query_;
-  NodeUrl::Endpoint chosen_;  // by the latest query
-  bool is_unproven_ = false;  // no connection to it has succeeded since
-  int timeouts_ = 0;          // of recent queries
+  ServerQuery address_query_;   // asks where the address in the URL leads now
+  core::ServerId run_id_;       // of the connected server
+  redis::ChosenMaster chosen_;  // by the latest query
+  bool is_unproven_ = false;    // no connection to it has succeeded since
+  int timeouts_ = 0;            // of recent queries
   client::RoleWatch role_;
   bool connected_ = false;
   Cause refusal_ = Cause::none;  // why the connection ends with this loop iteration

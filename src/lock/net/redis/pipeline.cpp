@@ -194,7 +194,9 @@ void Pipeline::push_barrier(Pending::Kind kind, Micros timeout) {
   out_ += kBarrier;
 }
 
-void Pipeline::follow_votes() {
+void Pipeline::end_votes() {
+  end_batch();
+  if (!vote_cap_) return;
   if (on_check_) return push_check();
   const Micros timeout = *std::exchange(vote_cap_, std::nullopt);
   if (pending_.size() != 1) return push_barrier(Pending::Kind::barrier, timeout);
@@ -202,8 +204,7 @@ void Pipeline::follow_votes() {
 }
 
 void Pipeline::sent(Micros now) {
-  end_batch();
-  if (vote_cap_) follow_votes();
+  end_votes();
   for (std::size_t i = pending_.size() - unsent_; i < pending_.size(); ++i) {
     Pending& pending = pending_[i];
     if (pending.sent == Micros{0}) {

@@ -91,6 +91,9 @@ class Pipeline {
   void push_auth(std::string_view resp, core::Micros timeout, std::function<void(RawAnswer)> done);
   void push_silent(std::string_view resp);
 
+  // Appends the guard's check for the unsent votes now, so that what is pushed next cannot delay them.
+  void end_votes();
+
   // Removes the requests for which `remove` returns true. Does nothing once anything was sent.
   void withdraw(const NodeLink::RequestFilter& remove);
 
@@ -162,7 +165,6 @@ class Pipeline {
   void answer_oldest(const redis::Interpreted& answer);
   void push_check();
   void push_barrier(Pending::Kind kind, core::Micros timeout = {});
-  void follow_votes();
   void finish_batch(core::Micros now);
   void finish_request(core::Micros now);
   void finish_request_with_message(core::Micros now);

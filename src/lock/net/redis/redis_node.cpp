@@ -7,6 +7,7 @@
 #include "lock/redis/guard_wire.h"
 #include "lock/redis/holder_note.h"
 #include "lock/redis/other_databases.h"
+#include "lock/redis/replication/prompt.h"
 
 namespace redlock::net {
 namespace {
@@ -79,6 +80,8 @@ Connection::Events RedisNode::connection_events() {
 // Adds to a verification what only the connection knows.
 core::Verification RedisNode::completed(core::Verification found) {
   found.set_lock_space(connection_.url().database);
+  found.naming = connection_.naming();
+  connection_.on_verified(found);
   if (slot_) {
     slot_->watch.complete(found);
     doubt(found.reading);
@@ -138,7 +141,32 @@ void RedisNode::send(const client::RequestTag& tag, const core::Request& request
                      core::Micros timeout_cap) {
   if (withholds(tag, request)) return;
   if (std::holds_alternative<core::EnterRequest>(request)) subscription_.on_enter();
+  if (!has_unsent_votes_ && core::is_vote(request)) {
+    has_unsent_votes_ = true;
+    client().before_votes(node_);
+  }
   connection_.send(tag, request, key, timeout_cap);
+}
+
+void RedisNode::prompt_replicas(core::Prompt prompt) {
+  std::string resp;
+  const int replies = redis::append_prompt(resp, prompt);
+  connection_.end_votes();
+  const auto done = [this, sent = os::read_clocks()](const RawAnswer& raw) {
+    if (raw.cause == Cause::timed_out) return;  // the final answer follows
+    core::PromptAnswer answer;
+    answer.reading.failed = raw.cause;
+    if (raw.cause == Cause::none) answer = redis::read_prompt_answer(raw.values);
+    answer.reading.sent = sent;
+    answer.reading.received = os::read_clocks();
+    if (slot_) slot_->watch.complete(answer.reading);
+    client().on_prompt_answer(node_, answer);
+  };
+  connection_.raw(resp, replies, core::Guard::kVerifyEvery, done, LateAnswer::delivered);
+}
+
+std::string RedisNode::delay() const {
+  return client().awaits_replicas(node_) ? std::string(core::kAwaitsReplicas) : connection_.delay();
 }
 
 // Asks the node for everything that the guard needs to know about it. If this fails, the guard tries again
@@ -253,6 +281,10 @@ void RedisNode::look_for_mark() {
 
 void RedisNode::flush() {
   if (shared_.looks_for_marks) look_for_mark();
+  if (has_unsent_votes_ && connection_.is_up()) {
+    has_unsent_votes_ = false;
+    client().after_votes(node_);
+  }
   connection_.flush();
   if (publisher_) publisher_->connection().flush();
 }

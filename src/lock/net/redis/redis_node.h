@@ -33,6 +33,7 @@ class RedisNode final : public NodeLink {
             core::Micros timeout_cap) override;
   void verify() override;
   void read_clock() override;
+  void prompt_replicas(core::Prompt prompt) override;
   void carry_out(const core::GuardOrder& order) override;
   void write_voters(const core::Voters::Write& write) override;
   void trim(std::string_view key, const core::DeploymentSettings& ours) override;
@@ -45,7 +46,8 @@ class RedisNode final : public NodeLink {
     connection_.raw(resp, replies, timeout, std::move(done));
   }
   void drop_needless() override { connection_.drop_needless(); }
-  [[nodiscard]] std::string delay() const override { return connection_.delay(); }
+  [[nodiscard]] std::string delay() const override;
+  [[nodiscard]] core::Naming naming() const { return connection_.naming(); }
   [[nodiscard]] bool has_shown_type() const override { return connection_.has_reached_redis(); }
   [[nodiscard]] bool idle() const override;
   [[nodiscard]] bool is_local() const override { return connection_.is_local(); }
@@ -71,6 +73,7 @@ class RedisNode final : public NodeLink {
 
   std::unique_ptr<Slot> slot_;
   core::Micros look_for_mark_at_{0};
+  bool has_unsent_votes_ = false;
   bool closed_ = false;
   Subscription subscription_;
   Subscription notices_;

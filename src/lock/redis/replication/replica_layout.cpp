@@ -22,17 +22,25 @@ std::string_view link_field(std::string_view line, std::string_view name_and_sig
   return line.substr(0, line.find(','));
 }
 
+template <class Fn>
+void each_link_line(std::string_view replication, Fn&& fn) {
+  for (std::size_t number = 0;; ++number) {
+    const auto line = info_field(replication, "slave" + std::to_string(number));
+    if (line.empty()) return;
+    replication.remove_prefix(static_cast<std::size_t>(line.data() - replication.data()));
+    fn(line);
+  }
+}
+
 std::vector<ReplicationLink> replication_links(std::string_view replication) {
   std::vector<ReplicationLink> links;
-  while (true) {
-    const auto line = info_field(replication, "slave" + std::to_string(links.size()));
-    if (line.empty()) return links;
-    replication.remove_prefix(static_cast<std::size_t>(line.data() - replication.data()));
+  each_link_line(replication, [&links](std::string_view line) {
     const auto port = link_field(line, "port=");
     const auto lag = link_field(line, "lag=");
     links.push_back({std::string(link_field(line, "ip=")) + ':' + std::string(port), port != "0",
                      link_field(line, "state=") == "online" && (lag == "0" || lag == "1")});
-  }
+  });
+  return links;
 }
 
 // A replica that reconnects is listed twice until its old link times out. Several live links from one address
@@ -63,6 +71,20 @@ ReplicaLayout read_replica_layout(std::string_view replication) {
   // minimum.
   if (info_field(replication, "min_slaves_good_slaves").empty()) layout.min_replicas = 0;
   return layout;
+}
+
+core::Replication read_replication(std::string_view replication) {
+  core::Replication shown{.has_minimum = true};
+  shown.good = parse_number<std::uint16_t>(info_field(replication, "min_slaves_good_slaves")).value_or(0);
+  shown.offset = parse_number<std::int64_t>(info_field(replication, "master_repl_offset"));
+  each_link_line(replication, [&shown](std::string_view line) {
+    ++shown.listed;
+    if (link_field(line, "state=") != "online") return;
+    ++shown.online;
+    const auto offset = parse_number<std::int64_t>(link_field(line, ",offset="));
+    shown.acknowledged = std::max(shown.acknowledged, offset.value_or(0));
+  });
+  return shown;
 }
 
 std::vector<std::string> replica_addresses(std::string_view replication) {

@@ -10,6 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "lock/core/guard/guard_facts.h"
+
 namespace redlock::redis {
 
 struct ReplicaLayout {
@@ -29,6 +31,8 @@ SplitBrain split_brain(const ReplicaLayout& layout);
 // `replication` is the reply to INFO replication, which shows whether a minimum is in effect, but not its
 // value.
 ReplicaLayout read_replica_layout(std::string_view replication);
+// Reads the offsets, for a reply that shows a minimum.
+core::Replication read_replication(std::string_view replication);
 // Returns "host:port" for each connected replica that this reply lists.
 std::vector<std::string> replica_addresses(std::string_view replication);
 

@@ -1,4 +1,4 @@
-// How often a client reconnects to a server that has become a replica.
+// How often a client looks for the successor of a server that refuses writes.
 #include "lock/client/nodes/role_watch.h"
 
 #include <gtest/gtest.h>
@@ -40,17 +40,15 @@ TEST(RoleWatch, AnOldConnectionIsReplacedAtOnce) {
   EXPECT_FALSE(watch.is_repeated());
 }
 
-TEST(RoleWatch, AMasterIsLeftOnlyIfItRefusesWritesForFiveSeconds) {
+TEST(RoleWatch, TheAddressOfARefusingMasterIsCheckedAtOnceAndThenAtLeastEveryTwoSeconds) {
   RoleWatch watch;
   watch.connected(1s);
-  EXPECT_FALSE(watch.must_reconnect(1h, Cause::misconfigured));
-  watch.on_write();
-  EXPECT_FALSE(watch.must_reconnect(2h, Cause::misconfigured));
-  EXPECT_FALSE(watch.must_reconnect(2h + 4s, Cause::misconfigured));
-  EXPECT_TRUE(watch.must_reconnect(2h + 5s, Cause::misconfigured));
-  watch.connected(2h + 5s);
-  EXPECT_FALSE(watch.must_reconnect(2h + 7s, Cause::misconfigured));
-  EXPECT_TRUE(watch.must_reconnect(2h + 8s, Cause::read_only));
+  std::vector<core::Micros> checked;
+  for (core::Micros now = 1h; now < 1h + 100s; now += 100ms)
+    if (watch.must_query(now)) checked.push_back(now - 1h);
+  EXPECT_EQ(checked.at(0), 0s);
+  EXPECT_EQ(checked.at(1), 1s);
+  EXPECT_EQ(checked.back() - checked.at(checked.size() - 2), 2s);
 }
 
 }  // namespace

@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <map>
 #include <string>
 #include <thread>
 
+#include "tests/lock/net/redis/scripted_sentinels.h"
 #include "tests/support/fake_server.h"
 #include "tests/support/substrings.h"
 #include "tests/support/transport.h"
@@ -45,23 +47,47 @@ TEST(MovingAddress, TheClientLeavesAReplicaUntilItLeadsToAMaster) {
   expect_two_reconnects(kReadOnly, std::chrono::seconds(1));
 }
 
-TEST(MovingAddress, TheClientLeavesAMasterWhoseReplicasStayAway) {
+TEST(MovingAddress, TheClientLeavesAMasterWithoutARunIdIfItKeepsRefusingWrites) {
   expect_two_reconnects(kNoReplicas, std::chrono::seconds(5));
 }
 
+// Each connection stays with the server that the address led to when it began. Server 1 refuses writes.
+class MovingName {
+  std::map<int, int> servers_;  // outlives the thread of `address`
+
+ public:
+  std::atomic<int> leads_to{1};
+  std::atomic<bool> successor_is_promoted{true};
+  FakeServer address{[this](int connection, const Arguments& arguments) {
+    const int server = servers_.try_emplace(connection, leads_to).first->second;
+    if (arguments[0] == "SET") return Act{.bytes = server == 1 ? kNoReplicas : "+OK\r\n"};
+    if (arguments[0] != "INFO") return Act{.bytes = handshake_answer(connection, arguments)};
+    const std::string role = server == 1 || successor_is_promoted ? "master" : "slave";
+    return Act{.bytes = sentinels::bulk("role:" + role +
+                                        "\r\nrun_id:" + std::string(40, static_cast<char>('0' + server)))};
+  }};
+};
+
 // A new connection might be refused, for example after a change of the password.
-TEST(MovingAddress, ShortRefusalsOfAMasterKeepTheConnection) {
-  std::atomic<bool> refuses{false};
-  FakeServer master(after_handshake(
-      [&](int, const Arguments&) { return Act{.bytes = refuses ? kNoReplicas : "+OK\r\n"}; }));
-  Transport transport(tcp_url(master.port()));
+TEST(MovingAddress, AMasterThatRefusesWritesIsLeftOnlyOnceTheAddressLeadsToAnotherMaster) {
+  MovingName name;
+  Transport transport(tcp_url(name.address.port()));
   transport.connection->start();
-  const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(6);
-  while (std::chrono::steady_clock::now() < until) {
-    refuses = !refuses;
-    EXPECT_NE(is_granted(transport), refuses.load());
-  }
-  EXPECT_EQ(master.accepted(), 1);
+  const auto refuses_until_checked = [&](int times) {
+    for (const int before = name.address.accepted(); name.address.accepted() < before + times;)
+      ASSERT_FALSE(is_granted(transport));
+  };
+  refuses_until_checked(8);
+  name.successor_is_promoted = false;
+  name.leads_to = 2;
+  refuses_until_checked(2);
+  EXPECT_EQ(transport.ups, 1);
+
+  name.successor_is_promoted = true;
+  const int before = name.address.accepted();
+  for (int tries = 0; !is_granted(transport);) ASSERT_LT(++tries, 1000);
+  EXPECT_EQ(transport.ups, 2);
+  EXPECT_LE(name.address.accepted(), before + 2) << "one check, and the new connection";
 }
 
 }  // namespace

@@ -71,7 +71,7 @@ TEST(SentinelChoice, WhileOneFailsAStaleOneDecidesNoTie) {  // S1
   EXPECT_EQ(newcomer.reply_to(slot).reply.kind, core::ReplyKind::unknown);
   for (const FakeServer* named : {&master, &unrelated})
     EXPECT_THAT(newcomer.reply_to(slot).text, HasSubstr("names 127.0.0.1:" + std::to_string(named->port())));
-  EXPECT_EQ(unrelated.accepted(), 0);
+  EXPECT_EQ(unrelated.count("SET"), 0);
 }
 
 TEST(SentinelChoice, InATieADistantOneIsAwaited) {

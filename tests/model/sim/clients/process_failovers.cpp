@@ -30,8 +30,8 @@ bool Process::sentinels_name_master(int node) {
   SentinelPoll poll(3);
   for (std::size_t position = 0;
        const SentinelPoll::Address& named : {SentinelPoll::Address{"dead", 1}, master, master})
-    if (!poll.is_decided()) poll.add(position++, named);
-  return poll.master() == master;
+    if (!poll.is_decided(false)) poll.add(position++, named);
+  return poll.choice() && poll.choice()->address == master;
 }
 
 void Process::poll_sentinels() {

@@ -1,0 +1,75 @@
+// Holds back the grants of masters with replicas until core::ReplicaProof accepts them, and prompts the
+// replicas meanwhile (rule S18 in docs/internals/protocol.md). To the machine that asked for it, such a vote
+// looks like that of a slow node: it times out, and may still count later.
+#pragma once
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "lock/client/interface/types.h"
+#include "lock/client/loop/scheduler.h"
+#include "lock/client/nodes/held_vote.h"
+#include "lock/core/guard/replica_proof.h"
+
+namespace redlock::client {
+
+class UnprovenVotes {
+ public:
+  static constexpr TimerKey kTimer{Machine::guard, 1};
+
+  UnprovenVotes(Host& host, Scheduler& scheduler, const ClientConfig& config);
+
+  // ---- events from the host; see client.h. Call take_decided() after the last three.
+  void before_votes(core::Node node);
+  void after_votes(core::Node node);
+  void on_check(core::Node node, const core::Reading& reading) {
+    if (reading.replication.has_minimum || needing_.has(node)) add(node, reading);
+  }
+  void on_clock_stopped();
+  void on_verified(core::Node node, const core::Verification& found);
+  void on_prompt_answer(core::Node node, const core::PromptAnswer& answer);
+  void on_node_down(core::Node node);
+
+  // ---- votes
+  // Whether a grant that the node's latest check has confirmed must be passed to hold().
+  [[nodiscard]] bool must_hold(core::Node node, bool starts_lease) const;
+  [[nodiscard]] bool needs_proof(core::Node node) const { return needing_.has(node); }
+  void hold(HeldVote vote, bool starts_lease);
+  [[nodiscard]] bool has_votes_of(core::Node node) const {
+    return std::ranges::any_of(waiting_, [node](const Waiting& one) { return one.vote.node == node; });
+  }
+  [[nodiscard]] bool accepts_hand_over(core::Node node, const core::Reading& check) const {
+    return proofs_[node].accepts_hand_over(check);
+  }
+  // Returns the replies to deliver now, and prompts the replicas for the other votes. A vote that has waited
+  // for a second is given up unless `is_awaited` is true for it.
+  [[nodiscard]] std::vector<HeldVote> take_decided(const std::function<bool(const HeldVote&)>& is_awaited);
+
+ private:
+  struct Waiting {
+    HeldVote vote;
+    core::ReplicaProof::Grant grant;
+    core::Instant review_at;
+    bool is_late = false;
+    bool is_disconnected = false;
+  };
+
+  void add(core::Node node, const core::Reading& reading);
+  void prompt(core::Node node, bool is_repeated);
+  void wake_by(core::Instant at, core::Instant now);
+
+  Host& host_;
+  Scheduler& scheduler_;
+  const bool is_guarded_;
+  core::PerNode<core::ReplicaProof> proofs_{};
+  core::NodeSet needing_;    // by their latest readings; other nodes cost no work
+  core::NodeSet sampling_;   // the sample before the next votes is on its way
+  core::NodeSet prompting_;  // WAIT blocks the connection, so each node gets only one at a time
+  core::NodeSet failing_;    // the last prompt failed at once, so the next one waits for a verification
+  std::vector<Waiting> waiting_;
+  std::optional<core::Instant> wake_at_;
+};
+
+}  // namespace redlock::client

@@ -1,0 +1,66 @@
+#include "lock/net/discovery/server_query.h"
+
+#include <utility>
+
+#include "lock/net/redis/login.h"
+
+namespace redlock::net {
+
+ServerQuery::ServerQuery(HostContext& shared, const NodeUrl& node, std::function<void()> moved)
+    : shared_(shared),
+      node_(node),
+      moved_(std::move(moved)),
+      stream_(shared, {.moved = moved_,
+                       .opened = [this] { log_in(); },
+                       .received = [this] { on_received(); },
+                       .failed = [this](const StreamError&) { finish(nullptr); }}) {}
+
+void ServerQuery::ask(NodeUrl server, bool verifies, core::Micros limit, Done done) {
+  done_ = std::move(done);
+  server_ = std::move(server);
+  limit_ = limit;
+  handshake_.emplace(server_, verifies).want_master();
+  if (!NodeCredentials::are_needed(shared_, node_)) return stream_.open(server_, limit_);
+  provider_ = std::make_unique<NodeCredentials>(shared_, node_, nullptr);
+  provider_->get(server_, [this](const std::optional<Failure>& failure) {
+    failure ? finish(nullptr) : stream_.open(server_, limit_);
+  });
+  moved_();
+}
+
+void ServerQuery::expire(core::Micros now) {
+  if (stream_.is_open()) return stream_.expire(now);
+  if (is_asking() && now >= limit_) finish(nullptr);
+}
+
+void ServerQuery::log_in() {
+  auto hello = begin_login(shared_, server_, provider_ ? provider_->latest().get() : nullptr, *handshake_);
+  if (!hello) return finish(nullptr);
+  stream_.write(*hello);
+}
+
+void ServerQuery::on_received() {
+  for (redis::Value reply; stream_.next(reply) == redis::Decoder::Status::value;) {
+    const Handshake::Step step = handshake_->on_value(reply);
+    if (step == Handshake::Step::again) {
+      std::string commands = handshake_->verifier().commands();
+      stream_.write(commands);
+    } else if (step != Handshake::Step::more) {
+      return finish(step == Handshake::Step::ready ? &*handshake_ : nullptr);
+    }
+  }
+}
+
+void ServerQuery::finish(const Handshake* handshake) {
+  const Done done = std::exchange(done_, nullptr);
+  cancel();
+  done(handshake);
+}
+
+void ServerQuery::cancel() {
+  done_ = nullptr;
+  provider_.reset();
+  stream_.close();
+}
+
+}  // namespace redlock::net
