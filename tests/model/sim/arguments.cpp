@@ -20,7 +20,7 @@ constexpr std::string_view kUsage =
        always: [--unguarded] [--turns] [--several | --ring | --slow | --contention | --overload |
                --flood | --routine | --upkeep]
                [--lists] [--agents | --libraries | --resumes | --durable]
-               [--cluster | --one-shard | --isolation | --development | --deletions]
+               [--cluster | --one-shard | --replicas | --isolation | --development | --deletions]
                [--restarts] [--cohorts] [--adoptions] [--ttls]
                [--settle-percent N] [--apart-percent N]
        to shorten a history: [--without A,B,...] [--only crash.0,cut.3,... | none] [--nodes N]
@@ -78,6 +78,7 @@ constexpr Mode kModes[] = {
     {"--deletions", &Arguments::deletions},
     {"--routine", &Arguments::routine},
     {"--upkeep", &Arguments::upkeep},
+    {"--replicas", &Arguments::replicas},
 };
 
 void add_system_options(test::CommandLine& line, Arguments& args) {
@@ -127,6 +128,7 @@ Swarm Arguments::drawn(std::uint64_t seed) const {
   if (isolation) swarm.use_isolation(seed);
   if (cluster) swarm.use_cluster(seed);
   if (one_shard) swarm.use_one_shard(seed);
+  if (replicas) swarm.use_replicas(seed);
   if (development) swarm.use_trouble_alone(seed, Swarm::Trouble::development);
   if (deletions) swarm.use_trouble_alone(seed, Swarm::Trouble::deletion);
   if (restarts) swarm.use_restarts(seed);

@@ -37,6 +37,7 @@ struct Arguments {
   bool flood = false;       // requests for new names arrive faster than the nodes can execute them
   bool routine = false;     // routine operation, in which no rule has an exemption
   bool upkeep = false;      // the same, with failovers behind a name, stale Sentinels and corrected clocks
+  bool replicas = false;    // each node has replicas, and may fail over
   bool overload = false;    // requests arrive faster than they can be served
   bool restarts = false;
   bool adoptions = false;

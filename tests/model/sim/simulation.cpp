@@ -17,6 +17,7 @@
 #include "tests/model/sim/faults.h"
 #include "tests/model/sim/isolation/troublemakers.h"
 #include "tests/model/sim/nodes/node_changes.h"
+#include "tests/model/sim/nodes/replica_sets.h"
 #include "tests/model/sim/nodes/server.h"
 #include "tests/model/sim/routine/routine.h"
 #include "tests/model/sim/world/world.h"
@@ -40,8 +41,10 @@ class Simulation {
 
   Outcome run() {
     const bool has_slots = world_.swarm.masters > 0;
-    for (int i = 0; i < world_.swarm.nodes * (has_slots ? 2 : 1) + world_.swarm.spares; ++i) add_server(i);
+    const int per_node = world_.swarm.has_replicas() ? ReplicaSets::kServersPerNode : has_slots ? 2 : 1;
+    for (int i = 0; i < world_.swarm.nodes * per_node + world_.swarm.spares; ++i) add_server(i);
     if (has_slots) cluster_.begin();
+    if (world_.swarm.has_replicas()) replica_sets_.begin();
     const bool at_once = world_.swarm.idle_first == Micros{0};
     for (int i = 0; i < world_.swarm.processes; ++i) add_process(at_once);
     if (!at_once) end_idle_time();
@@ -69,8 +72,11 @@ class Simulation {
     rest(
         "clean-up", [this] { return quiet(); }, world_.swarm.replace_every > 0us ? kRest + 10min : kRest);
     world_.queue.run_until(world_.queue.now() + world_.swarm.delay_max * 2);
+    replica_sets_.excuse_unreachable_keys();
     observer_.check_leftovers(servers_);
     observer_.check_history();
+    if (world_.swarm.replication == Swarm::Replication::healthy && world_.lost_leases > 0)
+      observer_.violation("L9: a lease was lost, although its master and replicas are healthy");
     for (auto& violation : observer_.liveness().violations(truth_, agent_history_.exemptions))
       observer_.violation(std::move(violation));
     contention_.check();
@@ -106,6 +112,7 @@ class Simulation {
     processes_.push_back(std::make_unique<Process>(world_, observer_, servers_, std::move(list), id));
     workloads_.push_back(std::make_unique<Workload>(world_, observer_, *processes_.back()));
     if (world_.swarm.masters > 0) processes_.back()->use_cluster(cluster_);
+    if (world_.swarm.has_replicas()) processes_.back()->use_replica_sets(replica_sets_);
     processes_.back()->start(changes_.draw_names(processes_.back()->list()));
     if (processes_.back()->is_agent()) {
       agents_.push_back(std::make_unique<AgentWorkload>(world_, agent_history_, truth_, *processes_.back()));
@@ -264,6 +271,7 @@ class Simulation {
   Observer observer_;
   std::vector<std::unique_ptr<Server>> servers_;
   Cluster cluster_{world_, servers_};
+  ReplicaSets replica_sets_{world_, servers_};
   NodeChanges changes_{world_, servers_};
   std::optional<Troublemakers> troublemakers_;
   std::vector<std::unique_ptr<Process>> processes_;

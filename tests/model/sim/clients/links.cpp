@@ -27,7 +27,10 @@ void Process::send(core::Node node, client::RequestTag tag, const core::Request&
   }
   o.key = std::string(key);
   o.cap = timeout_cap;
-  if (!withhold(core::index(node), o)) ask(node, std::move(o));
+  if (withhold(core::index(node), o)) return;
+  Link& link = links_[core::position(node)];
+  if (core::is_vote(request) && !std::exchange(link.has_unsent_votes, true)) client_->before_votes(node);
+  ask(node, std::move(o));
 }
 
 bool Process::withhold(int node, const Outstanding& what) {
@@ -82,6 +85,8 @@ void Process::flush() {
   if (!alive()) return;
   for (auto& link : links_) {
     if (link.state != LinkState::up || link.unsent == 0) continue;
+    if (std::exchange(link.has_unsent_votes, false))
+      client_->after_votes(core::node_at(static_cast<int>(&link - links_.data())));
     if (world_.swarm.guard) append_check(link);
     std::size_t batched = 0;
     for (auto i = link.outstanding.size() - std::exchange(link.unsent, 0); i < link.outstanding.size(); ++i) {
@@ -113,6 +118,7 @@ void Process::transmit(Link& link, const Outstanding& o, bool continues_batch) {
   flight.key = o.key;
   flight.guard_order = o.guard_order;
   flight.voters = o.voters;
+  flight.prompt = o.prompt;
   flight.asked = o.wanted;
   flight.sent = o.sent;
   flight.by_old_client = is_old_;
@@ -220,6 +226,8 @@ void Process::on_reply(int node, const Readable& event) {
       return;
     case Ask::trim:
       return;
+    case Ask::prompt:
+      return on_prompt_answer(node, o, *event.answer);
     case Ask::voters:
       if (!o.timed_out)
         client_->on_voters(core::node_at(node), event.answer->voters ? &*event.answer->voters : nullptr);
@@ -269,6 +277,7 @@ void Process::on_connected(int node, const Readable& made) {
   world_.trace(truth(), name_, "connected to node", node, "by", link.connection->id());
   const core::ServerId run_id = made.answer->found.server;
   client_->on_identified(core::node_at(node), link.slot ? link.slot->node_id(run_id) : run_id);
+  link.chosen.connected(run_id);
   link.schedule.sent(link.hello);
   if (world_.swarm.guard) on_verification(node, made.answer->found, link.hello);
   link.unsent -= std::erase_if(link.outstanding, [&](const Outstanding& o) { return withhold(node, o); });
@@ -291,6 +300,7 @@ Micros Process::until_next_attempt(const Server& server) {
 void Process::try_connect(int node) {
   auto& link = links_[static_cast<std::size_t>(node)];
   if (link.slot && !aim_at_owner(node)) return connect(node, Micros{world_.swarm.named_for} / 10);
+  if (replica_sets_ != nullptr && !aim_at_master(node)) return connect(node, world_.swarm.reconnect_max);
   auto& server = this->server(node);
   const auto now = world_.queue.now();
   link.attempt_began = now;

@@ -47,6 +47,7 @@ void Process::start(std::vector<std::string> names) {
   config.node_labels = std::move(names);
   config.prefix = "lock:";
   config.guard = {world_.swarm.guard, settings, world_.swarm.grace, world_.swarm.named_for};
+  if (id_ % 2 == 1) config.guard.grace = std::max(config.guard.grace, world_.swarm.longer_grace);
   config.max_ttl = config.guard.on || world_.swarm.agents ? config.guard.settings.max_ttl : config.max_ttl;
   config.development = is_development;
   if (is_development) config.guard.on = false;
@@ -296,7 +297,8 @@ void Process::answer(int node, const client::RequestTag& tag, const core::Reply&
                      std::string_view text) {
   world_.trace(truth(), name_, "hears from node", node, "round", static_cast<std::uint32_t>(tag.round),
                "slot", tag.slot, "reply", reply.kind, "cause", to_string(reply.cause));
-  if (client::RoleWatch::suggests_failover(reply.cause)) on_former_master(node);
+  if (client::RoleWatch::suggests_failover(reply.cause))
+    reply.cause == Cause::misconfigured ? on_refusing_master(node) : on_former_master(node);
   client_->on_reply(core::node_at(node), tag, reply, text);
 }
 

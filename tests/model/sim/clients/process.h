@@ -24,10 +24,12 @@
 #include "lock/client/nodes/silence.h"
 #include "lock/core/guard/verification_schedule.h"
 #include "lock/core/vote/rtt.h"
+#include "lock/redis/replication/chosen_master.h"
 #include "lock/redis/replication/former_master.h"
 #include "tests/lock/client/node_host.h"
 #include "tests/model/sim/clients/observer.h"
 #include "tests/model/sim/nodes/cluster.h"
+#include "tests/model/sim/nodes/replica_sets.h"
 #include "tests/model/sim/nodes/server.h"
 #include "tests/model/sim/nodes/subscription.h"
 #include "tests/model/sim/world/clock.h"
@@ -45,6 +47,8 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   void start(std::vector<std::string> names);
   // Makes the nodes slots of this cluster. Call it before start().
   void use_cluster(Cluster& cluster);
+  // Likewise, for nodes with replicas.
+  void use_replica_sets(ReplicaSets& sets);
   // Runs code of the client's user on the event loop, at `time` or as soon after it as the process runs.
   void post(core::Micros time, std::function<void()> work);
   void pause(core::Micros how_long);
@@ -101,6 +105,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   [[nodiscard]] client::Random random() override;
   void verify(core::Node node) override;
   void read_clock(core::Node node) override;
+  void prompt_replicas(core::Node node, core::Prompt prompt) override;
   void carry_out(core::Node node, const core::GuardOrder& order) override;
   void write_voters(core::Node node, const core::Voters::Write& write) override;
   void trim(core::Node node, std::string_view key, const core::DeploymentSettings& ours) override;
@@ -127,6 +132,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
     std::string key;
     core::GuardOrder guard_order;
     core::Voters::Write voters;
+    core::Prompt prompt = core::Prompt::none;
     core::Instant asked{};  // for a check or a verification: when the process sent it
     core::Micros cap{0};
     core::Micros wanted{0};  // when the client wanted to send it
@@ -166,6 +172,9 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
     client::RoleWatch role;
     bool is_leaving = false;  // it reconnects at the end of this loop iteration
     redis::FormerMaster former_master;
+    redis::ChosenMaster chosen;
+    bool needs_majority = false;  // of the Sentinels
+    bool has_unsent_votes = false;
     Way way;
     core::ServerId server;  // according to the latest check
     int voter = 0;          // the node whose server answers here; another one if this address is an alias
@@ -239,6 +248,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   void on_check(int node, const Outstanding& o, const Answer& answer);
   [[nodiscard]] bool shows_our_list(const core::Verification& found) const;
   void on_verification(int node, core::Verification found, core::Instant asked);
+  void on_prompt_answer(int node, const Outstanding& o, const Answer& answer);
   void on_clock(int node, const core::Reading& found, core::Instant asked);
   [[nodiscard]] core::Micros timeout_of(const Link& link, const Outstanding& what) const;
 
@@ -246,10 +256,16 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   void survey();
   void on_survey(int node, const std::vector<Cluster::Report>& reports);
   bool aim_at_owner(int node);
+  void aim_at(int node, int server);
   void complete(int node, core::Reading& reading, bool is_whole);
 
   // ---- in process_failovers.cpp
   void on_former_master(int node);
+  void on_refusing_master(int node);
+  bool aim_at_master(int node);
+  void watch_master(int node, core::Verification& found);
+  void ask_sentinels(int node);
+  void keep_asking_sentinels();
   void leave_former_masters();
   [[nodiscard]] bool sentinels_name_master(int node);
   void poll_sentinels();
@@ -270,6 +286,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
 
   std::vector<std::unique_ptr<Server>>& servers_;
   Cluster* cluster_ = nullptr;
+  ReplicaSets* replica_sets_ = nullptr;
   std::vector<int> list_;
   int id_;
   std::string name_;

@@ -34,6 +34,24 @@ core::Instant Process::ask_for_facts(core::Node node, Ask what) {
   return asked;
 }
 
+// The prompt follows the check of the earlier votes.
+void Process::prompt_replicas(core::Node node, core::Prompt prompt) {
+  append_check(links_[core::position(node)]);
+  Outstanding o;
+  o.ask = Ask::prompt;
+  o.cap = core::Guard::kVerifyEvery;
+  o.prompt = prompt;
+  o.asked = read_clocks();
+  ask(node, std::move(o));
+}
+
+void Process::on_prompt_answer(int node, const Outstanding& o, const Answer& found) {
+  core::PromptAnswer answer{found.wait, found.found.reading};
+  answer.reading.sent = o.asked;
+  answer.reading.received = read_clocks();
+  client_->on_prompt_answer(core::node_at(node), answer);
+}
+
 void Process::carry_out(core::Node node, const core::GuardOrder& order) {
   preempt();
   Outstanding o;
@@ -69,6 +87,7 @@ void Process::append_check(Link& link) {
   check.cap = Micros::max();
   for (auto i = link.outstanding.size() - link.unsent; i < link.outstanding.size(); ++i) {
     const auto& o = link.outstanding[i];
+    if (o.ask == Ask::check) check.cap = Micros::max();  // it covers the votes before it
     if (o.ask == Ask::request && core::is_vote(o.request)) check.cap = std::min(check.cap, o.cap);
     if (link.schedule.needs_verification(o.request)) check.verifies = true;
   }
@@ -101,6 +120,11 @@ void Process::unanswered(int node, Ask ask, const client::RequestTag& tag, const
       return client_->on_order_result(who, core::OrderResult::failed);
     case Ask::trim:
       return;
+    case Ask::prompt: {
+      core::PromptAnswer failure;
+      failure.reading.failed = why.cause;
+      return why.final() ? client_->on_prompt_answer(who, failure) : void();
+    }
     case Ask::voters:
       return client_->on_voters(who, nullptr);
   }
@@ -183,6 +207,7 @@ void Process::on_verification(int node, core::Verification found, core::Instant 
   has_met_list_ = has_met_list_ || shows_our_list(found);
   if (auto& slot = links_[static_cast<std::size_t>(node)].slot) slot->complete(found);
   find_demoted(node, found);
+  if (replica_sets_ != nullptr) watch_master(node, found);
   if (found.reading.failed == Cause::none && !found.reading.master) on_former_master(node);
   links_[static_cast<std::size_t>(node)].schedule.verified(found);
   if (found.reading.failed == Cause::none)

@@ -65,10 +65,14 @@ bool Process::aim_at_owner(int node) {
   const auto owner = links_[n].slot->owner(clocks_.read(world_.queue.now()));
   if (!owner || Cluster::is_foreign(*owner)) return false;
   links_[n].slot->connected(*owner);
-  const int server = Cluster::server_of(*owner);
+  aim_at(node, Cluster::server_of(*owner));
+  return true;
+}
+
+void Process::aim_at(int node, int server) {
+  const auto n = static_cast<std::size_t>(node);
   const bool has_moved = std::exchange(list_[n], server) != server;
   if (const auto old = subscriptions_[n].subscription; old != nullptr && has_moved) old->sever(false);
-  return true;
 }
 
 void Process::complete(int node, core::Reading& reading, bool is_whole) {

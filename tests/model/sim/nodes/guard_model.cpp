@@ -42,7 +42,8 @@ void RedisModel::read(core::Micros truth, Command from, Command to, core::Verifi
     reading.history = identity.history;
     reading.was_replica = identity.second_replid;
     reading.from_snapshot = identity.from_snapshot;
-    reading.replicas = identity.replicas;
+    reading.replicas = std::max(identity.replicas, identity.replication.listed);
+    reading.replication = identity.replication;
   }
   if (has(info_rest)) {
     reading.lost = identity.lost;

@@ -12,6 +12,7 @@
 #include <string>
 
 #include "lock/core/guard/guard.h"
+#include "lock/core/guard/replica_proof.h"
 #include "lock/core/guard/voters.h"
 #include "lock/core/messages/request.h"
 #include "storage/core/value_request.h"
@@ -30,7 +31,8 @@ class Server;
 //   - `order` makes the node settle, or only replaces the guard's mark.
 //   - `trim` shortens the TTL of a lock's key.
 //   - `voters` replaces the list of the nodes that vote.
-enum class Ask : std::uint8_t { request, check, verify, clock, order, trim, voters };
+//   - `prompt` makes the replicas acknowledge their offsets, and reads those.
+enum class Ask : std::uint8_t { request, check, verify, clock, order, trim, voters, prompt };
 
 // Returns how long the node keeps the key that this request sets, or 0 if it sets none.
 inline core::Millis ttl_of(const core::Request& request) {
@@ -55,6 +57,7 @@ struct Flight {
   std::string key;
   core::GuardOrder guard_order;
   core::Voters::Write voters;
+  core::Prompt prompt = core::Prompt::none;
   core::DeploymentSettings settings;  // of the client, for trim
   core::Micros asked{0};  // when the client wanted to send it; the connection may have begun later
   core::Micros sent{0};
@@ -68,6 +71,7 @@ struct Answer {
   core::Verification found;  // the result of a check or a verification; of a check, only the reading is used
   core::OrderResult result = core::OrderResult::failed;
   std::optional<std::string> voters;  // the list of nodes after it was to be replaced
+  core::PromptAnswer::Wait wait = core::PromptAnswer::Wait::done;
   // Facts for the observer. A real client cannot know them, so the simulated client must not use them.
   bool may_vote = true;                   // whether the node was allowed to vote when it executed the check
   core::Fencing kept = core::kNoFencing;  // the node's fencing counter at the vote, if the client had the key
@@ -131,6 +135,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // ---- used by the server
   core::ServerId former_master;  // set if the connection has stayed with that server after a failover
   std::deque<Flight> unread;     // requests that arrived while the server was stopped
+  bool is_blocked = false;       // by WAIT; later requests stay unread
+  std::int64_t last_write = 0;   // the replication offset after its latest write
   Answer half;                   // the result of the first half of a check, until the second half arrives
 
  private:

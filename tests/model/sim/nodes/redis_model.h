@@ -80,6 +80,7 @@ class RedisModel {
     core::Micros connected_until{0};  // to the target of the last MIGRATE
     bool has_receipt = false;
     bool from_snapshot = false;  // the second replication id is its own, from before a restart
+    core::Replication replication{};
   };
 
   // The hand-over message that the server publishes to the new owner of a key.

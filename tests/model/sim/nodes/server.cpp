@@ -96,7 +96,7 @@ void Server::arrived(Connection& connection, Flight flight) {
       connection.unread.push_back(std::move(flight));
       return;
     case State::up:
-      execute(connection, flight);
+      connection.is_blocked ? connection.unread.push_back(std::move(flight)) : execute(connection, flight);
   }
 }
 
@@ -115,6 +115,11 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
   const bool examines = flight.ask == Ask::check || flight.ask == Ask::verify || flight.ask == Ask::clock;
   if (!examines && redirects(flight)) {
     answer.reply = {core::ReplyKind::failed, Cause::no_owner};
+    return answer;
+  }
+  redis_.identity.replication = replicas_.shown();
+  if (lacks_replicas_for(flight)) {
+    answer.reply = {core::ReplyKind::failed, Cause::misconfigured};
     return answer;
   }
   if (connection.former_master.known())
@@ -171,8 +176,45 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
     case Ask::voters:
       if (!loading && !refuses && !demoted()) answer.voters = write_list_under_mark(redis_, flight);
       break;
+    case Ask::prompt:
+      redis_.read(now, RedisModel::info_replication, RedisModel::info_rest, answer.found);
+      if (flight.prompt != core::Prompt::none)  // otherwise it has blocked
+        answer.wait = denies_wait ? core::PromptAnswer::Wait::denied : core::PromptAnswer::Wait::failed;
+      break;
   }
+  const bool has_written =
+      answer.reply.kind == core::ReplyKind::granted || answer.result == core::OrderResult::done;
+  if (has_written) connection.last_write = replicas_.write();
   return answer;
+}
+
+// NOREPLICAS
+bool Server::lacks_replicas_for(const Flight& flight) const {
+  if (demoted() || replicas_.allow_writes()) return false;
+  if (flight.ask != Ask::request)
+    return flight.ask == Ask::order || flight.ask == Ask::trim || flight.ask == Ask::voters;
+  const auto value = core::value_request(flight.request);
+  return !value || (value->step != core::ValueRequest::Step::read && !value->is_listing());
+}
+
+// Executes WAIT. If it returns true, the rest of the prompt follows later. An idle server notices the timeout
+// only with its next timer.
+bool Server::blocks(Connection& connection, const Flight& flight) {
+  if (flight.ask != Ask::prompt || flight.prompt == core::Prompt::none || denies_wait || demoted())
+    return false;
+  const bool awaits_one = flight.prompt == core::Prompt::after_write;
+  Micros time{0};
+  if (!awaits_one || replicas_.shown().acknowledged < connection.last_write) {
+    const Micros first = replicas_.request_acknowledgements();
+    time = std::min(awaits_one ? first : Micros::max(), dice_.between(20ms, 120ms));
+  }
+  connection.is_blocked = true;
+  connection.unread.emplace_front(flight).prompt = core::Prompt::none;
+  world_.queue.after(time + 1us, [this, blocked = connection.shared_from_this()] {
+    blocked->is_blocked = false;
+    if (state_ == State::up) read_sockets();
+  });
+  return true;
 }
 
 // Executes the guard's check of this node, or one half of it. The node has just executed the requests for
@@ -211,6 +253,7 @@ void Server::note_lateness(const Connection& connection, const Flight& flight) {
 }
 
 void Server::execute(Connection& connection, const Flight& flight) {
+  if (blocks(connection, flight)) return;
   const auto answer = ask(connection, flight);
   const auto now = world_.queue.now();
   if (on_executed) on_executed(connection.process(), flight, answer);
@@ -236,6 +279,10 @@ void Server::execute(Connection& connection, const Flight& flight) {
     case Ask::voters:
       world_.trace(now, "node", index_, "has the list", answer.voters.value_or("(refused)"));
       break;
+    case Ask::prompt:
+      world_.trace(now, "node", index_, "has the offset", answer.found.reading.replication.offset.value_or(0),
+                   "and its replicas", answer.found.reading.replication.acknowledged);
+      break;
     case Ask::check:
     case Ask::verify:
     case Ask::clock:
@@ -250,20 +297,27 @@ void Server::execute(Connection& connection, const Flight& flight) {
 void Server::stop(Micros how_long) {
   if (state_ != State::up) return;
   state_ = State::stopped;
+  replicas_.hang();
   world_.trace(world_.queue.now(), "node", index_, "stopped for us", how_long.count());
   world_.queue.after(how_long, [this] { resume(); });
 }
 
-// Continues a stopped server, which then executes the requests that arrived meanwhile. It reads its sockets
-// in random order, and the requests of each socket in the order of their arrival.
+// Continues a stopped server, which then executes the requests that arrived meanwhile.
 void Server::resume() {
   if (state_ != State::stopped) return;
   state_ = State::up;
   world_.trace(world_.queue.now(), "node", index_, "resumed");
+  replicas_.resume();
+  read_sockets();
+  replicas_.drop_ended_links();
+}
+
+// Reads the sockets in random order, and the requests of each in the order of their arrival.
+void Server::read_sockets() {
   for (;;) {
     std::vector<Connection*> readable;
     for (auto& c : connections_)
-      if (!c->unread.empty()) readable.push_back(c.get());
+      if (!c->unread.empty() && !c->is_blocked) readable.push_back(c.get());
     if (readable.empty()) return;
     Connection& next = *readable[dice_.below(readable.size())];
     const Flight flight = std::move(next.unread.front());

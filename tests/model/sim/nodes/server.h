@@ -16,6 +16,7 @@
 
 #include "tests/model/sim/nodes/network.h"
 #include "tests/model/sim/nodes/redis_model.h"
+#include "tests/model/sim/nodes/replicas.h"
 #include "tests/model/sim/nodes/subscription.h"
 #include "tests/model/sim/world/world.h"
 
@@ -74,6 +75,11 @@ class Server {
   // Becomes a replica of another deployment's master, until it restarts.
   void replicate_foreign_master();
   std::function<void(int process, const Flight&, const Answer&)> on_executed;  // may be empty
+
+  // ---- as a member of a replica set; see replica_sets.h
+  Replicas& replicas() { return replicas_; }
+  bool denies_wait = false;
+  void become_replica();
 
   // ---- as a member of a cluster; see cluster.h
   [[nodiscard]] bool has_slot() const { return has_slot_; }
@@ -139,12 +145,16 @@ class Server {
   void execute(Connection& connection, const Flight& flight);
   bool publish(core::Waiter waiter, const RedisModel::Message& message);
   void resume();
+  void read_sockets();
+  [[nodiscard]] bool blocks(Connection& connection, const Flight& flight);
+  [[nodiscard]] bool lacks_replicas_for(const Flight& flight) const;
   [[nodiscard]] core::Reply refusal();
 
   World& world_;
   int index_;
   Dice dice_;
   RedisModel redis_;
+  Replicas replicas_{world_};
   State state_ = State::up;
   core::Micros loading_until_{0};
   bool writable_replica_ = false;

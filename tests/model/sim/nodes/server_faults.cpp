@@ -131,6 +131,13 @@ void Server::demote(Micros how_long, Server* source) {
   });
 }
 
+void Server::become_replica() {
+  redis_.identity.master = redis_.identity.from_snapshot = writable_replica_ = false;
+  replicas_.attach({});
+  note_later_ends();
+  world_.trace(world_.queue.now(), "node", index_, "becomes a replica");
+}
+
 void Server::switch_over(Micros lag) {
   attach_replica();
   redis_.identity.master = redis_.identity.from_snapshot = writable_replica_ = false;
@@ -280,6 +287,7 @@ bool Server::stepped_unseen() const {
 }
 
 core::Verification Server::introduce() {
+  redis_.identity.replication = replicas_.shown();
   auto found = redis_.verify(world_.queue.now());
   if (world_.queue.now() < loading_until_) found.reading.failed = Cause::loading;
   if (!has_slot_ || is_migrating_) found.reading.failed = Cause::no_owner;

@@ -308,6 +308,9 @@ std::string Swarm::describe() const {
   if (libraries)
     out << " use_of_libraries=" << static_cast<int>(use_of_libraries) << " value_type=" << value_type
         << " hears_losses=" << hears_losses;
+  if (has_replicas())
+    out << " replicas=" << (replication == Replication::healthy ? "healthy" : "failing")
+        << " sentinels=" << sentinels << " longer_grace_ms=" << longer_grace.count();
   if (masters > 0)
     out << " masters=" << masters << " named_for_ms=" << named_for.count()
         << " move_us=" << move_every.count();

@@ -142,6 +142,16 @@ struct Swarm {
   bool starts_with_one_shard = false;
   void use_one_shard(std::uint64_t seed);
 
+  // ---- nodes that consist of a master and its replicas: see replica_sets.h
+  enum class Replication : std::uint8_t { none, healthy, failing };
+  Replication replication = Replication::none;
+  int sentinels = 0;  // of each node; 0: clients reach it by a name
+  core::Micros failover_every{0};
+  core::Micros replica_round_trip_max{0};
+  core::Millis longer_grace{0};  // if set, every other process has this one
+  void use_replicas(std::uint64_t seed);
+  [[nodiscard]] bool has_replicas() const { return replication != Replication::none; }
+
   // ---- holders while nodes settle
   bool keeps_leases = false;  // all nodes restart at once, nothing else fails, and no lease may be lost (L7)
   bool is_volatile = false;   // the nodes have a `volatile-*` policy, and their statistics are reset at times
@@ -268,10 +278,11 @@ struct Swarm {
   // How far the nodes' clocks may differ at the beginning. During a run, a step may add as much again, and
   // different rates add 0.15 s. Fencing tokens grow only while all this together is at most max_ttl/4, so
   // `apart_percent` is small enough for that.
-  // The order of the wait queues is only as exact as the clocks, so runs that measure it have good ones.
+  // The order of the wait queues is only as exact as the clocks, so runs that measure it have good ones. So
+  // do those with replicas, since a successor with another clock would stop clients before any proof has to.
   [[nodiscard]] core::Micros max_apart() const {
-    return overload || is_flood() || is_routine ? core::Micros{1000}
-                                                : core::Micros{max_ttl} * apart_percent / 100;
+    const bool has_good_clocks = overload || is_flood() || is_routine || has_replicas();
+    return has_good_clocks ? core::Micros{1000} : core::Micros{max_ttl} * apart_percent / 100;
   }
 
   // If set, only these faults happen, each named by kind and number, such as crash.0. That serves to shorten

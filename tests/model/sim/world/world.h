@@ -36,7 +36,8 @@ struct World {
     lists,
     cluster,
     isolation,
-    cohorts
+    cohorts,
+    replicas
   };
   [[nodiscard]] Dice dice_for(Luck what, std::uint64_t which, std::uint64_t nth = 0) const {
     Dice mixed(seed ^ (static_cast<std::uint64_t>(what) + 1) * 0xD6E8FEB86659FD93ULL);
