@@ -53,13 +53,9 @@ std::optional<std::string> set_color(Output& output, const std::optional<Given>&
 ParseResult read_command_line(const std::vector<std::string>& arguments, Output& output) {
   const auto dashes = std::find(arguments.begin(), arguments.end(), "--");
   const bool has_dashes = dashes != arguments.end();
-  ParseResult parsed = parse_arguments({arguments.begin(), dashes});
-  const bool starts_program = parsed.command != nullptr && parsed.command->starts_program();
-  // What follows "--" was not parsed, since it may be a program to start. For other commands it is names,
-  // which may begin with a dash.
-  if (has_dashes && !starts_program) parsed = parse_arguments(arguments);
-  CommandLine& line = parsed.line;
-  if (has_dashes && starts_program) line.program.assign(dashes + 1, arguments.end());
+  ParseResult parsed = parse_arguments(arguments);
+  const bool starts_program = parsed.starts_program();
+  const CommandLine& line = parsed.line;
   output.json = std::find(arguments.begin(), dashes, "--json") != dashes;
   output.quiet = line.has("quiet");
   const std::optional<ConfigFile> no_file;

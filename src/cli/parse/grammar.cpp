@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 
 #include "cli/parse/help.h"
 #include "cli/settings/option_text.h"
@@ -18,6 +19,28 @@
 namespace redlock::cli {
 
 namespace {
+
+// CLI11 gives some arguments a meaning of its own. A NUL at the end prevents that, and cannot be part of a
+// real argument. It is removed from whatever CLI11 stores, so the argument may turn out to be an option, a
+// value or an operand.
+constexpr char kEscape = '\0';
+
+std::string unescaped(std::string text) {
+  std::erase(text, kEscape);
+  return text;
+}
+
+// CLI11 reads "--note=" like "--note", and takes the next argument as the value. It also drops "++", which
+// ends a subcommand. Either would let a command run without one of its locks.
+bool needs_escape(std::string_view argument) {
+  if (argument == "++") return true;
+  if (argument.size() <= 3 || !argument.starts_with("--") || !argument.ends_with('=')) return false;
+  const std::string_view name = argument.substr(2, argument.size() - 3);
+  return std::ranges::any_of(kOptions, [name](const Option& option) {
+    const bool requires_value = option.kind != Kind::flag && !option.value_is_optional;
+    return requires_value && (name == option.name || name == option.other_name);
+  });
+}
 
 // Returns the names of an option in the form that CLI11 reads: "-v,--verbose".
 std::string spellings(const Option& option) {
@@ -46,6 +69,7 @@ void add_option(CLI::App& sub, const Option& option, CommandLine& line) {
                            ? sub.add_option(spellings(option), value.texts)->expected(1)->take_all()
                            : sub.add_option(spellings(option), value.text)
                                  ->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
+  added->transform(unescaped);
   if (option.value_is_optional) added->expected(0, 1);
 }
 
@@ -58,7 +82,8 @@ void add_arguments(CLI::App& sub, const Command& command, CommandLine& line) {
     // Since version 2.4, CLI11 refuses a colon in a name.
     const std::string name(term.substr(0, term.find_first_of("[]:")));
     (repeats ? sub.add_option(name, line.repeated) : sub.add_option(name, line.arguments[name]))
-        ->required(!optional);
+        ->required(!optional)
+        ->transform(unescaped);
   }
 }
 
@@ -95,7 +120,8 @@ std::string_view instead_of_flock(std::string_view option) {
 std::string describe(const CLI::App& app, const std::string& name, const CLI::ParseError& error) {
   const std::string hint =
       name.empty() ? "see 'redlock --help'" : fmt::format("see 'redlock {} --help'", name);
-  const auto extra = app.remaining(true);
+  auto extra = app.remaining(true);
+  std::ranges::transform(extra, extra.begin(), unescaped);
   const std::string what = error.what();
   if (!extra.empty() && extra.front().size() > 1 && extra.front().front() == '-') {
     const std::string option = extra.front().substr(0, extra.front().find('='));
@@ -124,7 +150,9 @@ std::string describe(const CLI::App& app, const std::string& name, const CLI::Pa
   return fmt::format("{}; {}", printable(what.substr(0, what.find('\n'))), hint);
 }
 
-ParseResult parse_once(const std::vector<std::string>& arguments) {
+ParseResult parse_once(std::vector<std::string> arguments) {
+  for (std::string& argument : arguments)
+    if (needs_escape(argument)) argument += kEscape;
   ParseResult result;
   CLI::App app;
   app.require_subcommand(1);
@@ -151,22 +179,36 @@ ParseResult parse_once(const std::vector<std::string>& arguments) {
   return result;
 }
 
-}  // namespace
-
-// Among repeated arguments, CLI11 reads "[a,b]" as the two values a and b. A NUL at the end prevents that,
-// and cannot be part of an argument. `run` must go on locking the same names as older versions.
-ParseResult parse_arguments(const std::vector<std::string>& arguments) {
+// Among repeated arguments, CLI11 reads "[a,b]" as the two values a and b, unless it is escaped. `run` must
+// go on locking the same names as older versions.
+ParseResult parse_without_program(const std::vector<std::string>& arguments) {
   ParseResult result = parse_once(arguments);
   if (result.command == nullptr || !result.command->takes_listed_names) return result;
   std::vector<std::string> marked = arguments;
   for (std::string& argument : marked)
-    if (argument.starts_with('[') && argument.ends_with(']')) argument += '\0';
+    if (argument.starts_with('[') && argument.ends_with(']')) argument += kEscape;
   if (marked == arguments) return result;
   ParseResult whole = parse_once(marked);
-  for (std::string& name : whole.line.repeated) std::erase(name, '\0');
   result.line.repeated = std::move(whole.line.repeated);
   if (whole.error.empty()) result.error.clear();  // "[]" has counted as no argument
   return result;
+}
+
+}  // namespace
+
+// What follows the first "--" is a program to start, if the command takes one. For other commands it is
+// names, which may begin with a dash.
+ParseResult parse_arguments(const std::vector<std::string>& arguments) {
+  const auto dashes = std::ranges::find(arguments, "--");
+  ParseResult before = parse_without_program({arguments.begin(), dashes});
+  if (dashes == arguments.end()) return before;
+  if (before.starts_program()) {
+    before.line.program.assign(dashes + 1, arguments.end());
+    return before;
+  }
+  ParseResult whole = parse_without_program(arguments);
+  // In `--prefix -- run NAME`, the "--" cannot be both a value and the start of the program.
+  return whole.starts_program() && whole.text.empty() ? std::move(before) : std::move(whole);
 }
 
 std::string flock_option_error(const std::string& option) {

@@ -15,6 +15,8 @@ struct ParseResult {
   const Command* command = nullptr;
   std::string text;   // what --help or --version prints, if one of them was given
   std::string error;  // one line about the mistake, with what to write instead; empty if there is none
+
+  [[nodiscard]] bool starts_program() const { return command != nullptr && command->starts_program(); }
 };
 
 ParseResult parse_arguments(const std::vector<std::string>& arguments);

@@ -54,8 +54,7 @@ bool is_positional(const std::string& argument, const CommandLine& line) {
 std::optional<std::string> pasted_option_error(std::span<const std::string> arguments,
                                                const ParseResult& parsed) {
   const CommandLine& line = parsed.line;
-  const bool has_separator =
-      parsed.command != nullptr && parsed.command->starts_program() && line.repeated.size() > 1;
+  const bool has_separator = parsed.starts_program() && line.repeated.size() > 1;
   for (const std::string& argument : arguments) {
     const auto rest = after_long_dash(argument);
     if (!rest || (parsed.error.empty() && !is_positional(argument, line))) continue;
