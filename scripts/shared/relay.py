@@ -21,6 +21,10 @@ class Relay:
         """The open connections still accept bytes, but no longer forward them."""
         self._forgotten.update(self._connections)
 
+    def repoint(self, target: int) -> None:
+        """New connections go to the other server, and the open ones stay, as when a DNS name changes."""
+        self._target = target
+
     def lead_to(self, target: int) -> None:
         """Closes all connections. New ones go to the other server."""
         self._target = target

@@ -24,7 +24,7 @@ foreach(file IN LISTS files)
   elseif(name STREQUAL "run_three_hosts")
     set(group soak)
     set(labels "")
-  elseif(name MATCHES "^(cli_forecast|run_moving)$")
+  elseif(name MATCHES "^(cli_forecast|cli_standby|run_moving)$")
     set(seconds 60)
   endif()
   redlock_python_test(${name} GROUP ${group} SECONDS ${seconds} LABELS ${labels} FILE ${file} NEEDS redlock_program redlock_pages as_root clock_shim in_a_process

@@ -43,6 +43,23 @@ TEST(Majority, AReportOfTheGuardIsBelievedForFiveSeconds) {
   EXPECT_TRUE(majority.health(after + 1000h).good) << "without the guard, no further report follows";
 }
 
+TEST(Majority, TheSameNodesMustVoteAndAcceptWrites) {
+  using Writes = Majority::Writes;
+  Majority majority(3, nullptr);
+  for (const char* node : {"a", "b"}) majority.on_node({.node = node, .connected = true, .votes = true});
+  majority.on_node({.node = "c", .connected = true, .votes = false});
+  majority.set_writes(2, Writes::refused);
+  EXPECT_EQ(majority.health().line, majority_health(2, 3).line);
+  majority.set_writes(2, Writes::not_refused);
+  majority.set_writes(0, Writes::awaiting_check);
+  EXPECT_EQ(majority.health().line, majority_health(1, 3).line);
+  majority.set_writes(0, Writes::refused);
+  EXPECT_FALSE(majority.health().good);
+  EXPECT_TRUE(mentions(majority.health().line, {"1 of 3", "writes", "on 1"}));
+  majority.set_writes(0, Writes::not_refused);
+  EXPECT_TRUE(majority.health().good);
+}
+
 TEST(Majority, PassesLockEventsOnToThePreviousObserver) {
   struct Previous final : Observer {
     void on_lock(const LockEvent&) override { ++events; }

@@ -19,9 +19,17 @@ std::shared_ptr<Majority> Majority::observe(ClientOptions& client) {
 }
 
 Health Majority::health(std::chrono::steady_clock::time_point now) const {
-  const auto voting = std::count_if(votes_until_.begin(), votes_until_.end(),
-                                    [now](const auto& until) { return until.load() > now; });
-  return majority_health(static_cast<int>(voting), votes_until_.size());
+  int voting = 0;
+  int refusing = 0;
+  for (std::size_t i = 0; i < votes_until_.size(); ++i) {
+    if (votes_until_[i].load() <= now) continue;
+    const Writes writes = writes_[i];
+    if (writes == Writes::not_refused) ++voting;
+    if (writes == Writes::refused) ++refusing;
+  }
+  Health health = majority_health(voting, votes_until_.size());
+  if (refusing > 0) health.line += fmt::format("; writes fail on {}, see 'redlock status'", refusing);
+  return health;
 }
 
 void Majority::on_node(const NodeEvent& event) {

@@ -32,7 +32,7 @@ void check_blocked_writes(sql::DatabaseNode& node, NodeProbe probe, std::functio
 }
 
 void check_table_writes(sql::DatabaseNode& node, std::function<void(WriteError)> done) {
-  const bool can_probe = node.driver().has(&sql::Dialect::write_probe);
+  const bool can_probe = node.has_tables() && node.driver().has(&sql::Dialect::write_probe);
   node.query(can_probe ? node.dialect().write_probe : node.dialect().about, {},
              [&node, can_probe, done = std::move(done)](const sql::Outcome& outcome) {
                if (outcome.end == sql::Outcome::End::done) return done({});
