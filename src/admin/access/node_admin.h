@@ -164,6 +164,8 @@ class NodeAdmin {
   // Returns why the database's missing tables would not be created, or why its tables are ambiguous, or an
   // empty text.
   virtual void table_conflict(Done<std::string> done) { done({}); }
+  // Returns the kind of cluster in which other database servers accept writes too, or an empty text.
+  virtual void multi_primary_cluster(Done<std::string> done) { done({}); }
   virtual void read_clock(Done<ClockAnswer> done) = 0;
   virtual void write_mark(const MarkOrder& order, Done<MarkAnswer> done) = 0;
   // write_voters() and settle_for_ever() work only on Redis servers. A database keeps no list of the nodes

@@ -61,9 +61,10 @@ struct NodeFacts {
   std::string acl_refusal;
   std::string missing_grants;  // how to grant the privileges that the lock user lacks
   std::string limited_keys;    // the pattern of the lock keys, if the lock user may not access all of them
-  bool lacks_adoption_keys = false;  // its user may acquire locks, but not the adoption lock
-  std::string table_conflict;        // see NodeAdmin::table_conflict()
-  bool open = false;                 // the node serves clients without a password
+  bool lacks_adoption_keys = false;   // its user may acquire locks, but not the adoption lock
+  std::string table_conflict;         // see NodeAdmin::table_conflict()
+  std::string multi_primary_cluster;  // see NodeAdmin; read only for session locks
+  bool open = false;                  // the node serves clients without a password
   int connections = 0;
   int max_connections = 0;                     // 0: not known
   std::vector<std::uint32_t> other_databases;  // that the user may select, and that have our deployment

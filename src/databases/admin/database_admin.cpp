@@ -223,6 +223,10 @@ class DatabaseAdmin final : public NodeAdmin {
 
   void table_conflict(Done<std::string> done) override { find_table_conflict(node_, std::move(done)); }
 
+  void multi_primary_cluster(Done<std::string> done) override {
+    find_multi_primary_cluster(node_, std::move(done));
+  }
+
   void read_clock(Done<ClockAnswer> done) override {
     queries_.execute(node_.facts(), {},
                      [done = std::move(done), begin = Clock::now()](const Outcome& outcome) {

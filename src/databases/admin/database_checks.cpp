@@ -105,6 +105,25 @@ void find_table_conflict(sql::DatabaseNode& node, std::function<void(std::string
   });
 }
 
+void find_multi_primary_cluster(sql::DatabaseNode& node, std::function<void(std::string)> done) {
+  if (node.driver().transport != NodeUrl::Transport::mariadb) return done({});
+  // SHOW needs no privilege, and omits the variables that a product lacks. Without GLOBAL, it covers both
+  // scopes.
+  static const auto& statement = *new sql::Statement{
+      "SHOW VARIABLES WHERE Variable_name IN ('wsrep_on', 'wsrep_provider', 'group_replication_group_name',"
+      " 'group_replication_single_primary_mode')"};
+  node.query(statement, {}, [done = std::move(done)](const sql::Outcome& outcome) {
+    std::map<std::string, std::string> values;
+    for (const sql::Row& row : outcome.rows)
+      if (row.size() == 2) values[row[0].value_or("")] = row[1].value_or("");
+    if (values["wsrep_on"] == "ON" && values["wsrep_provider"] != "none") return done("Galera");
+    // In single-primary mode, the other members are read-only, and so grant no locks.
+    const bool is_multi_primary = !values["group_replication_group_name"].empty() &&
+                                  values["group_replication_single_primary_mode"] == "OFF";
+    done(is_multi_primary ? "multi-primary Group Replication" : "");
+  });
+}
+
 std::string full_grant(const NodeUrl& url) {
   if (url.transport == NodeUrl::Transport::sqlite || url.session_locks) return {};
   const std::string user = url.user.empty() ? "USER" : printable(url.user);

@@ -26,6 +26,10 @@ void find_missing_grants(sql::DatabaseNode& node, std::function<void(std::string
 // empty text.
 void find_table_conflict(sql::DatabaseNode& node, std::function<void(std::string)> done);
 
+// For MariaDB and MySQL: `done` gets the kind of cluster in which other members accept writes too, such as
+// "Galera", or an empty text.
+void find_multi_primary_cluster(sql::DatabaseNode& node, std::function<void(std::string)> done);
+
 // Returns the GRANT statement for all privileges, for a user who cannot even read the tables. Empty if there
 // are no tables or no users.
 std::string full_grant(const NodeUrl& url);
