@@ -68,7 +68,7 @@ class Findings {
 
 constexpr const char* kLocker =
     "user locker on >pw resetkeys ~lock:* ~redlock:* resetchannels -@all +set +get +mget +del +pttl +pexpire "
-    "+time +eval +evalsha +type +info +client|id +client|setname +client|kill";
+    "+time +eval +evalsha +type +info +wait +client|id +client|setname +client|kill";
 constexpr const char* kDoctor =
     "user doctor on >pw resetkeys ~lock:* ~redlock:* resetchannels -@all +get +mget +pttl +type +time +info "
     "+scan "

@@ -191,6 +191,8 @@ TEST(Acl, TheRuleInTheManualSufficesAndGrantsNothingSuperfluous) {
   for (const auto& command : commands) {
     if (command == "client|kill") {
       EXPECT_TRUE(locker.may({"CLIENT", "KILL", "ID", "999999"}));
+    } else if (command == "wait") {  // clients send it only to masters with replicas
+      EXPECT_TRUE(locker.may({"WAIT", "0", "1"}));
     } else if (!command.ends_with("range") || !server_is_before(7, 0)) {
       EXPECT_TRUE(was_called(called, command)) << command << " is not needed";
     }
