@@ -29,6 +29,27 @@ class Maintenance : public testing::Test {
     use(count, replicas);
     for (NodeFacts& node : nodes) node.probe.found.reading.ownership = core::Ownership{.is_alone = is_alone};
   }
+  // Gives each node `good` replicas that are not lagging.
+  void require_replicas(int minimum, int good) {
+    for (NodeFacts& node : nodes) {
+      node.probe.replication = "min_slaves_good_slaves:" + std::to_string(good) + "\r\n";
+      node.config = limits(minimum);
+    }
+  }
+  static ServerConfig limits(int minimum) {
+    return {{"min-replicas-to-write", std::to_string(minimum)}, {"min-replicas-max-lag", "10"}};
+  }
+  void settle(std::size_t node, core::Millis left) {
+    nodes[node].probe.state = GuardState::settling;
+    nodes[node].probe.found.reading.settling_left = left;
+  }
+  // The events after which, by their description, a node needs another replica.
+  [[nodiscard]] std::string stranding_events() const {
+    std::string events;
+    for (const MaintenanceCost& cost : forecast(options, nodes))
+      if (cost.what.find("replica") != std::string::npos) events += std::string(cost.event) + "; ";
+    return events;
+  }
   // Each event with its pause, the survived downtime and the advised TTL, in seconds.
   [[nodiscard]] std::string costs() const {
     const auto seconds = [](std::optional<core::Millis> time) {
@@ -62,6 +83,95 @@ TEST_F(Maintenance, ASpareNodeRemovesTheCost) {
   EXPECT_EQ(costs(), "restart 30 4 -; ");
   nodes[1].probe.cause = Cause::not_connected;
   EXPECT_EQ(costs(), "");
+}
+
+TEST_F(Maintenance, OnlyANodeThatVotesNowIsASpare) {
+  using enum GuardState;
+  for (const GuardState state : {unmarked, changed, mismatched, evicting, same_server, refused, not_listed}) {
+    use(3);
+    nodes[2].probe.state = state;
+    EXPECT_EQ(costs(), "restart 30 4 -; ") << to_string(state);
+    EXPECT_TRUE(forecast(options, nodes).front().remedy.ends_with(": 2")) << "it names the node";
+    use(5);
+    nodes[2].probe.state = state;
+    EXPECT_EQ(costs(), "restart 0 - -; ") << to_string(state);
+  }
+  use(3);
+  nodes[2].missing_grants = "allow the user locker to run SET";
+  EXPECT_EQ(costs(), "restart 30 4 -; ");
+  nodes[1].probe.state = refused;
+  EXPECT_EQ(costs(), "") << "no quarantine brings a majority back";
+}
+
+TEST_F(Maintenance, APauseEndsWhenAnotherNodeHasSettled) {
+  use(3);
+  settle(0, 7s);
+  EXPECT_EQ(costs(), "restart 7 4 -; ");
+  settle(1, 20s);
+  EXPECT_EQ(costs(), "restart 20 4 -; ");
+  use(3, 1);
+  require_replicas(1, 1);
+  settle(0, 7s);
+  EXPECT_EQ(costs(), "restart 7 0 30; failover 7 0 30; ");
+}
+
+TEST_F(Maintenance, AFailoverOfANodeThatDoesNotVoteCostsNothing) {
+  use(3);
+  nodes[0].probe.found.reading.replicas = 2;
+  settle(0, 7s);
+  EXPECT_EQ(costs(), "restart 7 4 -; failover 0 - -; ");
+}
+
+TEST_F(Maintenance, ASuccessorNeedsEnoughReplicasOfItsOwn) {
+  struct Row {
+    std::uint16_t connected;
+    int good, minimum;
+    bool recovers;
+  };
+  for (const Row row : {Row{1, 1, 1, false}, Row{2, 2, 1, true}, Row{2, 1, 1, false}, Row{2, 2, 2, false},
+                        Row{3, 3, 2, true}, Row{3, 2, 2, false}, Row{1, 1, 0, true}}) {
+    for (const std::size_t count : {1U, 3U}) {
+      use(count, row.connected);
+      require_replicas(row.minimum, row.good);
+      EXPECT_EQ(stranding_events(), row.recovers ? "" : "failover; ")
+          << row.good << " of " << row.connected << " replicas, and a minimum of " << row.minimum;
+    }
+  }
+  use(1, 1);
+  require_replicas(1, 1);
+  EXPECT_EQ(costs(), "restart 42 0 30; planned failover 42 0 30; failover 42 0 30; ");
+}
+
+TEST_F(Maintenance, AMinimumThatCannotBeReadIsTakenToBeTheAdvisedOne) {
+  use(1, 2);
+  require_replicas(1, 2);
+  nodes[0].config.clear();
+  EXPECT_EQ(stranding_events(), "");
+  nodes[0].known_replicas = 3;
+  EXPECT_EQ(stranding_events(), "failover; ");
+}
+
+TEST_F(Maintenance, AFailoverNeedsAReplicaThatCanBePromoted) {
+  use(1);
+  nodes[0].known_replicas = 2;
+  EXPECT_EQ(stranding_events(), "failover; ") << "both are down";
+  use(1, 2);
+  require_replicas(1, 2);
+  nodes[0].replicas = {{"a", "", limits(1)}, {"b", "", limits(2)}};
+  EXPECT_EQ(stranding_events(), "failover; ") << "a successor applies its own minimum";
+  nodes[0].replicas[1].replication = "connected_slaves:1\r\n";
+  EXPECT_EQ(stranding_events(), "") << "it keeps its own replica";
+  nodes[0].replicas[1].replication = "slave_priority:0\r\n";
+  EXPECT_EQ(stranding_events(), "");
+  nodes[0].replicas[0].replication = "slave_priority:0\r\n";
+  EXPECT_EQ(stranding_events(), "failover; ");
+}
+
+TEST_F(Maintenance, AClusterThatRequiresFullCoverageHasNoSpare) {
+  use_slots(3, 1, false);
+  EXPECT_EQ(costs(), "restart 0 - -; failover 0 - -; ");
+  for (NodeFacts& node : nodes) node.config["cluster-require-full-coverage"] = "yes";
+  EXPECT_EQ(costs(), "restart 0 4 -; planned failover 0 - -; failover 0 4 -; ");
 }
 
 TEST_F(Maintenance, APlannedFailoverOfAClusterMayCostLess) {

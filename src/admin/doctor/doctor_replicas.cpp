@@ -5,29 +5,12 @@
 #include <string_view>
 
 #include "admin/doctor/doctor_checks.h"
+#include "admin/doctor/replica_counts.h"
 #include "lock/redis/info.h"
 #include "lock/redis/replication/replica_layout.h"
 
 namespace redlock::admin {
 namespace {
-
-// What one server of a node enforces while it is the master.
-struct WriteLimits {
-  redis::ReplicaLayout layout;
-  std::chrono::seconds max_lag{0};  // 0 if it is not known
-};
-
-WriteLimits write_limits(int replicas, std::string_view replication, const ServerConfig& config) {
-  const auto setting = [&](std::string_view name) {
-    const auto found = config.find(name);
-    return found == config.end() ? std::nullopt : redis::parse_number<int>(found->second);
-  };
-  const auto min_replicas = setting("min-replicas-to-write");
-  const auto max_lag = setting("min-replicas-max-lag");
-  if (!min_replicas || !max_lag) return {{replicas, redis::read_replica_layout(replication).min_replicas}};
-  if (*min_replicas == 0 || *max_lag == 0) return {{replicas, 0}};
-  return {{replicas, min_replicas}, std::chrono::seconds{*max_lag}};
-}
 
 // `server` begins the text of a finding; it is empty for the master.
 void check_minimum(const NodeFacts& node, const std::string& server, const redis::ReplicaLayout& layout,
@@ -55,7 +38,7 @@ void check_max_lag(const NodeFacts& node, const std::string& server, std::chrono
 // Settings that a replica shares with the master have been reported already.
 void check_promotion(const NodeFacts& node, const ReplicaFacts& replica, const WriteLimits& master,
                      Findings& out) {
-  if (redis::info_field(replica.replication, "slave_priority") == "0") return;  // Sentinel never promotes it
+  if (!can_be_promoted(replica)) return;
   const WriteLimits limits = write_limits(master.layout.replicas, replica.replication, replica.config);
   const std::string server = "on the replica " + replica.address + ", ";
   if (limits.layout != master.layout) check_minimum(node, server, limits.layout, out);

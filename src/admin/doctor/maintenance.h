@@ -21,8 +21,8 @@ struct MaintenanceCost {
   std::string remedy{};
 };
 
-// Judges the default TTL of `options`. Empty without the guard, for SQLite, or if too few nodes have
-// answered.
+// Judges the default TTL of `options`, and the nodes as they are now. Empty without the guard, for SQLite, or
+// if no majority votes even after every quarantine has ended.
 std::vector<MaintenanceCost> forecast(const ClientOptions& options, const std::vector<NodeFacts>& nodes);
 
 struct Diagnosis {

@@ -29,7 +29,7 @@ def restart(node: Node) -> None:
 
 
 class Forecast(OwnNodesTest):
-    count = 5
+    count = 8
     options = ("--repl-diskless-sync-delay", "0")
     are_new = True
 
@@ -42,7 +42,14 @@ class Forecast(OwnNodesTest):
         self.assertEqual(holder.stdout.readline(), "on\n")
         return holder
 
-    def check(self, nodes: str, event: str, cause: Callable[[], None], default_survives: bool) -> None:
+    def assert_pause(self, nodes: str, forecast: dict[str, Any]) -> float:
+        began = time.monotonic()
+        self.expect(self.redlock("--nodes", nodes, "run", "--wait", "55s", "free", "--", "true"), 0)
+        pause = time.monotonic() - began
+        self.assertAlmostEqual(pause, forecast["pause_ms"] / 1000, delta=SLACK)
+        return pause
+
+    def check(self, nodes: str, event: str, cause: Callable[[], object], default_survives: bool) -> None:
         """`cause` returns once the node accepts writes again."""
         self.expect(self.redlock("--nodes", nodes, "init"), 0)
         forecast = self.forecast(nodes, event)
@@ -60,10 +67,7 @@ class Forecast(OwnNodesTest):
         time.sleep(ttl / 3 - 0.3)  # the worst moment is just before an extension
 
         cause()
-        began = time.monotonic()
-        self.expect(self.redlock("--nodes", nodes, "run", "--wait", "55s", "free", "--", "true"), 0)
-        pause = time.monotonic() - began
-        self.assertAlmostEqual(pause, forecast["pause_ms"] / 1000, delta=SLACK)
+        pause = self.assert_pause(nodes, forecast)
         time.sleep(max(0, ttl - pause))  # a lease that is not extended has expired by then
         for name, holder in holders.items():
             survives = default_survives or name == "advised"
@@ -71,19 +75,60 @@ class Forecast(OwnNodesTest):
             _, log = holder.communicate()
             self.assertEqual(holder.returncode, 0 if survives else 76, log)
 
-    def test_each_topology(self) -> None:
-        """They run in parallel, since each mostly waits for its quarantine."""
-        skip_without(Feature.CLUSTER)
-        alone, master, *three = self.cluster.nodes
-        replica = Node(self.directory, *self.options, "--replicaof", master.host, master.port)
+    def check_settling_spare(self, three: list[Node]) -> None:
+        nodes = ",".join(node.url() for node in three)
+        self.expect(self.redlock("--nodes", nodes, "init"), 0)
+        restart(three[0])
+        self.expect(self.redlock("--nodes", nodes, "probe", three[0].url()), 69)  # this starts its quarantine
+        time.sleep(2 * SLACK)  # so that the rest of it differs from a whole one
+        forecast = self.forecast(nodes, "restart")
+        self.assert_mentions(forecast["remedy"], f"127.0.0.1:{three[0].port}")
+        three[1].kill()
+        three[1].start()
+        self.assert_pause(nodes, forecast)
+
+    def check_single_replica(self, master: Node, replica: Node, address: Relay) -> None:
+        nodes = f"redis://127.0.0.1:{address.port}"
+        self.expect(self.redlock("--nodes", nodes, "init"), 0)
+        forecast = self.forecast(nodes, "failover")
+        self.assert_mentions(forecast["what"], "replica", "former master")
+        master.kill()
+        replica.call("REPLICAOF", "NO", "ONE")
+        address.lead_to(replica.port)
+        refused = self.redlock("--nodes", nodes, "run", "--wait", f"{2 * SLACK}s", "free", "--", "true")
+        self.assert_mentions(self.expect(refused, 69).stderr, "NOREPLICAS")
+        master.start()
+        master.call("REPLICAOF", replica.host, replica.port)
+        wait_writable(replica)
+        self.assert_pause(nodes, forecast)
+
+    def replica_and_address(self, master: Node) -> tuple[Node, Relay]:
+        own_file = "--dbfilename", f"{master.port}.rdb"
+        replica = Node(self.directory, *self.options, *own_file, "--replicaof", master.host, master.port)
         self.addCleanup(replica.kill)
         address = Relay(master.port)
         self.addCleanup(address.close)
-        shard = self.enterContext(Cluster(masters=1, replicas=1))
-        for server in (master, replica, *shard.servers):
+        for server in (master, replica):
             server.call("CONFIG", "SET", "min-replicas-to-write", 1)
         wait_writable(master)
+        return replica, address
+
+    def test_each_topology(self) -> None:
+        """They run in parallel, since each mostly waits for its quarantine."""
+        skip_without(Feature.CLUSTER)
+        alone, master, *others = self.cluster.nodes
+        three, with_settling = others[:3], others[3:]
+        replica, address = self.replica_and_address(master)
+        crashing = Node(self.directory, *self.options)  # no other node may load the snapshot that it gets as a replica
+        self.addCleanup(crashing.kill)
+        survivor = self.replica_and_address(crashing)
+        shard = self.enterContext(Cluster(masters=1, replicas=1))
+        for server in shard.servers:
+            server.call("CONFIG", "SET", "min-replicas-to-write", 1)
         wait_writable(shard.servers[0])
+        settings = "cluster-require-full-coverage no", "cluster-node-timeout 5000"
+        shards = self.enterContext(Cluster(masters=3, replicas=1, settings=settings))
+        slots = ",".join(map(shards.url, shards.tags()))
 
         def fail_over() -> None:
             master.call("FAILOVER")
@@ -99,11 +144,15 @@ class Forecast(OwnNodesTest):
         cases = {
             "one node": (alone.url(), "restart", lambda: restart(alone), True),
             "three nodes": (",".join(node.url() for node in three), "restart", lambda: restart(three[0]), True),
-            "a replica behind an address": (f"redis://127.0.0.1:{address.port}", "failover", fail_over, False),
+            "a replica behind an address": (f"redis://127.0.0.1:{address.port}", "planned_failover", fail_over, False),
             "one shard": (shard.url("locks"), "planned_failover", fail_over_shard, True),
+            "a slot on each of three shards": (slots, "failover", shards.servers[0].kill, True),
         }
-        with ThreadPoolExecutor(len(cases)) as pool:  # a restarted server ends with its thread
-            for topology, result in {name: pool.submit(self.check, *case) for name, case in cases.items()}.items():
+        with ThreadPoolExecutor(len(cases) + 2) as pool:  # a restarted server ends with its thread
+            results = {name: pool.submit(self.check, *case) for name, case in cases.items()}
+            results["three nodes, one of them settling"] = pool.submit(self.check_settling_spare, with_settling)
+            results["a crash with a single replica"] = pool.submit(self.check_single_replica, crashing, *survivor)
+            for topology, result in results.items():
                 with self.subTest(topology):
                     result.result()
 
