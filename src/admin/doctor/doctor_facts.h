@@ -35,6 +35,9 @@ struct ReplicaFacts {
   ServerConfig config;
 };
 
+// Why clients count a master's votes without proof that a replica follows it.
+enum class ProofExemption : std::uint8_t { none, wait_denied, wait_missing, turned_off };
+
 struct NodeFacts {
   NodeProbe probe;
   std::optional<NodeClock> clock;
@@ -47,6 +50,7 @@ struct NodeFacts {
   std::vector<ReplicaFacts> replicas;
   std::vector<std::string> unread_replicas;  // their addresses
   std::string sentinel_refusal;              // why no Sentinel listed the replicas
+  ProofExemption proof_exemption = ProofExemption::none;
 
   std::optional<LongLockUsage> long_locks;  // of the deployment, so only the first node has it
   std::size_t missing_long_locks = 0;

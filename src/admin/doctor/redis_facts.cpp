@@ -7,6 +7,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -19,6 +20,7 @@
 #include "lock/redis/codec.h"
 #include "lock/redis/holder_note.h"
 #include "lock/redis/info.h"
+#include "lock/redis/replication/replica_layout.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
 
@@ -77,17 +79,34 @@ void read_dry_runs(const net::RawAnswer& answer, NodeFacts& node) {
   node.dangerous = std::move(found);
 }
 
-// Reads the reply to ACL GETUSER, and finds the dangerous commands that the user may run. Servers before 7.0
-// need this, since they have no ACL DRYRUN.
-void read_user(const net::RawAnswer& answer, NodeFacts& node) {
-  if (!has_reply(answer, Type::array)) return;
-  const auto& items = answer.values.front().items;
+// Returns the rules for commands in a reply to ACL GETUSER. Servers before 7.0 need this, since they have no
+// ACL DRYRUN.
+std::optional<std::string_view> command_rules(const net::RawAnswer& answer, std::size_t at) {
+  if (!has_reply(answer, Type::array, at)) return std::nullopt;
+  const auto& items = answer.values[at].items;
   const auto name = std::ranges::find(items, "commands", &redis::Value::text);
-  if (name == items.end() || name + 1 == items.end()) return;
+  if (name == items.end() || name + 1 == items.end()) return std::nullopt;
+  return (name + 1)->text;
+}
+
+void read_user(const net::RawAnswer& answer, NodeFacts& node) {
+  const auto rules = command_rules(answer, 0);
+  if (!rules) return;
   node.dangerous.emplace();
   for (const Dangerous& each : dangerous_commands())
-    if (allowed_by_rules((name + 1)->text, each.arguments.front(), each.categories))
+    if (allowed_by_rules(*rules, each.arguments.front(), each.categories))
       node.dangerous->emplace_back(each.arguments.front());
+}
+
+bool is_refused_by_acl(const net::RawAnswer& answer, std::size_t at) {
+  return has_reply(answer, Type::error, at) &&
+         redis::cause_of_error(answer.values[at].text) == Cause::permission;
+}
+
+// A server reports an unknown command before it checks the user's permissions.
+bool is_unknown_command(const net::RawAnswer& answer) {
+  return has_reply(answer, Type::error) &&
+         answer.values.front().text.find("unknown command") != std::string::npos;
 }
 
 void add_dry_run(Question& question, std::string_view user, std::vector<std::string_view> command) {
@@ -111,6 +130,7 @@ class Gathering {
     ask_connections();
     ask_permissions(lock_user);
     lock_user.empty() ? ask_own_prefix_access() : ask_lock_permissions();
+    lock_user.empty() ? ask_own_wait_access() : ask_wait_permission();
     check_open();
   }
 
@@ -224,21 +244,22 @@ class Gathering {
     for (const auto& [node, answer] : ask_each(rules)) read_user(answer, node);
   }
 
+  [[nodiscard]] const NodeUrl& url_of(const NodeFacts& node) const {
+    return shot_.engine().urls()[static_cast<std::size_t>(&node - nodes_.data())];
+  }
+
   // Returns the key as a cluster slot stores it. The arguments of ACL DRYRUN get no hash tag by themselves.
   [[nodiscard]] std::string tagged(const NodeFacts& node, std::string_view key) const {
-    const std::string& tag = shot_.engine().urls()[static_cast<std::size_t>(&node - nodes_.data())].tag;
+    const std::string& tag = url_of(node).tag;
     return (tag.empty() ? "" : '{' + tag + '}').append(key);
   }
 
   // check_writes() accepts a user who is limited to some lock names, or to none.
   void ask_own_prefix_access() {
     for (const auto& [node, answer] : ask_command({"PTTL", options_.prefix + "name"}))
-      if (has_reply(answer, Type::error) &&
-          redis::cause_of_error(answer.values.front().text) == Cause::permission)
-        node.limited_keys = tagged(node, options_.prefix) + "*";
+      if (is_refused_by_acl(answer, 0)) node.limited_keys = tagged(node, options_.prefix) + "*";
     for (const auto& [node, answer] : ask_command({"PTTL", "redlock:adoption:0"}))
-      node.lacks_adoption_keys = has_reply(answer, Type::error) &&
-                                 redis::cause_of_error(answer.values.front().text) == Cause::permission;
+      node.lacks_adoption_keys = is_refused_by_acl(answer, 0);
   }
 
   // check_writes() only covers the user that doctor connects as. A command that is denied only for the lock's
@@ -264,6 +285,52 @@ class Gathering {
       if (!denied.empty())
         node.missing_grants =
             printable("allow the user " + node.user + " to run " + denied + " on the keys " + keys);
+    }
+  }
+
+  // Adds a WAIT that returns at once, but only where clients send one too, since a proxy may disconnect on
+  // it.
+  bool add_wait(NodeFacts& node, Question& question) const {
+    const bool requires_replicas = redis::read_replica_layout(node.probe.replication).min_replicas != 0;
+    if (!options_.guard.enabled || !requires_replicas || node.probe.found.reading.has_witnesses())
+      return false;
+    const std::pair<std::string, std::string> off{"replica_proof", "off"};
+    if (std::ranges::count(url_of(node).parameters, off) > 0) {
+      node.proof_exemption = ProofExemption::turned_off;
+      return false;
+    }
+    question.add({"WAIT", "0", "1"});
+    return true;
+  }
+
+  // A user who may not run scripts takes no locks, and so does not need WAIT.
+  void ask_own_wait_access() {
+    const auto wait = [this](NodeFacts& node, Question& question) {
+      if (add_wait(node, question)) question.add({"EVAL", "return 0", "0"});
+    };
+    for (const auto& [node, answer] : ask_each(wait)) {
+      if (is_unknown_command(answer)) node.proof_exemption = ProofExemption::wait_missing;
+      if (is_refused_by_acl(answer, 0) && !is_refused_by_acl(answer, 1))
+        node.proof_exemption = ProofExemption::wait_denied;
+    }
+  }
+
+  void ask_wait_permission() {
+    const auto wait = [this](NodeFacts& node, Question& question) {
+      if (!add_wait(node, question)) return;
+      if (node.acl_refusal.empty())  // ACL DRYRUN has worked
+        add_dry_run(question, node.user, {"WAIT", "0", "1"});
+      else
+        question.add({"ACL", "GETUSER", node.user});
+    };
+    for (const auto& [node, answer] : ask_each(wait)) {
+      const bool is_before_7 = read_version(node.probe.product.version) < Version{{7, 0, 0}};
+      const auto rules = command_rules(answer, 1);
+      const bool is_denied =
+          rules ? !allowed_by_rules(*rules, "wait", {"slow", is_before_7 ? "keyspace" : "connection"})
+                : has_reply(answer, Type::bulk, 1);
+      if (is_denied) node.proof_exemption = ProofExemption::wait_denied;
+      if (is_unknown_command(answer)) node.proof_exemption = ProofExemption::wait_missing;
     }
   }
 

@@ -210,6 +210,66 @@ class Doctor(ReplicaTest):
         self.assert_finding(url, "replicas-unknown", "note", "NOPERM", "+sentinel|replicas")
 
 
+class ReplicaProof(ReplicaTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.attach(2)
+        self.configure("min-replicas-to-write", 1)
+
+    def diagnose(self, url: str, *options: str) -> list[dict[str, Any]]:
+        found = json.loads(self.redlock("--nodes", url, "--json", "doctor", *options).stdout)["findings"]
+        return [finding for finding in found if finding["id"] in ("no-replica-proof", "many-replicas")]
+
+    def assert_note(self, findings: list[dict[str, Any]], *facts: str) -> None:
+        self.assertEqual([(finding["id"], finding["severity"]) for finding in findings], [("no-replica-proof", "note")])
+        self.assert_mentions(json.dumps(findings), "hangs", *facts)
+
+    def test_a_lock_user_without_wait_gets_a_note(self) -> None:
+        locker, doctor = (self.master.url(self.add_user(name)) for name in ("locker", "doctor"))
+        views = (locker,), (doctor, "--lock-user", "locker")
+        for view in views:
+            self.assertEqual(self.diagnose(*view), [])
+        self.add_user("locker", "-wait")
+        self.assert_note(self.diagnose(*views[0]), "+wait")
+        self.assert_note(self.diagnose(*views[1]), "locker", "+wait")
+        self.assertEqual(self.diagnose(doctor), [], "that user takes no locks")
+
+    def test_a_master_without_replicas_is_not_sent_wait(self) -> None:
+        self.configure("min-replicas-to-write", 0)
+        for replica in self.replicas:
+            replica.kill()
+        self.assertEqual(self.diagnose(self.master.url(), "--guard-grace", "1s"), [])
+        self.assertEqual(self.master.calls("wait"), 0)
+
+    def test_a_server_without_wait_gets_a_note(self) -> None:
+        self.master = Node(self.directory, *OPTIONS, "--min-replicas-to-write", "1", "--rename-command", "WAIT", "HIDDEN")
+        self.addCleanup(self.master.kill)
+        self.attach(1)
+        self.assert_note(self.diagnose(self.master.url()), "lacks", "WAIT")
+        self.assert_note(self.diagnose(self.master.url(self.add_user("doctor")), "--lock-user", "default"), "lacks", "WAIT")
+
+    def test_a_short_grace_gets_a_note(self) -> None:
+        self.configure("min-replicas-max-lag", 3)
+        self.assertEqual(self.diagnose(self.master.url(), "--guard-grace", "8s"), [])
+        self.assert_note(self.diagnose(self.master.url(), "--guard-grace", "7s"), "--guard-grace", "7s", "8s")
+
+    def test_a_url_that_turns_the_proof_off_gets_a_note_and_no_wait(self) -> None:
+        self.assert_note(self.diagnose(self.master.url() + "?replica_proof=off"), "replica_proof=off")
+        self.assertEqual(self.master.calls("wait"), 0)
+
+    def test_four_replicas_get_a_warning_unless_the_successor_needs_all_others(self) -> None:
+        self.attach(1)
+        self.configure("min-replicas-to-write", 2)
+        self.assertEqual(self.diagnose(self.master.url()), [])
+        self.attach(1)
+        self.configure("min-replicas-to-write", 2)
+        (finding,) = self.diagnose(self.master.url())
+        self.assertEqual((finding["id"], finding["severity"]), ("many-replicas", "warning"))
+        self.assert_mentions(json.dumps(finding), "4 replicas", "min-replicas-to-write 3")
+        self.configure("min-replicas-to-write", 3)
+        self.assertEqual(self.diagnose(self.master.url()), [])
+
+
 class InACluster(ReplicaTest):
     def test_clients_need_no_minimum_but_doctor_notes_one_that_is_too_low(self) -> None:
         skip_without(Feature.CLUSTER)
@@ -224,6 +284,8 @@ class InACluster(ReplicaTest):
         self.assert_finding(url, "replicas-unbound", "note", "3 replicas", "min-replicas-to-write 2")
         owner.call("CONFIG", "SET", "min-replicas-to-write", 2)
         self.assertEqual(self.findings(url), [])
+        owner.call("ACL", "SETUSER", "default", "-wait")  # the other masters take the place of the replica proof
+        self.assertNotIn("no-replica-proof", self.expect(self.redlock("--nodes", url, "doctor"), 1).stdout)
 
 
 if __name__ == "__main__":
