@@ -59,8 +59,7 @@ class Faults(StandbyTest):
             fault.inject(node)
         if fault.reason:
             becomes(address, 503, "1 of 3")
-        else:
-            self.stays(address, 200, self.nodes[2])
+        self.stays(address, 503 if fault.reason else 200, self.nodes[2])
 
 
 for name in (
