@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "lock/config/node_mode.h"
+#include "lock/config/node_parameters.h"
 #include "lock/config/redis_parameter_names.h"
 #include "lock/config/redis_string.h"
 #include "redlock/duration.h"
@@ -16,18 +17,8 @@ namespace redlock::options {
 namespace {
 
 constexpr std::uint32_t kMaxDatabase = 0x7fffffff;  // the largest int, which Redis uses for the number
-constexpr std::uint32_t kMaxConnectMilliseconds = 3'600'000;
 constexpr std::size_t kMaxShownName = 40;
 constexpr std::string_view kInsecure = "#insecure";  // of redis-rs
-
-// The names in NodeUrl::parameters. Each is also a parameter with that meaning.
-constexpr const char* kConnectTimeout = "connectTimeout";
-constexpr const char* kCheckCertificate = "ssl_cert_reqs";
-constexpr const char* kServerName = "sslHost";
-constexpr const char* kCaFile = "ssl_ca_certs";
-constexpr const char* kCertificateFile = "ssl_certfile";
-constexpr const char* kKeyFile = "ssl_keyfile";
-constexpr const char* kReplicaProof = "replica_proof";
 
 const KnownParameter* find_parameter(std::string_view name) {
   const std::string plain = plain_name(name);
@@ -349,40 +340,6 @@ bool contains_parameter(std::string_view text) {
     if (separator != std::string_view::npos && is_redis_parameter(last.substr(separator + 1))) return true;
   }
   return false;
-}
-
-ParseError tls_mismatch(const NodeUrl& url, const TlsOptions& tls, const SettingNames& setting) {
-  const auto differs = [](const std::string& name, const std::string& option) {
-    return "the parameter '" + name + "' must match " + option + ", which applies to all nodes";
-  };
-  for (const auto& [name, value] : url.parameters) {
-    if (name == kCheckCertificate && value == "none" && tls.verify)
-      return "one of the node's parameters (such as ssl_cert_reqs=none or skip_verify) disables certificate "
-             "verification, but this is allowed only if " +
-             no_verify_text(setting) + ". It is safer to remove the parameter and specify the CA with " +
-             setting("tls.ca_file");
-    if (name == kCheckCertificate && value != "none" && !tls.verify)
-      return "one of the node's parameters (such as ssl_cert_reqs) requires certificate verification, but " +
-             no_verify_text(setting);
-    if (name == kServerName && lower(value) != lower(tls.server_name.empty() ? url.host : tls.server_name))
-      return differs(name, setting("tls.server_name"));
-    if (name == kCaFile && value != tls.ca_file) return differs(name, setting("tls.ca_file"));
-    if (name == kCertificateFile && value != tls.certificate_file)
-      return differs(name, setting("tls.certificate_file"));
-    if (name == kKeyFile && value != tls.key_file) return differs(name, setting("tls.key_file"));
-  }
-  return std::nullopt;
-}
-
-std::chrono::milliseconds connect_timeout_of(const NodeUrl& url) {
-  for (const auto& [name, value] : url.parameters)
-    if (name == kConnectTimeout && !url.is_database())
-      return std::chrono::milliseconds(parse_number(value, kMaxConnectMilliseconds).value_or(0));
-  return {};
-}
-
-bool wants_replica_proof(const NodeUrl& url) {
-  return std::ranges::none_of(url.parameters, [](const auto& one) { return one.first == kReplicaProof; });
 }
 
 std::string without_login(std::string_view node) {

@@ -1,19 +1,13 @@
 // What the parameters of other Redis clients mean, in a URL or in a connection string. Each is honoured,
 // refused, or known to have no effect on locks. docs/reference/urls.md lists them.
-//
-// TLS files and the connect timeout belong to the whole client. What a node asks of them is kept in
-// NodeUrl::parameters.
 #pragma once
 
-#include <chrono>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "lock/config/text/setting_name.h"
 #include "lock/config/text/url_parts.h"
 #include "redlock/node_url.h"
-#include "redlock/options.h"
 
 namespace redlock::options {
 
@@ -38,16 +32,6 @@ bool names_password(std::string_view name);
 bool is_redis_parameter(std::string_view name);
 // Whether `text` has such a name between a separator and a '=', as in "5?db=3".
 bool contains_parameter(std::string_view text);
-
-// Returns what is wrong if the URL of a Redis node asks for other TLS settings than `tls`.
-ParseError tls_mismatch(const NodeUrl& url, const TlsOptions& tls,
-                        const SettingNames& setting = setting_name);
-
-// Returns the time for connecting that the URL of a Redis node asks for, or 0.
-std::chrono::milliseconds connect_timeout_of(const NodeUrl& url);
-
-// False if the URL of a Redis node has replica_proof=off.
-bool wants_replica_proof(const NodeUrl& url);
 
 // Returns the valid URL or connection string of a Redis node on the network without user, password and client
 // certificate. Logins for Sentinels stay: they only help to find the node.

@@ -12,8 +12,8 @@
 
 #include "lock/config/check.h"
 #include "lock/config/node_mode.h"
+#include "lock/config/node_parameters.h"
 #include "lock/config/node_url_list.h"
-#include "lock/config/redis_parameters.h"
 #include "lock/core/messages/holder_note.h"
 #include "lock/net/link/node_link.h"
 #include "lock/net/socket/tls_context.h"

@@ -13,6 +13,7 @@
 #include "lock/core/guard/guard_facts.h"
 #include "lock/core/guard/voters.h"
 #include "lock/redis/codec.h"
+#include "lock/redis/mark_text.h"
 #include "lock/redis/scripts.h"
 
 namespace redlock::redis {
@@ -21,8 +22,6 @@ inline constexpr std::string_view kGuardKey = "redlock:guard";
 inline constexpr std::string_view kSettlingKey = "redlock:settling";
 // The node's copy of the list of the nodes that vote (lock/core/guard/voter_list.h).
 inline constexpr std::string_view kVotersKey = "redlock:voters";
-// The version of the format. The guard's mark and hand-over messages begin with it.
-inline constexpr std::string_view kWireVersion = "redlock1";
 
 // ---- check: MGET guard settling, TIME, INFO replication, INFO stats ---------------------------------------
 //
@@ -117,13 +116,5 @@ std::optional<std::string> read_voters(const Value& value);
 // Appends trim.lua, which shortens a lease that outlasts max_ttl.
 void append_trim(std::string& out, const Tag& tag, std::string_view key,
                  const core::DeploymentSettings& ours);
-
-// ---- the mark as text ------------------------------------------------------------------------------------
-
-std::string format_mark(const core::Mark& mark);
-std::optional<core::Mark> parse_mark(std::string_view text);
-// Reads the id of a server, 32 hexadecimal digits, as two numbers. If a half contains any other character,
-// its number is 0. If the text is shorter, both numbers are 0.
-core::ServerId parse_server_id(std::string_view text);
 
 }  // namespace redlock::redis

@@ -1,5 +1,6 @@
 // Parameters of other clients in the URL of a Redis node.
 #include "lock/config/redis_parameters.h"
+#include "lock/config/node_parameters.h"
 
 #include <gtest/gtest.h>
 

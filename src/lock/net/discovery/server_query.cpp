@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "lock/net/redis/login.h"
+#include "lock/net/discovery/begin_login.h"
 
 namespace redlock::net {
 

@@ -3,6 +3,8 @@
 #include "lock/net/redis/slot.h"
 #include "lock/os/clocks.h"
 
+#include "lock/net/discovery/begin_login.h"
+
 namespace redlock::net {
 namespace {
 

@@ -15,11 +15,6 @@
 
 namespace redlock::net {
 
-// Starts a new handshake and returns the bytes to send. Reads the password file each time, since its content
-// may change. The error says why the file could not be read. `provided` is null if there is no provider.
-expected<std::string, std::string> begin_login(const HostContext& shared, const NodeUrl& url,
-                                               const Credentials* provided, Handshake& handshake);
-
 // The login of one connection, across reconnects and renewed credentials.
 class Authenticator {
  public:

@@ -4,6 +4,8 @@
 
 #include "lock/os/clocks.h"
 
+#include "lock/net/discovery/begin_login.h"
+
 namespace redlock::net {
 
 TestConnection::TestConnection(HostContext& shared, const NodeUrl& server, const Authenticator& login,
