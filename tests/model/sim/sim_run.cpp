@@ -10,6 +10,7 @@
 
 #include "tests/model/sim/arguments.h"
 #include "tests/model/sim/simulation.h"
+#include "tests/model/sim/world/trace.h"
 
 namespace {
 
@@ -70,6 +71,7 @@ class Sweep {
     for (; done_ < args_.count && interrupted == 0 && !over(); ++done_) {
       const auto seed = args_.from + done_ * args_.stride;
       const auto outcome = redlock::sim::run(seed, args_.swarm(seed), false);
+      traces_(redlock::core::Micros{0}, "seed", outcome.trace_hash);
       calls_ += outcome.calls;
       grants_ += outcome.grants;
       passes_ += outcome.passes;
@@ -123,6 +125,7 @@ class Sweep {
     std::printf("%llu seeds %s, %llu calls, %llu grants, %.1f s, %.0f calls/s of CPU time\n", number(done_),
                 faults.c_str(), number(calls_), number(grants_), took.count(),
                 static_cast<double>(calls_) / busy);
+    std::printf("trace hash %016llx\n", number(traces_.hash()));
     say(exemptions_.report());
     if (args_.cohorts)
       std::printf("%llu leases were passed on, %llu with a fencing token\n", number(passes_),
@@ -146,6 +149,7 @@ class Sweep {
   std::uint64_t found_ = 0;
   Exemptions exemptions_{args_.replay(args_.from, {})};
   std::size_t max_overtaken_ = 0;
+  Trace traces_{false};  // the hashes of all seeds so far
 };
 
 }  // namespace

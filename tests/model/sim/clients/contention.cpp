@@ -137,7 +137,7 @@ void Contention::acquire(Caller& caller) {
     --busy_;
   };
   world_.trace(process.truth(), process.name(), "ACQUIRES", caller.role.names.front());
-  if (process.client().acquire(request, done, std::move(events))) ++busy_;
+  if (process.acquire(request, done, std::move(events))) ++busy_;
 }
 
 void Contention::on_granted(Caller& caller, const client::Granted& grant) {

@@ -129,7 +129,7 @@ void Flood::call(Process& process, const core::LockRequest& request, Micros hold
   events.lost = [this, &process](const Error&) {
     observer_.violation("L9: load alone has ended a lease of " + process.name());
   };
-  if (process.client().acquire(request, done, std::move(events))) ++busy_;
+  if (process.acquire(request, done, std::move(events))) ++busy_;
 }
 
 void Flood::check_failure(ErrorCode why, Micros wait, Micros began, Micros now) {

@@ -127,8 +127,8 @@ void MultiWorkload::acquire(std::size_t who) {
                  result.error().detail);
     think(who);
   };
-  const auto call = process_.client().acquire({.name = names.front(), .options = options, .all = names},
-                                              std::move(done), std::move(events));
+  const auto call = process_.acquire({.name = names.front(), .options = options, .all = names},
+                                     std::move(done), std::move(events));
   if (!call) {
     answered(id);
     observer_.crossings().gives_up(actor.waits);

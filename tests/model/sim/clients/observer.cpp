@@ -69,8 +69,8 @@ void Observer::sent(Process& process, int node, client::RequestTag tag, const co
   const bool is_adoption_lock = key.starts_with(core::kOwnKeys);
   const core::Millis ttl = ttl_of(request);
   world_.trace(at, process.name(), "sends to node", node, request_name(request), key, "token", token.high,
-               token.low, "ttl", ttl.count(), "round", static_cast<std::uint32_t>(tag.round), "slot",
-               tag.slot, "cap", cap.count());
+               token.low, "ttl", ttl.count(), "round", static_cast<std::uint32_t>(tag.round), "cap",
+               cap.count());
   auto& lease = leases_[token];
   if (lease.process == 0) lease.process = process.id() + 1;
   if (is_adoption_lock) lease.abandoned = true;

@@ -159,7 +159,7 @@ void Overload::arrive(int service) {
   events.lost = [this, &process](const Error&) {
     observer_.violation("L9: " + process.name() + " lost a lease");
   };
-  if (process.client().acquire(purchase.request, done, std::move(events))) ++busy_;
+  if (process.acquire(purchase.request, done, std::move(events))) ++busy_;
 }
 
 void Overload::on_granted(Purchase& purchase, const client::Granted& grant) {

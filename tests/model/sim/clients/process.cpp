@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "lock/core/messages/holder_note.h"
+
 namespace redlock::sim {
 
 using core::Micros;
@@ -46,6 +48,8 @@ void Process::start(std::vector<std::string> names) {
   client::ClientConfig config;
   config.node_labels = std::move(names);
   config.prefix = "lock:";
+  config.holder = name_;
+  config.early_notes = id_ % 2;
   config.guard = {world_.swarm.guard, settings, world_.swarm.grace, world_.swarm.named_for};
   if (id_ % 2 == 1) config.guard.grace = std::max(config.guard.grace, world_.swarm.longer_grace);
   config.max_ttl = config.guard.on || world_.swarm.agents ? config.guard.settings.max_ttl : config.max_ttl;
@@ -293,10 +297,32 @@ void Process::run_sockets() {
   handled_ = std::move(events);
 }
 
+expected<client::CallId, Error> Process::acquire(const core::LockRequest& request,
+                                                 client::AcquireCallback done, client::LeaseEvents events) {
+  events.lost = [this, lost = std::move(events.lost)](Error why) {
+    trace_error(why);
+    if (lost) lost(std::move(why));
+  };
+  const auto answered = [this, done = std::move(done)](expected<client::Granted, Error> result) {
+    if (!result) trace_error(result.error());
+    done(std::move(result));
+  };
+  return client_->acquire(request, answered, std::move(events));
+}
+
+void Process::trace_error(const Error& error) {
+  world_.trace(truth(), name_, "is told", error.message());
+}
+
+void Process::note_holder(core::Node node, const core::HolderNote& note) {
+  world_.trace(truth(), name_, "notes on node", core::position(node), "token", note.token.high,
+               note.token.low, note.text, "ttl", note.ttl.count());
+}
+
 void Process::answer(int node, const client::RequestTag& tag, const core::Reply& reply,
                      std::string_view text) {
   world_.trace(truth(), name_, "hears from node", node, "round", static_cast<std::uint32_t>(tag.round),
-               "slot", tag.slot, "reply", reply.kind, "cause", to_string(reply.cause));
+               "reply", reply.kind, "cause", to_string(reply.cause));
   if (client::RoleWatch::suggests_failover(reply.cause))
     reply.cause == Cause::misconfigured ? on_refusing_master(node) : on_former_master(node);
   client_->on_reply(core::node_at(node), tag, reply, text);

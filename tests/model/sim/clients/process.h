@@ -86,6 +86,9 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   [[nodiscard]] Dice& dice() { return dice_; }
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] client::Client& client() { return *client_; }
+  // Calls Client::acquire(), and traces the errors that its callbacks get.
+  expected<client::CallId, Error> acquire(const core::LockRequest& request, client::AcquireCallback done,
+                                          client::LeaseEvents events);
   [[nodiscard]] const ClockPair& clocks() const { return clocks_; }
   // The simulation's own time at the current call of the client.
   [[nodiscard]] core::Micros truth() const { return world_.queue.now() + lag_; }
@@ -109,7 +112,8 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   void carry_out(core::Node node, const core::GuardOrder& order) override;
   void write_voters(core::Node node, const core::Voters::Write& write) override;
   void trim(core::Node node, std::string_view key, const core::DeploymentSettings& ours) override;
-  void note_holder(core::Node /*node*/, const core::HolderNote& /*note*/) override {}  // it decides nothing
+  void note_holder(core::Node node,
+                   const core::HolderNote& note) override;  // only traced: it decides nothing
 
   // ---- Listener
   void replied(std::uint64_t connection, std::uint64_t order, AnswerPtr answer) override;
@@ -220,6 +224,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   void run_sockets();
   void run_timers();
   void wake_client();
+  void trace_error(const Error& error);
   void flush();
   void handle(const Readable& event);
   void on_reply(int node, const Readable& event);

@@ -164,14 +164,13 @@ void Workload::call(std::size_t who, const std::string& name, const AcquireOptio
   };
   in_call_ = true;
   auto lock = *LockName::make(name);
-  auto& client = process_.client();
   core::LockRequest request{std::move(lock), options};
   if (adopted) {
     request.adopted = {*adopted, client::from_fencing(actor.fencing)};
   } else {
     request.sharing = sharing;
   }
-  auto call = client.acquire(request, std::move(done), events_for(who));
+  auto call = process_.acquire(request, std::move(done), events_for(who));
   in_call_ = false;
   if (call) {
     actor.call = *call;

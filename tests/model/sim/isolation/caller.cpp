@@ -27,8 +27,8 @@ void Caller::acquire() {
     errors_.push_back(verify::seconds(process_.truth()) + ": " + result.error().message());
     acquire_soon();
   };
-  call_ = *process_.client().acquire({*LockName::make(plan_.name), plan_.options, plan_.sharing}, done,
-                                     std::move(events));
+  call_ =
+      *process_.acquire({*LockName::make(plan_.name), plan_.options, plan_.sharing}, done, std::move(events));
 }
 
 void Caller::on_granted(const client::Granted& grant) {

@@ -205,7 +205,7 @@ void Routine::acquire(Instance& instance, RoutineCall& call, Micros hold) {
   events.lost = [this, &call](const Error&) {
     observer_.violation("L9: " + call.who + " has lost " + call.request.name.str());
   };
-  if (!process.client().acquire(request, done, std::move(events)))
+  if (!process.acquire(request, done, std::move(events)))
     observer_.violation("L10: " + call.who + " has refused a call");
 }
 
