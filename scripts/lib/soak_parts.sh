@@ -106,9 +106,8 @@ part_lint() {
 part_search() { groups search dev computing search; }
 part_mutants() {
   groups mutants dev computing mutants
-  needs dev tests_quick tests_basic tests_main chaos_programs
-  step --after build-dev other tested-mutants scripts/mutants --no-build --tested untimed
-  step --after build-dev alone timed-mutants scripts/mutants --no-build --tested timed
+  needs dev chaos_programs
+  step --after build-dev other chaos-mutants scripts/mutants --no-build --chaos
 }
 part_endurance() {
   needs dev tests_soak

@@ -9,8 +9,6 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from .schemata import Mutation
-
 TRACE_WORD = "lua-mutant"
 # Without an active mutant, the server's log gets the number of each mutant that would have made a difference.
 PRELUDE = f"""local mutant = {{seen = {{}}, steps = 0}}
@@ -50,6 +48,14 @@ TOKEN = re.compile(r"--.*|'(?:\\.|[^'\\])*'|\d+(?:\.\d+)?|\w+|[=~<>]=|\.\.\.?|\S
 KEYWORDS = set("break do else elseif end for function if in local repeat return then until while = , ;".split())
 LEVELS = (("or",), ("and",), ("<", "<=", ">", ">=", "==", "~="), ("..",), ("+", "-"), ("*", "/", "%", "^"))
 MOVED = {"<": "<=", "<=": "<", ">": ">=", ">=": ">"}
+
+
+@dataclass(frozen=True)
+class Mutation:
+    number: int
+    file: str
+    line: int
+    name: str  # "FUNCTION: EXPRESSION -> CHANGE", and " #2" for the second one with that text
 
 
 @dataclass

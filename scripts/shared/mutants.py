@@ -7,11 +7,11 @@ A mutant is a table under its name:
     sim, sim_tables, search, search_agents
                  options with which that program must find the bug in `scripts/soak mutants`. These mutants share one
                  copy of the sources, so their edits of C++ must change nothing unless the word MUTATED is true
-    tests        entries of ctest that must fail, for a bug that needs real time, a real server or a unit test
+    chaos        for the control of a chaos run: the entry of ctest that must fail with a worker that has the bug
     units        further unit tests for scripts/mutants, as PROGRAM or PROGRAM:FILTER
     seeds        how many seeds scripts/mutants gives the simulator
 
-Each mutant needs one of these programs, or `tests`, so that `scripts/soak mutants` runs it.
+Each mutant needs one of these programs, or `chaos`, so that `scripts/soak mutants` runs it.
 
 As a program, it writes that shared copy and its tests for CMake:  mutants.py ROOT TARGET LAYER...
 """
@@ -43,7 +43,7 @@ class Mutant:
     sim_tables: str | None = None
     search: str | None = None
     search_agents: str | None = None
-    tests: list[str] = field(default_factory=list)
+    chaos: str | None = None
     units: list[str] = field(default_factory=list)
     seeds: int = 6000
 
@@ -72,8 +72,8 @@ def read_mutants(root: Path) -> list[Mutant]:
         except (tomllib.TOMLDecodeError, TypeError) as why:
             raise Stale(f"{file}: {why}") from None
     for mutant in mutants:
-        if not mutant.finders() and not mutant.tests:
-            raise Stale(f"{mutant.file}: {mutant.name}: nothing runs it; add `sim`, `search` or `tests`")
+        if not mutant.finders() and not mutant.chaos:
+            raise Stale(f"{mutant.file}: {mutant.name}: nothing runs it; add `sim`, `search` or `chaos`")
     return mutants
 
 

@@ -1,16 +1,13 @@
-"""Runs single tests of a build that has the mutants of schemata.py: once to learn what each test reaches, and then with one
-mutant at a time."""
+"""Runs single tests with the scripts of lua_schemata.py: once to learn what each test reaches, and then with one mutant
+at a time."""
 
 from __future__ import annotations
 
-import array
 import contextlib
 import json
 import os
 import signal
 import subprocess
-import tempfile
-import time
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -88,15 +85,6 @@ def passes(tests: list[Test], variables: dict[str, str], seconds: float) -> bool
         finally:
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(process.pid, signal.SIGKILL)
-
-
-def trace(test: Test) -> None:
-    with tempfile.NamedTemporaryFile() as file:
-        began = time.monotonic()
-        if not passes([test], {"CONDITIONS_TRACE": file.name}, 900):
-            raise Broken(f"{test} fails without a mutant")
-        test.seconds = time.monotonic() - began
-        test.affected_by = set(array.array("Q", file.read()))
 
 
 def batches(tests: list[Test]) -> Iterator[list[Test]]:
