@@ -223,8 +223,13 @@ class Plan(unittest.TestCase):
         return re.findall(rf"(?m)^(\w+)/{check} (?!.*--short)", plan)
 
     def test_stored_data_and_mixed_clients_are_checked_for_every_version(self) -> None:
-        for check in ("abi", "addresses", "commands", "databases", "contend"):
+        for check in ("abi", "addresses", "commands", "databases"):
             self.assertEqual(self.versions_of(check, "--untimed"), released_versions(), check)
+
+    def test_the_first_format_and_the_last_two_releases_contend(self) -> None:
+        first, *others = released_versions()
+        self.assertEqual(self.versions_of("contend", "--untimed"), [first, *others[-2:]])
+        self.assertEqual(self.versions_of("contend", "contend"), released_versions())
 
     def test_older_test_suites_run_only_on_request(self) -> None:
         for check in ("programs", "tests"):
