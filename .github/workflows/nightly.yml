@@ -22,11 +22,17 @@ jobs:
       options: --privileged --init
     steps:
       - name: Install what the checkout needs
-        run: apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git
+        run: apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git curl bzip2 libicu72
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the released versions are built from their commits
           persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - uses: mamba-org/setup-micromamba@v2 # for MySQL, other Redis versions, zig, helm and actionlint
+        with:
+          init-shell: none
       - uses: actions/cache/restore@v5
         with:
           path: |
@@ -36,6 +42,8 @@ jobs:
           restore-keys: soak-
       - name: Soak
         run: git config --global --add safe.directory "$PWD" && scripts/soak --minutes 240
+        env:
+          FAIL_ON_SKIP: 1
       - if: always()
         uses: actions/cache/save@v5
         with:

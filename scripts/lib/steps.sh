@@ -11,7 +11,7 @@
 # Lines of a log that begin with one of these words are shown, whatever the step's result:
 #   REPEATED:     a test missed a deadline while the machine stalled, and ran again
 #   REPLAY:       the command that repeats a failure
-#   SKIPPED:      something did not run
+#   SKIPPED:      something did not run; with FAIL_ON_SKIP=1 the step fails, unless only test cases were skipped
 #   NO REGISTRY:  a package registry did not answer
 # A line "COUNTS: PASSED FAILED SKIPPED" adds test cases to the summary.
 
@@ -77,6 +77,9 @@ only_registry_failed() { # LOG STATUS
   (($2 == 69 || (tests > 0 && tests <= silent)))
 }
 
+# Test cases are left out, since many apply only to some servers. run_tests.py reports them.
+has_skipped_work() { grep -aPq '^SKIPPED: (?!\d+ of |the reasons are in )' "$1"; } # LOG
+
 # Runs a step and records its result. CTest calls this, in a shell of its own.
 run_step() { # NAME
   local log=$logs/$1.log record=$records/$1.running status=0 result=ok
@@ -87,6 +90,7 @@ run_step() { # NAME
     [[ ${queue_of[$1]} != cpu ]] || renice -n 19 -p "$BASHPID" >/dev/null
     eval "${command_of[$1]}"
   ) || status=$?
+  if [[ -n ${FAIL_ON_SKIP:-} ]] && ((status == 0)) && has_skipped_work "$log"; then status=1; fi
   if ((status != 0)); then
     result=FAILED
     ! only_registry_failed "$log" "$status" || result=not-run
