@@ -67,6 +67,9 @@ set(REDLOCK_PROMETHEUS AUTO CACHE STRING "Build redlock::prometheus and `redlock
 set(REDLOCK_AGENT AUTO CACHE STRING "Build `redlock agent`: ON, OFF, or AUTO, which is ON if Lua 5.1 is installed")
 option(REDLOCK_REQUIRE_CJSON "Fail if Lua CJSON is missing, instead of building the agent without it" OFF)
 set(REDLOCK_PORTABLE "" CACHE PATH "For scripts/release: the folder with the libraries that the program of the archives links")
+# Only maintainers need these.
+mark_as_advanced(REDLOCK_ALL_TESTS REDLOCK_BUILD_MUTANTS REDLOCK_GENERIC_POSIX REDLOCK_BUILD_NATIVE REDLOCK_OPTIMIZE_TOOLS
+  REDLOCK_BUILD_FUZZERS REDLOCK_PORTABLE)
 foreach(database POSTGRESQL MARIADB SQLITE)
   set(REDLOCK_${database} AUTO CACHE STRING "Build the component for this database: ON, OFF, or AUTO, which is ON if its client library is installed")
 endforeach()
