@@ -46,12 +46,13 @@ in_processes() { # QUEUE SEED SERIES [SERVER]
 part_sweep() {
   local mode
   needs dev sim_run sim_tables
-  for mode in '' agents libraries resumes durable cluster one-shard isolation restarts cohorts slow contention overload flood upkeep \
-    adoptions routine; do
+  for mode in '' several ring lists agents libraries resumes durable cluster one-shard replicas isolation development deletions \
+    restarts cohorts adoptions slow contention turns overload flood routine upkeep; do
     step --after build-dev cpu "sweep-${mode:-plain}" \
       with_first_seed SEED scripts/sweep --minutes 1 ${mode:+"--$mode"} build/dev/tests/model/sim_run
   done
   step --after build-dev cpu sweep-routine-agents with_first_seed SEED scripts/sweep --minutes 1 --routine --agents build/dev/tests/model/sim_run
+  step --after build-dev cpu sweep-ttls with_first_seed SEED scripts/sweep --minutes 1 --restarts --ttls build/dev/tests/model/sim_run
   step --after build-dev cpu sweep-tables with_first_seed SEED build/dev/tests/model/sim_tables --count 100000
 }
 part_chaos() {

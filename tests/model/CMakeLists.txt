@@ -140,6 +140,8 @@ target_link_libraries(uses_a_clock PRIVATE redlock_flags)
 redlock_command_test(purity_check_notices GROUP quick NEEDS uses_a_clock
   COMMAND ${CMAKE_COMMAND} -DNM=${CMAKE_NM} -DFILES=$<TARGET_FILE:uses_a_clock> -DEXPECT_IMPURE=ON ${check})
 
+redlock_python_test(sweep GROUP main FILE sim/test_sweep.py)
+
 add_subdirectory(fuzz)
 # The source tree of scripts/mutants has a fault already, so the text that a mutant replaces may be missing there.
 if(REDLOCK_ALL_TESTS AND REDLOCK_BUILD_MUTANTS AND NOT REDLOCK_SANITIZE)

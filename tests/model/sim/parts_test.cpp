@@ -10,6 +10,7 @@
 #include "tests/model/sim/world/event_queue.h"
 #include "tests/model/sim/world/exemptions.h"
 #include "tests/model/sim/world/random.h"
+#include "tests/model/sim/world/severity.h"
 #include "tests/model/sim/world/world.h"
 
 namespace redlock::sim {
@@ -313,6 +314,16 @@ TEST(Exemptions, EachLimitCanBeExceededInAShortRunButNotByOneSeed) {
     for (int more = 0; more < 20; ++more) run.add_seed(seed);
     EXPECT_TRUE(run.exceed_a_bound()) << run.report();
   }
+}
+
+TEST(Severity, OnlyListedRulesAreLivenessAndNoLeaseMayBeLostInRoutineOperation) {
+  const Swarm faults = Swarm::draw(1);
+  const Swarm routine = Swarm::draw_routine(1, false);
+  for (const char* violation : {"S1: two holders", "A1: lost", "L4: not told", "granted twice: t1.1"})
+    EXPECT_FALSE(is_liveness_failure(violation, faults)) << violation;
+  EXPECT_TRUE(is_liveness_failure("L13: wrong cause", routine));
+  EXPECT_TRUE(is_liveness_failure("L9: lost", faults));
+  EXPECT_FALSE(is_liveness_failure("L9: lost", routine));
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 
 #include "tests/model/sim/arguments.h"
 #include "tests/model/sim/simulation.h"
+#include "tests/model/sim/world/severity.h"
 #include "tests/model/sim/world/trace.h"
 
 namespace {
@@ -99,7 +100,13 @@ class Sweep {
   void found(std::uint64_t seed, const Outcome& outcome) {
     ++found_;
     if (args_.keep_going) {
-      std::printf("FAULT seed %llu: %s\n", number(seed), outcome.violations.front().c_str());
+      // Keep the format of this line: scripts/sweep reads it.
+      const Swarm swarm = args_.swarm(seed);
+      const auto grave = std::ranges::find_if(
+          outcome.violations, [&](const std::string& one) { return !is_liveness_failure(one, swarm); });
+      const bool is_grave = grave != outcome.violations.end();
+      std::printf("%s seed %llu: %s\n", is_grave ? "FAULT" : "LIVENESS", number(seed),
+                  (is_grave ? *grave : outcome.violations.front()).c_str());
       std::fflush(stdout);
       return;
     }

@@ -10,6 +10,7 @@
 #include "lock/core/vote/validity.h"
 #include "tests/model/sim/clients/process.h"
 #include "tests/model/sim/nodes/server.h"
+#include "tests/model/sim/world/severity.h"
 #include "tests/support/verify/fencing_order.h"
 #include "tests/support/verify/mutual_exclusion.h"
 
@@ -59,7 +60,10 @@ Observer::Observer(World& world)
 
 void Observer::violation(std::string text) {
   world_.trace(world_.queue.now(), "FAULT", text);
-  if (violations_.size() < 20) violations_.push_back(std::move(text));
+  constexpr std::size_t kMaxKept = 20;
+  // Many liveness failures must not hide a later violation of safety.
+  const std::size_t limit = is_liveness_failure(text, world_.swarm) ? kMaxKept : 2 * kMaxKept;
+  if (violations_.size() < limit) violations_.push_back(std::move(text));
 }
 
 void Observer::sent(Process& process, int node, client::RequestTag tag, const core::Request& request,
