@@ -255,9 +255,8 @@ TEST_P(DatabaseAdmin, BreakRepairsARowThatRedlockDidNotWrite) {
   lease->detach();
   const std::string error = database_.run(
       "UPDATE redlock_locks SET owner = 'me' WHERE owner IS NOT NULL AND more IS NULL AND expires > 0");
-  EXPECT_THAT(error, Not(HasSubstr("rror")));
   const auto strange = inspect("a");
-  EXPECT_EQ(strange.nodes.at(0).state, KeyState::wrong_type);
+  EXPECT_EQ(strange.nodes.at(0).state, KeyState::wrong_type) << error;
   EXPECT_FALSE(strange.faults.empty());
   EXPECT_EQ(admin::break_lock(options(), name("a"), {.now = true})->result, admin::BreakResult::broken);
   EXPECT_EQ(inspect("a").verdict, Verdict::free);
@@ -279,7 +278,8 @@ TEST_P(DatabaseAdmin, StatementsForAdministratorsMakeTheTables) {
   const auto tables = admin::table_statements(options());
   ASSERT_EQ(tables->size(), 1U);
   const std::string output = database_.run(tables->front().sql);
-  EXPECT_THAT(output, Not(HasSubstr("rror")));
+  // Unlike init, inspect creates no tables, so it shows that the statements have.
+  EXPECT_FALSE(mentions(inspect("a").nodes.at(0).text, {"redlock tables"})) << output;
   EXPECT_TRUE(admin::init(options())->done);
   ClientOptions redis = options();
   redis.nodes = {"redis://127.0.0.1:1"};

@@ -62,6 +62,7 @@ TEST_F(LockManagerThreadsTimed, TheEndReleasesThousandsOfLocks) {
   auto quick = options();
   quick.min_node_timeout = 50ms;
   EXPECT_TRUE(in_time(40ms, [&] {
+    bool has_all = true;
     {
       auto locks = manager(quick);
       std::vector<std::vector<Lease>> held(kThreads);
@@ -73,11 +74,12 @@ TEST_F(LockManagerThreadsTimed, TheEndReleasesThousandsOfLocks) {
               held[static_cast<std::size_t>(t)].push_back(std::move(*lease));
         });
       threads.clear();
+      for (const auto& leases : held) has_all = has_all && std::ssize(leases) == kEach;
       LockManager(std::move(locks));  // ends before its leases
     }
     const auto left = servers().key_count();
     for (int i = 0; i < 5; ++i) servers()[i].command({"FLUSHALL"});
-    return left == 0;
+    return has_all && left == 0;
   }));
 }
 

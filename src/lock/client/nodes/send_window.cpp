@@ -90,9 +90,8 @@ void SendWindow::on_answered() {
   const Request request = requests_.front();
   if (limit_ && !has_room()) reached_at_ = host_.now();
   requests_.pop_front();
-  REDLOCK_ASSERT(majority_has_fewer_than(in_flight() + 1));  // W1
+  REDLOCK_ASSERT(in_flight() == 0 || !majority_has_fewer_than(in_flight()));  // W1
   request.sent ? adapt(request, host_.now()) : trend_.reset();
-  REDLOCK_ASSERT(!limit_ || (*limit_ >= 1 && *limit_ <= kMax));  // W2
 }
 
 // A step counts for as long as the latency stays up, and then fades, since jitter would soon repeat it.

@@ -34,36 +34,38 @@ TEST_F(GuardTest, NoLockIsHeldTwiceAfterFlushallOnAMajority) {
 
 // The addresses of three nodes move to old replicas. These stopped copying their masters before the lock was
 // granted, so they do not have its key.
-TEST_F(GuardTest, NoLockIsHeldTwiceAfterStaleReplicasArePromoted) {
-  std::vector<std::unique_ptr<RedisServer>> replicas;
-  for (int i = 0; i < 3; ++i)
-    replicas.push_back(
-        std::make_unique<RedisServer>(RedisOptions{.durable = false, .password = {}, .settings = {}}));
-  const auto fail_over = [&] {
-    for (std::size_t i = 0; i < 3; ++i) {
-      replicas[i]->command({"REPLICAOF", "NO", "ONE"});
-      servers[i]->kill();
-      relays[i]->lead_to(replicas[i]->port());
-      relays[i]->cut();
-    }
-  };
-  const auto attach = [&] {
-    for (std::size_t i = 0; i < 3; ++i) {
-      replicas[i]->command({"REPLICAOF", "127.0.0.1", std::to_string(servers[i]->port())});
-      ASSERT_TRUE(eventually([&] {
-        return has_substr(replicas[i]->command({"INFO", "replication"}), "master_link_status:up");
-      }));
-      ASSERT_TRUE(eventually([&] { return replicas[i]->command({"EXISTS", "redlock:guard"}) == "1"; }));
-      // End the replication, so that the replica does not receive the key of the lock.
-      replicas[i]->command({"REPLICAOF", "NO", "ONE"});
-    }
-  };
-  {
+class GuardStaleReplicas : public Guarded {
+ protected:
+  Outcome after_promotion(bool guard) {
     auto locks = manager(options());
     wait_until_ready(locks);
+    for (std::size_t i = 0; i < 3; ++i) {
+      RedisServer& replica = *replicas_.emplace_back(
+          std::make_unique<RedisServer>(RedisOptions{.durable = false, .password = {}, .settings = {}}));
+      replica.command({"REPLICAOF", "127.0.0.1", std::to_string(servers[i]->port())});
+      EXPECT_TRUE(eventually([&] { return replica.command({"EXISTS", "redlock:guard"}) == "1"; }));
+      // End the replication, so that the replica does not receive the key of the lock.
+      replica.command({"REPLICAOF", "NO", "ONE"});
+    }
+    return outcome(guard, [&] {
+      for (std::size_t i = 0; i < 3; ++i) {
+        servers[i]->kill();
+        relays[i]->lead_to(replicas_[i]->port());
+        relays[i]->cut();
+      }
+    });
   }
-  attach();
-  EXPECT_FALSE(outcome(true, fail_over).twice);
+
+ private:
+  std::vector<std::unique_ptr<RedisServer>> replicas_;
+};
+
+TEST_F(GuardStaleReplicas, NoLockIsHeldTwiceAfterTheyArePromoted) {
+  EXPECT_FALSE(after_promotion(true).twice);
+}
+
+TEST_F(GuardStaleReplicas, WithoutTheGuardItIs) {
+  EXPECT_TRUE(after_promotion(false).twice);
 }
 
 // Three nodes become replicas of an empty server, copy its data, and become masters again. So they lose their

@@ -83,7 +83,8 @@ TEST_F(GuardRenewal, ADemotedNodeDoesNot) {
 
 TEST_F(GuardRenewal, ANodeCountsAsReplacedBeyondTenTimesTheLongestSettling) {
   nodes[0].settling = true;
-  nodes[0].settling_left = 221020ms;
+  // The quarantine is max_ttl, the drift of 1% and 2 ms, and the grace.
+  nodes[0].settling_left = 10 * (10s + 102ms + 12s);
   EXPECT_TRUE(renews());
   nodes[0].settling_left += 1ms;
   EXPECT_FALSE(renews());

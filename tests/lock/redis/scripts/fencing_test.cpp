@@ -208,7 +208,8 @@ TEST_F(ServerFencing, AnExtensionCutsATtlThatIsTooLong) {
     EXPECT_GT(wire_.command({"PTTL", "k"}).integer, 90000000);
     extend.trims_ttl = true;
     EXPECT_EQ(wire_.ask(extend, "k").reply.kind, ReplyKind::granted);
-    EXPECT_LE(wire_.command({"PTTL", "k"}).integer, 7272002);
+    constexpr Millis kDrift = kMaxTtl / 100 + 2ms;
+    EXPECT_LE(wire_.command({"PTTL", "k"}).integer, (kMaxTtl + kDrift).count());
     EXPECT_GT(wire_.command({"PTTL", "k"}).integer, 6000000);
   }
 }
