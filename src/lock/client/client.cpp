@@ -126,7 +126,7 @@ void Client::detach_one(CallId lease) {
     // stops when the lease is detached, so extend the keys to a full ttl now.
     if (session.setup().watchdog) {
       extensions_.start(held->key, session.token(), session.setup().ttl, nullptr);
-    } else if (!context_.settling.empty()) {
+    } else if (context_.states.may_be_settling()) {
       // The attempt has set no key on settling nodes, and the next extension may come too late to do so.
       const auto left =
           std::chrono::floor<core::Millis>(core::remaining(session.valid_until(), scheduler_.now()));
@@ -285,6 +285,7 @@ void Client::deliver(core::Node node, RequestTag tag, const core::Reply& reply, 
     guest_->on_reply(node, tag, reply, text);
   } else if (tag.machine == Machine::session) {
     if (const std::string* key = sessions_.key_of(tag)) guard_.trim(node, *key, reply);
+    context_.states.on_reply(node, reply);
     sessions_.on_reply(node, tag, reply, text);
   } else if (tag.machine == Machine::multi) {
     multi_.on_reply(node, tag, reply);
@@ -324,10 +325,10 @@ void Client::on_lost(core::Node node, std::string_view key, Token token, std::st
 // ---- nodes -----------------------------------------------------------------------------------------------
 
 void Client::on_node_up(core::Node node) {
+  context_.states.on_up(node);
   context_.silent.on_node_up(node);
   context_.window.on_node_up(node);
   admission_.on_room();
-  notes_.on_node_up(node);
   if (nodes_) nodes_->on_up(node);
   releases_.on_node_up(node);
   sessions_.on_node_up(node);
@@ -335,14 +336,16 @@ void Client::on_node_up(core::Node node) {
 }
 
 void Client::on_node_down(core::Node node) {
-  context_.silent.on_node_down(node);
-  sessions_.on_node_down(node);
-  notes_.on_node_down(node);
+  context_.states.on_down(node);
   if (nodes_) nodes_->on_down(node);
   guard_.on_node_down(node);
-  context_.quarantine.record(node, Cause::not_connected);
   unproven_.on_node_down(node);
   deliver_proven_votes();
+}
+
+void Client::record_verdict(core::Node node, const core::NodeVerdict& verdict, const core::Reading& reading) {
+  context_.states.on_verdict(node, verdict, reading);
+  if (context_.states.majority_votes()) context_.quarantine.on_majority();
 }
 
 void Client::on_verified(core::Node node, const core::Verification* found) {
@@ -351,11 +354,8 @@ void Client::on_verified(core::Node node, const core::Verification* found) {
   if (found != nullptr) {
     unproven_.on_verified(node, *found);
     const core::NodeVerdict verdict = guard_.verdict(node, found->reading);
-    context_.settling.record(node, verdict, found->reading);
-    context_.first_contact.record(node, verdict.cause);
-    context_.quarantine.record(node, verdict.cause);
-    sessions_.on_refusal(node, verdict.cause);
-    context_.first_contact.verified(node, found->reading);
+    record_verdict(node, verdict, found->reading);
+    context_.states.on_verified(node, verdict.cause, found->reading);
     round_trip = core::elapsed(found->reading.sent, found->reading.received);
   }
   if (nodes_) nodes_->on_verified(node, found != nullptr && guard_.votes(node, found->reading), round_trip);
@@ -425,9 +425,7 @@ void Client::on_order_result(core::Node node, core::OrderResult result) {
 void Client::on_check(core::Node node, const core::Reading& reading) {
   guard_.on_check(node, reading);
   unproven_.on_check(node, reading);
-  context_.settling.record(node, guard_.latest_verdict(node), reading);
-  context_.first_contact.record(node, guard_.latest_verdict(node).cause);
-  context_.quarantine.record(node, guard_.latest_verdict(node).cause);
+  record_verdict(node, guard_.latest_verdict(node), reading);
   if (reading.failed == Cause::none)
     sessions_.on_node_time(node, reading.sent, reading.received, reading.node_time);
   if (!guard_.has_commands()) return;
@@ -440,7 +438,7 @@ void Client::on_check(core::Node node, const core::Reading& reading) {
 Hosting Client::admit(Guest& guest) {
   REDLOCK_ASSERT(guest_ == nullptr);
   guest_ = &guest;
-  return {context_.host, scheduler_, config_, context_.reporter, context_.settling};
+  return {context_.host, scheduler_, config_, context_.reporter, context_.states};
 }
 
 void Client::name_holder(CallId lease, const std::string& identity) {

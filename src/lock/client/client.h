@@ -154,6 +154,7 @@ class Client {
  private:
   [[nodiscard]] bool allows(core::Millis ttl) const;
   void detach_one(CallId lease);
+  void record_verdict(core::Node node, const core::NodeVerdict& verdict, const core::Reading& reading);
   void run_guard_commands();
   void judge_and_deliver(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text,
                          bool needs_proof);
@@ -172,8 +173,8 @@ class Client {
   NodeGuard guard_{context_.host, scheduler_, config_};         // has votes judged, and makes nodes settle
   UnprovenVotes unproven_{context_.host, scheduler_, config_};  // holds grants until a replica follows
   Releases releases_{context_};                                 // removes keys that are no longer needed
-  TokenExtensions extensions_{context_};       // extends locks for callers that know only the token
-  HolderNotes notes_{context_.host, config_};  // tells other people who holds a lock
+  TokenExtensions extensions_{context_};  // extends locks for callers that know only the token
+  HolderNotes notes_{context_};           // tells other people who holds a lock
   Sessions sessions_{context_, releases_, notes_, admission_};  // drives requests and leases
   Admission admission_{context_, sessions_};                    // manages calls until they are answered
   Adoptions adoptions_{context_, sessions_, admission_};        // manages adopted leases

@@ -6,8 +6,8 @@
 
 #include "agent/keeper/state/drift.h"
 #include "lock/client/loop/scheduler.h"
+#include "lock/client/nodes/node_states.h"
 #include "lock/client/nodes/reporter.h"
-#include "lock/client/nodes/settling_nodes.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/core/vote/quorum.h"
 #include "lock/core/vote/validity.h"
@@ -69,8 +69,8 @@ Millis Nodes::on_clock_of(Node node, Instant at) const {
 }
 
 NodeSet Nodes::open_to_takes() const {
-  if (hosting_.settling.empty()) return all();
-  const NodeSet voting = all() - hosting_.settling.at(now());
+  if (!hosting_.states.may_be_settling()) return all();
+  const NodeSet voting = all() - hosting_.states.settling(now());
   return voting.count() < core::quorum_of(all().count()) ? voting : all();
 }
 

@@ -52,10 +52,10 @@ void HolderNotes::remove(Token token) {
 void HolderNotes::store(SessionSlot& slot, core::Instant now, core::Millis ttl) {
   if (config_.holder.empty() || slot.is_adoption_lock) return;
   slot.note.stored_at = now.boot;
-  slot.note.stored_on = connected_;
+  slot.note.stored_on = context_.states.connected();
   slot.note.stored_fencing = slot.holds() ? slot.session.fencing() : core::kNoFencing;
   // Readers need the time of the grant on the wall clock, but the slot has it on CLOCK_BOOTTIME.
-  const core::Micros since = host_.wall() - (now.boot - slot.note.granted_at);
+  const core::Micros since = context_.host.wall() - (now.boot - slot.note.granted_at);
   const std::string& holder = slot.note.identity.empty() ? config_.holder : slot.note.identity;
   const std::string text =
       core::holder_text(holder, since, slot.note.text, slot.note.value, slot.note.stored_fencing);
@@ -64,12 +64,13 @@ void HolderNotes::store(SessionSlot& slot, core::Instant now, core::Millis ttl) 
 
 // Whether the note was sent to every node that is connected now. It may still have been lost.
 bool HolderNotes::is_everywhere(const SessionSlot& slot) const {
-  return slot.note.stored_at != core::Micros{0} && (connected_ - slot.note.stored_on).empty();
+  return slot.note.stored_at != core::Micros{0} &&
+         (context_.states.connected() - slot.note.stored_on).empty();
 }
 
 void HolderNotes::send(const core::HolderNote& note) {
   if (config_.holder.empty()) return;
-  connected_.each([&](core::Node node) { host_.link(node).note_holder(note); });
+  context_.states.connected().each([&](core::Node node) { context_.host.link(node).note_holder(note); });
 }
 
 }  // namespace redlock::client

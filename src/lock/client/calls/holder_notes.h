@@ -5,9 +5,7 @@
 #include <string>
 
 #include "lock/client/calls/session_slot.h"
-#include "lock/client/interface/host.h"
-#include "lock/client/interface/types.h"
-#include "lock/core/base/node.h"
+#include "lock/client/nodes/context.h"
 #include "lock/core/base/time.h"
 #include "lock/core/messages/holder_note.h"
 
@@ -15,11 +13,7 @@ namespace redlock::client {
 
 class HolderNotes {
  public:
-  // `config` must outlive this object.
-  HolderNotes(Host& host, const ClientConfig& config) : host_(host), config_(config) {}
-
-  void on_node_up(core::Node node) { connected_.add(node); }
-  void on_node_down(core::Node node) { connected_.remove(node); }
+  explicit HolderNotes(const Context& context) : context_(context) {}
 
   // If the call has a value (AcquireOptions::value), stores the note together with the request for the lock.
   // So the value can be read as soon as the lock is held.
@@ -54,9 +48,8 @@ class HolderNotes {
   [[nodiscard]] bool is_everywhere(const SessionSlot& slot) const;
   void send(const core::HolderNote& note);
 
-  Host& host_;
-  const ClientConfig& config_;
-  core::NodeSet connected_;
+  const Context& context_;
+  const ClientConfig& config_ = context_.config;
   int early_ = 0;  // how many of ClientConfig::early_notes are used up
 };
 

@@ -176,7 +176,7 @@ core::Instant Sessions::join(CallId lease, const core::CommonLease& common, std:
 // ---- the host's events ------------------------------------------------------------------------------------
 
 void Sessions::on_timer(std::uint32_t slot, core::Instant now) {
-  const core::NodeSet absent = down_ | former_masters_ | context_.settling.at(now);
+  const core::NodeSet absent = context_.states.absent(now);
   slots_.each_at(slot, [&](Entry& entry) { step(entry, {.nodes = absent}); });
 }
 
@@ -203,7 +203,6 @@ bool Sessions::awaits(RequestTag tag) {
 }
 
 void Sessions::on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text) {
-  reply.is_vote() && reply.counted() ? former_masters_.remove(node) : on_refusal(node, reply.cause);
   Entry* entry = find(tag);
   if (entry == nullptr || !entry->value.session.concerned_by(tag.round))
     releases_.on_reply_to_origin(node, tag, reply);
@@ -229,7 +228,6 @@ void Sessions::on_subscription(core::Node node, bool subscribed) {
 }
 
 void Sessions::on_node_up(core::Node node) {
-  down_.remove(node);
   slots_.each([&](Entry& entry) {
     const core::Session& session = entry.value.session;
     if (entry.value.holds() && session.extension().is_stalled())

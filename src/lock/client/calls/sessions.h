@@ -18,7 +18,6 @@
 #include "lock/client/calls/session_slot.h"
 #include "lock/client/loop/slots.h"
 #include "lock/client/nodes/context.h"
-#include "lock/client/nodes/role_watch.h"
 #include "lock/core/queue/arrival_clock.h"
 
 namespace redlock::client {
@@ -111,10 +110,6 @@ class Sessions {
     node_clocks_.sample(node, sent, received, node_time);
   }
   void on_node_up(core::Node node);
-  void on_node_down(core::Node node) { down_.add(node); }
-  void on_refusal(core::Node node, Cause cause) {
-    if (RoleWatch::suggests_failover(cause)) former_masters_.add(node);
-  }
   void on_subscription(core::Node node, bool subscribed);
   // Call this if this machine's clock stood still, as in a paused virtual machine. All leases become lost,
   // and calls that wait in the nodes' queues discard the votes that they have.
@@ -168,9 +163,7 @@ class Sessions {
   std::map<Token, std::uint32_t>
       in_queue_;  // the slots of the sessions whose tokens have entered the nodes' queues
   core::ArrivalClock node_clocks_;
-  core::NodeSet down_;            // their connection has ended
-  core::NodeSet former_masters_;  // since their last vote, so a new connection probably does not help
-  core::Actions actions_;         // the actions of the current step
+  core::Actions actions_;                    // the actions of the current step
   std::optional<core::Micros> common_wall_;  // see start_together()
   bool is_together_ = false;
   bool closed_ = false;

@@ -12,9 +12,9 @@
 namespace redlock::client {
 
 struct ClientConfig;
+class NodeStates;
 class Reporter;
 class Scheduler;
-class SettlingNodes;
 
 class Guest {
  public:
@@ -38,7 +38,7 @@ struct Hosting {
   Scheduler& scheduler;
   const ClientConfig& config;
   const Reporter& reporter;
-  const SettlingNodes& settling;
+  const NodeStates& states;
 };
 
 }  // namespace redlock::client

@@ -8,10 +8,10 @@
 namespace redlock::client {
 
 core::NodeSet spared_nodes(const Context& context, const core::Request& request) {
-  if (context.settling.empty()) return {};
+  if (!context.states.may_be_settling()) return {};
   const bool is_attempt = std::holds_alternative<core::AcquireRequest>(request) ||
                           std::holds_alternative<core::JoinRequest>(request);
-  return is_attempt ? context.settling.at(context.host.now()) : core::NodeSet{};
+  return is_attempt ? context.states.settling(context.host.now()) : core::NodeSet{};
 }
 
 void send(const Context& context, const core::Action& action, const std::string& key, RequestTag tag,

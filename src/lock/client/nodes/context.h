@@ -6,10 +6,10 @@
 #include "lock/client/interface/host.h"
 #include "lock/client/interface/types.h"
 #include "lock/client/loop/scheduler.h"
+#include "lock/client/nodes/node_states.h"
 #include "lock/client/nodes/quarantine_wait.h"
 #include "lock/client/nodes/reporter.h"
 #include "lock/client/nodes/send_window.h"
-#include "lock/client/nodes/settling_nodes.h"
 #include "lock/client/nodes/silent_nodes.h"
 #include "lock/client/nodes/subscriptions.h"
 #include "lock/core/messages/action.h"
@@ -22,11 +22,10 @@ struct Context {
   const int nodes = static_cast<int>(config.node_labels.size());
   Scheduler scheduler{host};                         // decides when calls, timers and users' callbacks run
   Subscriptions subscriptions{host, config.waiter};  // the nodes that can send this client hand-over messages
-  FirstContact first_contact{nodes};
-  QuarantineWait quarantine{nodes, core::settle_time(config.max_ttl, config.guard.grace)};
-  const Reporter reporter{host, config, first_contact};
-  SettlingNodes settling{};
-  SilentNodes silent{scheduler};
+  NodeStates states{nodes};
+  QuarantineWait quarantine{core::settle_time(config.max_ttl, config.guard.grace)};
+  const Reporter reporter{host, config, states};
+  SilentNodes silent{scheduler, states};
   SendWindow window{host, nodes};
 };
 

@@ -11,14 +11,13 @@ std::string Reporter::advice(ErrorCode code, const core::Votes& votes) const {
   constexpr const char* kReplicaAdvice =
       "each listed server counts as an independent node, and replicas cannot vote; list a master without its "
       "replicas";
-  if (code == ErrorCode::settling && first_contact_.may_all_be_new() && votes.count(Cause::own_clock) == 0) {
-    if (first_contact_.may_list_replicas()) return kReplicaAdvice;
-    return first_contact_.may_have_failed_over() ? "" : config_.first_contact_advice;
+  if (code == ErrorCode::settling && states_.may_all_be_new() && votes.count(Cause::own_clock) == 0) {
+    if (states_.may_list_replicas()) return kReplicaAdvice;
+    return states_.may_have_failed_over() ? "" : config_.first_contact_advice;
   }
   const int nodes = votes.tally().nodes();
   const bool suggests_replica = nodes == 2 || votes.count(Cause::read_only) > 0;
-  if (code == ErrorCode::invalid && suggests_replica && first_contact_.may_list_replicas())
-    return kReplicaAdvice;
+  if (code == ErrorCode::invalid && suggests_replica && states_.may_list_replicas()) return kReplicaAdvice;
   if (code != ErrorCode::no_quorum && code != ErrorCode::too_slow) return {};
 
   if (nodes > 1 && nodes - votes.count(Cause::read_only) < core::quorum_of(nodes)) return kReplicaAdvice;

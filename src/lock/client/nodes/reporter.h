@@ -8,7 +8,7 @@
 #include "lock/client/interface/host.h"
 #include "lock/client/interface/reports.h"
 #include "lock/client/interface/types.h"
-#include "lock/client/nodes/first_contact.h"
+#include "lock/client/nodes/node_states.h"
 #include "lock/core/base/time.h"
 #include "lock/core/session.h"
 #include "lock/core/vote/votes.h"
@@ -18,10 +18,10 @@ namespace redlock::client {
 
 class Reporter {
  public:
-  Reporter(Host& host, const ClientConfig& config, const FirstContact& first_contact)
+  Reporter(Host& host, const ClientConfig& config, const NodeStates& states)
       : host_(host),
         config_(config),
-        first_contact_(first_contact),
+        states_(states),
         labels_(std::make_shared<const Labels>(config.node_labels)) {}
 
   [[nodiscard]] Reports reports(const core::Votes& votes, const Messages& messages) const {
@@ -39,7 +39,7 @@ class Reporter {
 
   Host& host_;
   const ClientConfig& config_;
-  const FirstContact& first_contact_;
+  const NodeStates& states_;
   std::shared_ptr<const Labels> labels_;
 };
 

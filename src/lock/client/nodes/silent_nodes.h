@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "lock/client/loop/scheduler.h"
+#include "lock/client/nodes/node_states.h"
 #include "lock/core/vote/votes.h"
 #include "redlock/error.h"
 
@@ -16,7 +17,8 @@ namespace redlock::client {
 
 class SilentNodes {
  public:
-  explicit SilentNodes(const Scheduler& scheduler) : scheduler_(scheduler) {}
+  SilentNodes(const Scheduler& scheduler, const NodeStates& states)
+      : scheduler_(scheduler), states_(states) {}
 
   void on_reply(core::Node node, const core::Reply& reply) {
     if (reply.final() && overdue_.empty() && !outage_) return;
@@ -26,11 +28,7 @@ class SilentNodes {
   }
   // on_reply() does not read the clock for a prompt reply. A session has read it anyway.
   void on_answer(core::Node node, core::Instant now) { heard_at(node) = now; }
-  void on_node_up(core::Node node) {
-    connected_.add(node);
-    on_heard(node);
-  }
-  void on_node_down(core::Node node) { connected_.remove(node); }
+  void on_node_up(core::Node node) { on_heard(node); }
 
   // Call this while a request waits for late nodes. `describe` returns the error that it would end with.
   template <class Describe>
@@ -70,7 +68,7 @@ class SilentNodes {
     return votes.late() | votes.with(Cause::not_connected);
   }
   [[nodiscard]] core::NodeSet silent_among(core::NodeSet nodes) const {
-    return (nodes & overdue_) | (nodes - connected_);
+    return (nodes & overdue_) | (nodes - states_.connected());
   }
   template <class Describe>
   void suspect(core::NodeSet silent, const core::Votes& votes, Describe& describe) {
@@ -91,9 +89,9 @@ class SilentNodes {
   }
 
   const Scheduler& scheduler_;
+  const NodeStates& states_;
   // When each node last replied. While all nodes are prompt, only answers to sessions count.
   core::PerNode<std::optional<core::Instant>> heard_at_{};
-  core::NodeSet connected_;
   core::NodeSet overdue_;  // a request has timed out, and no reply has come since
   std::optional<Outage> outage_;
 };

@@ -13,7 +13,7 @@ class ClientParts : public testing::Test {
   struct Calls {
     Context& context;
     Releases releases{context};
-    HolderNotes notes{context.host, context.config};
+    HolderNotes notes{context};
     Sessions sessions{context, releases, notes, admission};
     Admission admission{context, sessions};
     MultiCalls multi{context, sessions, admission};
