@@ -76,8 +76,9 @@ expected<CallId, Error> Client::acquire(const core::LockRequest& request, Acquir
     done = observed_->watch(record, std::move(done));
     events = observed_->watch(record, std::move(events));
   }
+  const KeySpec keys{.token_prefix = request.token_prefix};
   auto call = request.adopted       ? adoptions_.adopt(request, std::move(done), std::move(events))
-              : request.all.empty() ? admission_.acquire(request, std::move(done), std::move(events))
+              : request.all.empty() ? admission_.acquire(request, std::move(done), std::move(events), keys)
                                     : multi_.acquire(request, std::move(done), std::move(events));
   if (observed_ && !call) observed_->refused(record, call.error());
   return call;

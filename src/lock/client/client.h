@@ -89,9 +89,6 @@ class Client {
   // Call this if a lock remains on the nodes for `time` although this client has no lease for it. Until then,
   // the guard keeps verifying the nodes as if the client were in use.
   void stay_in_use(core::Millis time);
-  // Call this right after acquire(). Unless `prefix` is 0, it replaces the first 32 bits of the call's
-  // tokens.
-  void set_token_prefix(CallId call, std::uint32_t prefix) { admission_.set_token_prefix(call, prefix); }
   // Names another holder than this client in the notes of a lease, unless `identity` is empty.
   void name_holder(CallId lease, const std::string& identity);
   // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.

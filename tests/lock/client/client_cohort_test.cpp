@@ -174,8 +174,10 @@ TEST_F(ClientCohortTest, ACallForSeveralLocksGetsItsOwnToken) {
 }
 
 TEST_F(ClientCohortTest, ACallWithATokenPrefixGoesThroughTheNodes) {
-  form();
-  host.client->set_token_prefix(b.call, 7);
+  a.acquire("x");
+  b.acquire({.name = *LockName::make("x"), .token_prefix = 7});
+  host.finish_iteration();
+  answer_all(kGranted);
   EXPECT_FALSE(passes(a));
 }
 

@@ -22,7 +22,7 @@ using testing::ElementsAre;
 class CallListTest : public testing::Test {
  protected:
   void insert(std::uint64_t order) {
-    calls.at(order).order = order;
+    calls.at(order).spec.order = order;
     list.insert(calls.at(order));
   }
   // Also checks the links in the other direction.
@@ -31,7 +31,7 @@ class CallListTest : public testing::Test {
     const Call* previous = nullptr;
     for (const Call* call = list.first(); call != nullptr; previous = call, call = call->following) {
       EXPECT_EQ(call->previous, previous);
-      found.push_back(call->order);
+      found.push_back(call->spec.order);
     }
     EXPECT_EQ(list.last(), previous);
     EXPECT_EQ(list.size(), found.size());
@@ -97,16 +97,10 @@ TEST(LocalQueues, NamesFindTheirOwnQueuesAfterManyWereErasedAtOnce) {
 
 TEST(ReusedSlots, ACallInheritsNothing) {
   Call call;
-  call.part = {1, 1};
-  call.stage = Stage::gate;
-  call.arrival = 5;
-  call.token_prefix = 7;
+  call.is_admitted = call.is_cancelled = call.may_wait_for_itself = true;
   call.events.keys = std::make_shared<KeyFate>();
   call.recycle();
-  EXPECT_FALSE(call.part.is_set());
-  EXPECT_EQ(call.stage, Stage::first);
-  EXPECT_EQ(call.arrival, core::kNoArrival);
-  EXPECT_EQ(call.token_prefix, 0U);
+  EXPECT_FALSE(call.is_admitted || call.is_cancelled || call.may_wait_for_itself);
   EXPECT_FALSE(call.events.keys);
 }
 
@@ -155,13 +149,13 @@ TEST(FirstJoiner, OnlyTheExcessOfAGroupIsPassedOverAndOnlyIfItHasNoTime) {  // L
   LocalQueue queue;
   std::vector<Call> calls(70);
   for (Call& call : calls) {
-    call.order = queue.group.last_order = queue.waiting.size();
+    call.spec.order = queue.group.last_order = queue.waiting.size();
     call.setup.sharing = core::Sharing::readers;
     call.deadline = {{}, 100ms};
     queue.waiting.insert(call);
   }
   const auto passed_over = [&](core::Micros needed, core::Micros waited) {
-    return first_joiner(queue, needed, core::Instant{} + waited)->order;
+    return first_joiner(queue, needed, core::Instant{} + waited)->spec.order;
   };
   EXPECT_EQ(passed_over(0ms, 80ms), 0U);
   EXPECT_EQ(passed_over(0ms, 81ms), 6U);

@@ -76,9 +76,10 @@ void Polling::wait(const std::string& name, Poller& poller) {
     ours->call = *call = lease->call;
     on_turn(name, *ours);
   };
-  const auto begun = nodes_.client().acquire({*LockName::make(name), options}, granted, {{}, ended});
+  const core::LockRequest request{
+      .name = *LockName::make(name), .options = options, .token_prefix = core::kPollerMark};
+  const auto begun = nodes_.client().acquire(request, granted, {{}, ended});
   if (!begun) return;
-  nodes_.client().set_token_prefix(*begun, core::kPollerMark);
   poller.call = *call = *begun;
 }
 

@@ -31,15 +31,17 @@ Call* Admission::find(CallId id) {
   return entry != nullptr ? &entry->value : nullptr;
 }
 
-Call& Admission::add(const AcquireOptions& options, CallMode mode, AcquireCallback done, LeaseEvents events) {
+Call& Admission::add(const AcquireOptions& options, const CallSpec& spec, AcquireCallback done,
+                     LeaseEvents events) {
   auto& entry = calls_.add();
   Call& call = entry.value;
   call.slot = entry.slot;
-  call.order = next_order();
+  call.spec = spec;
+  call.deadline = spec.deadline;
   call.setup = {.nodes = context_.nodes,
                 .ttl = options.ttl,
                 .min_validity = options.min_validity,
-                .mode = mode,
+                .mode = spec.mode,
                 .max_hold = options.max_hold,
                 .min_hold = options.min_hold,
                 .watchdog = options.watchdog,
@@ -47,6 +49,7 @@ Call& Admission::add(const AcquireOptions& options, CallMode mode, AcquireCallba
                 .want_time_left = options.want_time_left,
                 .fenced = options.fencing,
                 .max_ttl = context_.config.max_ttl};
+  call.setup.sharing = spec.sharing;
   call.try_timeout = core::try_timeout(options);
   call.note = options.note;
   call.value = options.value;
@@ -56,20 +59,9 @@ Call& Admission::add(const AcquireOptions& options, CallMode mode, AcquireCallba
 }
 
 expected<CallId, Error> Admission::acquire(const core::LockRequest& request, AcquireCallback done,
-                                           LeaseEvents events) {
+                                           LeaseEvents events, KeySpec keys) {
   if (auto why = refusal(request.name)) return unexpected<Error>(std::move(*why));
   const AcquireOptions& options = request.options;
-  if (request.adopted) {
-    Call& call = add(options, CallMode::wait, std::move(done), std::move(events));
-    scheduler_.begin_later([this, id = id_of(call), lease = *request.adopted] {
-      if (const Call* call = find(id))
-        sessions_.step(
-            *call->session,
-            {.kind = EventKind::adopt, .token = lease.token, .fencing = to_fencing(lease.fencing)});
-    });
-    sessions_.open(request.name.str(), call);
-    return id_of(call);
-  }
   const bool tries = options.wait == core::Millis{0};
   LocalQueue& queue = queues_.of(request.name.str());
   // The limit leaves out one caller: the holder, or the one that is about to ask the nodes.
@@ -77,14 +69,18 @@ expected<CallId, Error> Admission::acquire(const core::LockRequest& request, Acq
                     context_.config.max_waiters_per_name)
     return unexpected<Error>(Error{
         ErrorCode::overloaded, "too many callers are waiting for this lock (max_waiters_per_name)", {}, {}});
-  Call& call = add(options, tries ? CallMode::try_lock : CallMode::wait, std::move(done), std::move(events));
-  call.setup.sharing = request.sharing;
-  if (options.wait && !tries) call.deadline = {start_of(request), *options.wait, request.patient};
+
+  CallSpec spec{.order = next_order(),
+                .mode = tries ? CallMode::try_lock : CallMode::wait,
+                .sharing = request.sharing,
+                .keys = keys};
+  const auto start = [&] { return request.called_at ? *request.called_at : scheduler_.now(); };
+  if (options.wait && !tries) spec.deadline = {start(), *options.wait, request.patient};
   // Without the option, a try is limited by its request, which allows more time for split votes.
-  if (tries && options.try_timeout) call.deadline = {start_of(request), call.try_timeout};
+  if (tries && options.try_timeout) spec.deadline = {start(), core::try_timeout(options)};
   if (request.sharing == core::Sharing::readers && !context_.config.cohorts)
-    call.arrival = sessions_.arrival_at(scheduler_.now());
-  enqueue(queue, call);
+    spec.arrival = sessions_.arrival_at(scheduler_.now());
+  Call& call = enqueue(queue, add(options, spec, std::move(done), std::move(events)));
   // The lease may have been moved to another thread, which would soon release it.
   call.may_wait_for_itself = request.may_be_reentrant && !options.wait && queue.is_held();
   if (call.may_wait_for_itself)
@@ -92,27 +88,28 @@ expected<CallId, Error> Admission::acquire(const core::LockRequest& request, Acq
   return id_of(call);
 }
 
-CallId Admission::acquire_part(const LockName& name, const AcquireOptions& options, const Part& part,
-                               AcquireCallback done, LeaseEvents events) {
-  Call& call = add(options, part.mode, std::move(done), std::move(events));
-  LocalQueue& queue = queues_.of(name.str());
-  call.order = part.order;
-  call.part = part.id;
-  call.arrival = part.arrival;
-  call.is_held = part.is_held;
-  call.stage = part.stage;
-  if (part.mode != CallMode::try_lock || options.try_timeout) call.deadline = part.deadline;
-  enqueue(queue, call);
+expected<CallId, Error> Admission::adopt(const core::LockRequest& request, AcquireCallback done,
+                                         LeaseEvents events) {
+  if (auto why = refusal(request.name)) return unexpected<Error>(std::move(*why));
+  Call& call = add(request.options, {.order = next_order()}, std::move(done), std::move(events));
+  scheduler_.begin_later([this, id = id_of(call), lease = *request.adopted] {
+    if (const Call* call = find(id))
+      sessions_.step(*call->session,
+                     {.kind = EventKind::adopt, .token = lease.token, .fencing = to_fencing(lease.fencing)});
+  });
+  sessions_.open(request.name.str(), call);
   return id_of(call);
 }
 
-void Admission::enqueue(LocalQueue& queue, Call& call) {
+Call& Admission::enqueue(LocalQueue& queue, Call& call) {
   call.queue = &queue;
   queue.list_of(call).insert(call);
   schedule(queue);
-  if (!call.deadline.at()) return;
-  set_timer(call);
-  scheduler_.arm();
+  if (call.deadline.at()) {
+    set_timer(call);
+    scheduler_.arm();
+  }
+  return call;
 }
 
 void Admission::cancel(CallId id) {
@@ -141,7 +138,7 @@ void Admission::check_invariants() {
   });
 }
 
-// ---- parts of a call for several locks
+// ---- for callers that hold one lock while they wait for another
 
 // If an earlier call of this client waits, it enters the nodes' queues before the release is sent. So it gets
 // the lock, unless a client of another process came even earlier.
@@ -166,14 +163,14 @@ bool Admission::earlier_waits(CallId lease) {
   const SessionSlot* const held = sessions_.held(lease);
   const Call* const next =
       held != nullptr && held->queue != nullptr ? oldest_waiter(*held->queue, timing_) : nullptr;
-  return next != nullptr && next->order < held->holder.order;
+  return next != nullptr && next->spec.order < held->holder.order;
 }
 
-std::optional<PartId> Admission::later_holder(CallId waiting) {
+PartId Admission::later_holder(CallId waiting) {
   const Call& call = *find(waiting);
-  if (!call.queue->is(QueueState::held)) return std::nullopt;
+  if (!call.queue->is(QueueState::held)) return {};
   const SessionSlot::Holder& holder = call.queue->session()->value.holder;
-  return holder.part.is_set() && holder.order > call.order ? std::optional(holder.part) : std::nullopt;
+  return holder.order > call.spec.order ? holder.part : PartId{};
 }
 
 // ---- requests --------------------------------------------------------------------------------------------
@@ -199,11 +196,13 @@ void Admission::review_queues() {
 
 void Admission::review(LocalQueue& queue) {
   if (queue.is(QueueState::throttled)) throttled_.remove(queue);
-  if (queue.is(QueueState::held_for_guest) && !queue.waiting.empty() && queue.waiting.first()->part.is_set())
+  if (queue.is(QueueState::held_for_guest) && !queue.waiting.empty() &&
+      !queue.waiting.first()->spec.joins_cohort)
     resume(queue.name, false);
   const Call* const served = queue.session() != nullptr ? queue.session()->value.call : nullptr;
   const bool has_choice = served != nullptr && !queue.waiting.empty();
-  if (has_choice && (served->part.is_set() || queue.waiting.first()->part.is_set())) reassign(queue);
+  if (has_choice && (served->may_be_passed_over() || queue.waiting.first()->may_be_passed_over()))
+    reassign(queue);
   if (!sessions_.is_closed()) {
     start_request(queue);
     admit_tries(queue);
@@ -269,10 +268,10 @@ void Admission::start_request(LocalQueue& queue) {
       const bool is_contended = !contended_.empty() && contended_.has(queue.name, scheduler_.now());
       begin(queue, *call,
             {.kind = EventKind::begin,
-             .arrival = core::earlier(kept, call->arrival),
+             .arrival = core::earlier(kept, call->spec.arrival),
              .contended = call->waits() && is_contended,
-             .is_held =
-                 call->waits() && ((call->is_held && !queue.history.was_held) || kept != core::kNoArrival)});
+             .is_held = call->waits() &&
+                        ((call->spec.is_held && !queue.history.was_held) || kept != core::kNoArrival)});
     }
   }
 }
@@ -532,10 +531,8 @@ void Admission::answer(Call& call, expected<Granted, Error> result) {
 //   - Readers and calls for permits get shares of their own (share_groups.h).
 //   - The guest's callers take turns with tokens of their own.
 
-// A call for several locks joins no cohort. It needs a token that no other lease has, and decides by itself
-// when it yields a lock.
 void Admission::form_cohort(SessionSlot& slot, core::Instant now) {
-  if (!context_.config.cohorts || slot.queue == nullptr || slot.call->part.is_set()) return;
+  if (!context_.config.cohorts || slot.queue == nullptr || !slot.call->spec.joins_cohort) return;
   const std::size_t others = slot.queue->waiting.size() - (slot.call->waits() ? 1 : 0);
   if (others > 0) slot.session.form_cohort({others, orders_}, now);
 }
@@ -544,10 +541,10 @@ bool Admission::pass_on(SessionEntry& entry, TokenIs token, bool at_once) {
   SessionSlot& slot = entry.value;
   if (slot.queue == nullptr || slot.queue->waiting.empty()) return false;
   Call& next = *slot.queue->waiting.first();
-  if (next.part.is_set() || next.is_cancelled || next.token_prefix != 0) return false;
+  if (!next.spec.joins_cohort || next.is_cancelled || next.spec.keys.token_prefix != 0) return false;
   if (!HolderNotes::also_describe(slot, next)) return false;
   const core::Instant now = scheduler_.now();
-  if (!slot.session.pass_on({next.setup, next.order}, token, at_once, now)) return false;
+  if (!slot.session.pass_on({next.setup, next.spec.order}, token, at_once, now)) return false;
   answer(next, sessions_.pass_on(entry, next, now));
   return true;
 }
@@ -563,7 +560,7 @@ void Admission::hold_back(const SessionSlot& lease) {
   if (lease.queue == nullptr || lease.queue->waiting.empty() || !context_.config.cohorts) return;
   LocalQueue& queue = *lease.queue;
   const Call& next = *queue.waiting.first();
-  if (next.part.is_set() || next.setup.sharing != core::Sharing::exclusive) return;
+  if (!next.spec.joins_cohort || next.setup.sharing != core::Sharing::exclusive) return;
   const core::Instant now = scheduler_.now();
   // The lock may be released elsewhere, so some call must have time left to ask the nodes.
   const core::Micros needed = 2 * core::Cohort::kDuration;
@@ -579,8 +576,8 @@ bool Admission::has_successor(std::string_view name) {
   const LocalQueue* const queue = queues_.find(name);
   if (queue == nullptr || !queue->is(QueueState::held_for_guest) || sessions_.is_closed()) return false;
   const Call* const next = queue->waiting.first();
-  return next != nullptr && !next->part.is_set() &&
-         queue->guest_cohort()->admits({next->setup, next->order}, next->setup, scheduler_.now());
+  return next != nullptr && next->spec.joins_cohort &&
+         queue->guest_cohort()->admits({next->setup, next->spec.order}, next->setup, scheduler_.now());
 }
 
 // A successor starts at once, before it can be cancelled. The release has handed the lock to nobody, so other

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 #include "lock/client/calls/contended.h"
 #include "lock/client/calls/local_queues.h"
@@ -29,42 +30,30 @@ class Admission final : public Sessions::Listener {
   // ---- calls; client.h describes them. This bit is set in their slots, so their ids never equal those of
   // leases.
   static constexpr std::uint32_t kCall = std::uint32_t{1} << 30U;
-  expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events);
+  expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events,
+                                  KeySpec keys);
+  // For request.adopted. The lease already has the lock, so the call enters no queue.
+  expected<CallId, Error> adopt(const core::LockRequest& request, AcquireCallback done, LeaseEvents events);
+  // Works like acquire(), but `spec` replaces options.wait, and the limits on waiting calls do not apply.
+  CallId submit(const LockName& name, const AcquireOptions& options, const CallSpec& spec,
+                AcquireCallback done, LeaseEvents events) {
+    return id_of(enqueue(queues_.of(name.str()), add(options, spec, std::move(done), std::move(events))));
+  }
   void cancel(CallId id);
   void close();
-  void set_token_prefix(CallId id, std::uint32_t prefix) {
-    if (Call* call = find(id)) call->token_prefix = prefix;
-  }
-  // Call this right after acquire(); see SessionSlot::is_adoption_lock.
-  void mark_adoption_lock(CallId id) { find(id)->is_adoption_lock = true; }
   // Returns the error if a call for this name cannot begin now, otherwise nothing.
   [[nodiscard]] std::optional<Error> refusal(const LockName& name) const;
-  [[nodiscard]] core::Instant start_of(const core::LockRequest& request) const {
-    return request.called_at ? *request.called_at : scheduler_.now();
-  }
-
-  // ---- a *part*: one of several locks that a call takes together
-  struct Part {
-    PartId id;
-    std::uint64_t order = 0;                   // when the call began: earlier calls have smaller numbers
-    core::Arrival arrival = core::kNoArrival;  // its position in wait queues, if the nodes' time is known
-    core::CallMode mode = core::CallMode::wait;
-    core::Deadline deadline{};
-    bool is_held = false;  // another client is known to have the lock
-    Stage stage = Stage::first;
-  };
   [[nodiscard]] std::uint64_t next_order() { return ++orders_; }
-  // Works like acquire(), but `part` replaces options.wait, and the limit on waiting calls does not apply.
-  CallId acquire_part(const LockName& name, const AcquireOptions& options, const Part& part,
-                      AcquireCallback done, LeaseEvents events);
-  // Releases the lease of a part at once.
+
+  // ---- for callers that hold one lock while they wait for another
+  // Releases the lease at once.
   void give_up(CallId lease);
   [[nodiscard]] bool has_waiters(const LockName& name) const;
   // True if another call of this client waits for the lock of this lease, and began before the lease's own
   // call.
   [[nodiscard]] bool earlier_waits(CallId lease);
-  // Returns the part that holds the lock for which this call waits, if that part's call began later.
-  [[nodiscard]] std::optional<PartId> later_holder(CallId waiting);
+  // Returns CallSpec::part of the holder of the lock for which this call waits, if the holder began later.
+  [[nodiscard]] PartId later_holder(CallId waiting);
 
   // ---- the guest's cohorts; client.h describes them
   void hold_back(const SessionSlot& lease);
@@ -89,8 +78,8 @@ class Admission final : public Sessions::Listener {
   [[nodiscard]] CallId id_of(const Call& call) {
     return {call.slot | kCall, calls_.at(call.slot).generation};
   }
-  Call& add(const AcquireOptions& options, core::CallMode mode, AcquireCallback done, LeaseEvents events);
-  void enqueue(LocalQueue& queue, Call& call);
+  Call& add(const AcquireOptions& options, const CallSpec& spec, AcquireCallback done, LeaseEvents events);
+  Call& enqueue(LocalQueue& queue, Call& call);
   void set_timer(const Call& call) { scheduler_.set_timer({Machine::call, call.slot}, call.deadline.at()); }
   void schedule(LocalQueue& queue);
   void review(LocalQueue& queue);

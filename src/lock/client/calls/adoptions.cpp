@@ -71,11 +71,12 @@ expected<void, Error> Adoptions::ask_for_lock(CallId id, core::Millis wait) {
   options.watchdog = adoption.request->options.watchdog;
   options.try_timeout = std::chrono::ceil<core::Millis>(core::wait_basis(options.ttl) / 2);
   options.wait = std::min(wait, *options.try_timeout);
+  // The keys of the adoption lock must outlast those of the lease.
+  const KeySpec keys{.is_own = true, .extra_ttl = core::max_key_lifetime(context_.config.max_ttl)};
   auto call = admission_.acquire(
       request, [this, id](expected<Granted, Error> result) { on_lock(id, std::move(result)); },
-      events_for(id));
+      events_for(id), keys);
   if (!call) return unexpected<Error>(std::move(call.error()));
-  admission_.mark_adoption_lock(*call);
   adoption.lock = *call;
   return {};
 }
@@ -90,7 +91,7 @@ void Adoptions::on_lock(CallId id, expected<Granted, Error> result) {
   LeaseEvents events = events_for(id);
   events.watchdog = adoption->events.watchdog;
   events.keys = adoption->events.keys;
-  auto call = admission_.acquire(
+  auto call = admission_.adopt(
       *adoption->request, [this, id](expected<Granted, Error> lease) { on_lease(id, std::move(lease)); },
       std::move(events));
   if (!call) return fail(id, std::move(call.error()));

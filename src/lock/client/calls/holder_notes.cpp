@@ -9,7 +9,7 @@ void HolderNotes::on_attempt(SessionSlot& slot, core::Instant now) {
 }
 
 void HolderNotes::on_granted(SessionSlot& slot, core::Instant now) {
-  if (is_everywhere(slot) || slot.is_adoption_lock) return;
+  if (is_everywhere(slot) || slot.keys.is_own) return;
   // A note with a value uses up no early note. Without either, on_attempt() stores nothing.
   if (!slot.note.value.empty() || early_ == config_.early_notes) return on_attempt(slot, now);
   ++early_;
@@ -50,7 +50,7 @@ void HolderNotes::remove(Token token) {
 }
 
 void HolderNotes::store(SessionSlot& slot, core::Instant now, core::Millis ttl) {
-  if (config_.holder.empty() || slot.is_adoption_lock) return;
+  if (config_.holder.empty() || slot.keys.is_own) return;
   slot.note.stored_at = now.boot;
   slot.note.stored_on = context_.states.connected();
   slot.note.stored_fencing = slot.holds() ? slot.session.fencing() : core::kNoFencing;

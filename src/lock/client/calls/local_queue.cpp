@@ -86,7 +86,7 @@ void LocalQueue::check_invariants() const {
   for (const CallList* list : {&waiting, &tries})
     for (const Call* call = list->first(); call != nullptr; call = call->following) {
       REDLOCK_ASSERT(call->queue == this && call->waits() == (list == &waiting));
-      REDLOCK_ASSERT(call->following == nullptr || call->order <= call->following->order);
+      REDLOCK_ASSERT(call->following == nullptr || call->spec.order <= call->following->spec.order);
       if (is_joiner(*call)) ++joining;
     }
   REDLOCK_ASSERT(joining == joiners_);

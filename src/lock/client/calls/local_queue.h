@@ -33,7 +33,7 @@ class CallList {
  public:
   void insert(Call& call) {
     call.previous = last_;
-    while (call.previous != nullptr && call.previous->order > call.order)
+    while (call.previous != nullptr && call.previous->spec.order > call.spec.order)
       call.previous = call.previous->previous;
     call.following = std::exchange(call.previous != nullptr ? call.previous->following : first_, &call);
     (call.following != nullptr ? call.following->previous : last_) = &call;
@@ -89,7 +89,7 @@ class LocalQueue {
     core::Arrival arrival = core::kNoArrival;  // only for readers: the position at which that share was won
 
     [[nodiscard]] bool has(const Call& call) const {
-      return call.order <= last_order && call.setup.sharing == sharing;
+      return call.spec.order <= last_order && call.setup.sharing == sharing;
     }
   };
 

@@ -90,7 +90,7 @@ void LockLog::overload(core::Instant now) {
 void LockLog::check_danger(const SessionSlot& slot, core::Instant now) {
   const core::Session& session = slot.session;
   if (session.phase() != Phase::held || !session.setup().watchdog) return;
-  if (slot.is_adoption_lock) return;  // the adopted lease warns under its own name
+  if (slot.keys.is_own) return;  // the adopted lease warns under its own name
   const core::Extend& round = session.extension();
   if (!session.fails_to_extend()) return;
   const core::Micros left = core::remaining(session.valid_until(), now);

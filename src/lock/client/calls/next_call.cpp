@@ -5,14 +5,13 @@
 namespace redlock::client {
 namespace {
 
-// The time that a call needs to get a request of its own granted, or to collect its other locks.
+// The time that a call needs to get a request of its own granted.
 constexpr core::Micros kMinTimeLeft{20000};
 constexpr int kRoundTripsLeft = 8;
-// The time to collect locks that others want too: enough for the turns of several cohorts.
-constexpr core::Micros kMinTimeAtGate{200000};
 
 bool is_alike(const SessionSlot& request, const Call& call) {
-  return core::asks_alike(request.session.setup(), call.setup) && request.token_prefix == call.token_prefix;
+  return core::asks_alike(request.session.setup(), call.setup) &&
+         request.keys.token_prefix == call.spec.keys.token_prefix;
 }
 
 // Votes count from when they were requested. After a stall, too little would be left of a lease that cannot
@@ -28,21 +27,21 @@ bool suits(const SessionSlot& request, const Call& call) {
 bool jumps_queue(const LocalQueue& queue, const Call& call) {
   const auto& cohort = queue.guest_cohort();
   return cohort && !queue.session()->value.session.queued() &&
-         !cohort->admits({call.setup, call.order}, call.setup, {});
+         !cohort->admits({call.setup, call.spec.order}, call.setup, {});
 }
 
-// Returns the oldest waiting call that is not about to time out, or null. A part that got the first lock of
-// its call too late would keep it idle, and then give it up. But a call that has begun to collect must
-// finish. The oldest call with time left is about to have none, so each would otherwise be passed over in
-// turn (L12).
-Call* first_with_time(const LocalQueue& queue, bool only_parts_need_time, const ReadTiming& timing) {
+// Returns the oldest waiting call that is not about to time out, or null. If a request is under way, only the
+// time that a call needs after its grant counts. A call that got its lock too late would keep it idle, and
+// then give it up. But an urgent call must finish. The oldest call with time left is about to have none, so
+// each would otherwise be passed over in turn (L12).
+Call* first_with_time(const LocalQueue& queue, bool has_request, const ReadTiming& timing) {
+  const auto needs_no_time = [&](const Call& call) { return has_request && !call.may_be_passed_over(); };
   Call* call = queue.waiting.first();
-  if (call == nullptr || (only_parts_need_time && !call->part.is_set())) return call;
+  if (call == nullptr || needs_no_time(*call)) return call;
   const auto [now, round_trip] = timing();
-  const core::Micros needed = std::max(kMinTimeLeft, kRoundTripsLeft * round_trip);
   for (; call != nullptr; call = call->following) {
-    if (call->stage == Stage::collecting || (only_parts_need_time && !call->part.is_set())) break;
-    const core::Micros time = call->stage == Stage::gate ? std::max(needed, kMinTimeAtGate) : needed;
+    if (call->spec.is_urgent || needs_no_time(*call)) break;
+    const core::Micros time = std::max({kMinTimeLeft, kRoundTripsLeft * round_trip, call->spec.time_needed});
     if (call->deadline.leaves(std::min(time, call->deadline.timeout() / 2), now)) break;
   }
   return call;
@@ -65,7 +64,7 @@ Call* call_for_new_request(const LocalQueue& queue, const ReadTiming& timing) {
   }
 
   Call* const tries = queue.tries.first();
-  return tries != nullptr && (waiter == nullptr || tries->order < waiter->order) ? tries : waiter;
+  return tries != nullptr && (waiter == nullptr || tries->spec.order < waiter->spec.order) ? tries : waiter;
 }
 
 // If more wait than can ask at once, the oldest are always about to time out.
@@ -83,7 +82,7 @@ Call* first_joiner(const LocalQueue& queue, core::Micros latency, core::Instant 
 Reassignment call_for_current_request(const LocalQueue& queue, const ReadTiming& timing) {
   const SessionSlot& request = queue.session()->value;
   Call* next = oldest_waiter(queue, timing);
-  const core::Arrival arrival = next != nullptr ? next->arrival : core::kNoArrival;
+  const core::Arrival arrival = next != nullptr ? next->spec.arrival : core::kNoArrival;
   if (next != nullptr && !is_alike(request, *next)) next = first_with_time(queue, false, timing);
   if (next == nullptr && request.call == nullptr) next = queue.waiting.first();
 

@@ -25,10 +25,7 @@ struct SessionSlot {
   std::uint32_t tag_generation = 0;
   Messages messages;
   bool awaits_hand_over = false;  // the request waits in the nodes' queues
-  // See adoptions.h. Such a lock has no note, and is stored under core::kOwnKeys instead of the prefix. Its
-  // extensions ask for an additional max_ttl, so that it outlasts the keys of the adopted lease.
-  bool is_adoption_lock = false;
-  std::uint32_t token_prefix = 0;
+  KeySpec keys;
   Call* call = nullptr;         // whom the request serves; null once it has been answered
   LocalQueue* queue = nullptr;  // set while no other session of this client may ask for the lock
 
@@ -61,7 +58,7 @@ struct SessionSlot {
   Note note;
 
   [[nodiscard]] std::string_view prefix(const ClientConfig& config) const {
-    return is_adoption_lock ? core::kOwnKeys : config.prefix;
+    return keys.is_own ? core::kOwnKeys : config.prefix;
   }
   [[nodiscard]] bool holds() const { return session.phase() == core::Session::Phase::held; }
 

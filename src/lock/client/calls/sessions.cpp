@@ -20,10 +20,9 @@ SessionEntry& Sessions::open(std::string_view name, Call& call, std::optional<co
   core::Session::Setup setup = call.setup;
   setup.mode = mode.value_or(setup.mode);
   slot.session = core::Session(setup);
-  slot.is_adoption_lock = call.is_adoption_lock;
+  slot.keys = call.spec.keys;
   slot.key.assign(slot.prefix(context_.config)).append(name);
   slot.tag_generation = entry.generation;
-  slot.token_prefix = call.token_prefix;
   slot.note.text = call.note;
   slot.note.value = call.value;
   slot.call = &call;
@@ -46,8 +45,8 @@ void Sessions::serve(SessionEntry& entry, Call& call) {
 
 Granted Sessions::grant(SessionEntry& entry, core::Instant now) {
   SessionSlot& slot = entry.value;
-  slot.holder.order = slot.call->order;
-  slot.holder.part = slot.call->part;
+  slot.holder.order = slot.call->spec.order;
+  slot.holder.part = slot.call->spec.part;
   slot.holder.events = std::move(slot.call->events);
   slot.note.granted_at = now.boot;
   if (slot.session.adopted()) notes_.on_extended(slot, now);
@@ -182,7 +181,7 @@ void Sessions::on_timer(std::uint32_t slot, core::Instant now) {
 
 const std::string* Sessions::key_of(RequestTag tag) {
   const Entry* entry = find(tag);
-  return entry && !entry->value.is_adoption_lock ? &entry->value.key : nullptr;
+  return entry && entry->value.keys.extra_ttl == core::Millis{0} ? &entry->value.key : nullptr;
 }
 
 bool Sessions::holds(RequestTag tag) {
@@ -301,7 +300,7 @@ void Sessions::attempt(Entry& entry) {
   core::Event event;
   event.kind = core::EventKind::attempt;
   event.token = random.token;
-  if (const std::uint64_t prefix = entry.value.token_prefix)
+  if (const std::uint64_t prefix = entry.value.keys.token_prefix)
     event.token.high = prefix << 32U | (random.token.high & UINT32_MAX);
   event.jitter = random.jitter;
   if (entry.value.session.setup().fenced) event.wall = wall_for_attempt();
@@ -322,9 +321,8 @@ core::Micros Sessions::wall_for_attempt() {
 
 void Sessions::run(Entry& entry, core::Instant now) {
   for (core::Action& action : actions_) {
-    if (entry.value.is_adoption_lock)
-      if (auto* extend = std::get_if<core::ExtendRequest>(&action.request))
-        extend->ttl += core::max_key_lifetime(context_.config.max_ttl);
+    if (auto* extend = std::get_if<core::ExtendRequest>(&action.request))
+      extend->ttl += entry.value.keys.extra_ttl;
     if (log_.enabled()) log_.trace(entry.value, action);
     // attempt() overwrites actions_. This is safe, because want_attempt is always the last action. attempt()
     // may also end the session, so do not use `entry` afterwards.

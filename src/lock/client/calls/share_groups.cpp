@@ -86,11 +86,11 @@ void ShareGroups::admit_joiners(CallId id) {
     if (queue->joiners() >= kUnthrottledJoiners && !context_.window.has_room()) return;
     queue->add_joiner();
     // Without cohorts, a reader overtakes no writer that came before it.
-    const bool has_position =
-        group.arrival != core::kNoArrival && (context_.config.cohorts || call->arrival != core::kNoArrival);
+    const bool has_position = group.arrival != core::kNoArrival &&
+                              (context_.config.cohorts || call->spec.arrival != core::kNoArrival);
     sessions_.step(sessions_.open(queue->name, *call, core::CallMode::attempt),
                    {.kind = core::EventKind::begin,
-                    .arrival = std::max(group.arrival, call->arrival),
+                    .arrival = std::max(group.arrival, call->spec.arrival),
                     .contended = has_position});
   }
 }

@@ -17,17 +17,13 @@ std::optional<core::Micros> wait_of(const Call& call) {
 
 }  // namespace
 
-// A call that has some of its locks would keep them idle while it waits here.
 bool ThrottledQueues::admit(LocalQueue& queue, const Call& call) {
-  const bool has_begun = call.part.is_set() && (call.order == admitted_ || call.stage == Stage::collecting);
-  if (has_begun) return true;
+  if (call.spec.is_urgent || call.spec.order == admitted_) return true;
 
   if (&queue == std::exchange(chosen_, nullptr) || (empty() && context_.window.has_room())) {
-    admitted_ = call.part.is_set() ? call.order : 0;
-    // Several locks need a second round to agree on their fencing token.
-    const int rounds = call.part.is_set() && call.setup.fenced ? 2 : 1;
+    admitted_ = call.spec.has_siblings ? call.spec.order : 0;
     const auto wait = wait_of(call);
-    context_.window.expect(wait ? std::optional(*wait / rounds) : wait);
+    context_.window.expect(wait ? std::optional(*wait / call.spec.rounds) : wait);
     return true;
   }
   add(queue, call);
@@ -43,7 +39,7 @@ void ThrottledQueues::add(LocalQueue& queue, const Call& call) {
   auto& [queues, is_stale] = lanes_.at(place.lane);
 
   // By its oldest call, a lock that keeps being requested would never be the newest.
-  const Position position{is_stale ? newest_call(queue).order : call.order, queue.id.slot};
+  const Position position{is_stale ? newest_call(queue).spec.order : call.spec.order, queue.id.slot};
   if (place.spare) {
     place.spare.key() = position;
     place.entry = queues.insert(queues.end(), std::move(place.spare));
@@ -75,7 +71,7 @@ LocalQueue* ThrottledQueues::next() {
 }
 
 LocalQueue* ThrottledQueues::find_next() {
-  if (LocalQueue* const queue = find_remaining_part()) return queue;
+  if (LocalQueue* const queue = find_sibling()) return queue;
   if (!context_.window.has_room()) return nullptr;
 
   const core::Instant now = context_.host.now();
@@ -95,7 +91,7 @@ LocalQueue* ThrottledQueues::first_in(Lane& lane, core::Instant now) const {
   return lane.is_stale ? lane.queues.rbegin()->second : oldest;
 }
 
-LocalQueue* ThrottledQueues::find_remaining_part() const {
+LocalQueue* ThrottledQueues::find_sibling() const {
   if (admitted_ == 0) return nullptr;
   const Queues& queues = lanes_.at(turn_).queues;
   const auto found = queues.lower_bound({admitted_, 0});

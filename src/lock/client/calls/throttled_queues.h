@@ -43,7 +43,7 @@ class ThrottledQueues {
   void add(LocalQueue& queue, const Call& call);
   [[nodiscard]] LocalQueue* find_next();
   [[nodiscard]] LocalQueue* first_in(Lane& lane, core::Instant now) const;
-  [[nodiscard]] LocalQueue* find_remaining_part() const;
+  [[nodiscard]] LocalQueue* find_sibling() const;
 
   Context& context_;
   std::array<Lane, kLanes> lanes_;
@@ -57,7 +57,7 @@ class ThrottledQueues {
   std::size_t turn_ = 0;  // the lane that was served last
   std::size_t size_ = 0;
   const LocalQueue* chosen_ = nullptr;  // by the latest next()
-  // The order of the latest call that was admitted, if it is for several locks. All its parts may follow.
+  // The order of the latest call that was admitted, if it has siblings. All of them may follow.
   std::uint64_t admitted_ = 0;
 };
 

@@ -137,6 +137,29 @@ void MultiCalls::run(CallEntry& entry) {
   scheduler_.arm();
 }
 
+CallSpec MultiCalls::spec_of(const Call& call, PartId part, const core::MultiAction& action) {
+  // The time to collect the other locks. If others want them too, it covers the turns of several cohorts.
+  constexpr core::Millis kTimeToCollect{20};
+  constexpr core::Millis kTimeAtGate{200};
+  const bool is_try = call.machine.is_try();
+  const core::CallMode without_waiting = is_try ? core::CallMode::try_lock : core::CallMode::attempt;
+  const core::CallMode mode =
+      action.kind == core::MultiAction::Kind::attempt ? without_waiting : core::CallMode::wait;
+  const bool is_limited_by_request = mode == core::CallMode::try_lock && !call.options.try_timeout;
+  return {.order = call.order,
+          .mode = mode,
+          .deadline = is_limited_by_request ? core::Deadline() : call.deadline,
+          .arrival = call.arrival,
+          .is_held = action.contended,
+          .time_needed = call.machine.has_gate() ? kTimeAtGate : kTimeToCollect,
+          .is_urgent = call.machine.state() == core::MultiAcquisition::State::collecting,
+          .has_siblings = true,
+          .rounds = call.options.fencing ? 2 : 1,  // the locks must agree on their fencing token
+          // It needs a token that no other lease has, and decides by itself when it yields a lock.
+          .joins_cohort = false,
+          .part = part};
+}
+
 void MultiCalls::start(CallEntry& entry, const core::MultiAction& action) {
   Call& call = entry.value;
   const bool attempts = action.kind == core::MultiAction::Kind::attempt;
@@ -158,27 +181,19 @@ void MultiCalls::start(CallEntry& entry, const core::MultiAction& action) {
   options.watchdog = true;
   options.max_hold.reset();
   options.min_hold = core::Millis{0};
-  Admission::Part how;
-  how.id = id;
-  how.order = call.order;
-  how.arrival = call.arrival;
-  if (attempts) how.mode = is_try ? core::CallMode::try_lock : core::CallMode::attempt;
-  how.deadline = call.deadline;
-  how.is_held = action.contended;
-  if (call.machine.has_gate()) how.stage = Stage::gate;
-  if (call.machine.state() == core::MultiAcquisition::State::collecting) how.stage = Stage::collecting;
   const LockName& name = call.names[static_cast<std::size_t>(action.name)];
-  part.value.session = admission_.acquire_part(
-      name, options, how, [this, id](expected<Granted, Error> result) { on_answer(id, std::move(result)); },
-      {[this, id](core::Instant end) { on_extended(id, end); },
-       [this, id](Error why) { on_lost(id, std::move(why)); }, call.events.watchdog});
+  part.value.session =
+      admission_.submit(name, options, spec_of(call, id, action),
+                        [this, id](expected<Granted, Error> result) { on_answer(id, std::move(result)); },
+                        {[this, id](core::Instant end) { on_extended(id, end); },
+                         [this, id](Error why) { on_lost(id, std::move(why)); }, call.events.watchdog});
   if (attempts) return;
   if (!std::exchange(call.is_wanted, true)) wanted_.add(call.names);
   // Our call now waits for this lock. Another call of this client may hold it, and wait for further locks. If
   // that call began later than ours, tell it to give the lock up. Otherwise both could wait for ever. It
   // cannot find our call on the nodes, because ours waits only in the local queue.
-  if (const auto holder = admission_.later_holder(part.value.session))
-    scheduler_.begin_later([this, later = *holder] {
+  if (const PartId later = admission_.later_holder(part.value.session); later.is_set())
+    scheduler_.begin_later([this, later] {
       if (PartEntry* held = find(later); held && held->value.held) make_way(call_of(*held));
     });
 }

@@ -107,6 +107,7 @@ class MultiCalls {
   [[nodiscard]] std::vector<int> busy_names(const Call& call) const;
   void leave_gate(Call& call);
   void run(CallEntry& entry);
+  [[nodiscard]] static CallSpec spec_of(const Call& call, PartId part, const core::MultiAction& action);
   void start(CallEntry& entry, const core::MultiAction& action);
   void give_up(Call& call, int name);
   void drop_part(PartEntry& part);

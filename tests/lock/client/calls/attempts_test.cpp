@@ -12,7 +12,6 @@ using CallAttempts = AnsweringNodes;
 
 TEST_F(CallAttempts, AnAttemptHasTheWholeRandomTokenAndProposesTheWallClock) {
   nodes->token_high = UINT64_MAX;
-  nodes->client->set_token_prefix({}, 7);  // for an unknown call, so any prefix is ignored
   start("x", {.fencing = true});
   EXPECT_EQ(latest<AcquireRequest>('x').token, (Token{UINT64_MAX, 1}));
   EXPECT_EQ(latest<AcquireRequest>('x').proposal, nodes->wall_time.count());

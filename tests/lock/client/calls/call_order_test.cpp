@@ -161,8 +161,7 @@ TEST_F(CallOrder, TheLimitsCountEveryPendingCall) {
 
 TEST_F(CallOrder, AnAbandonedAttemptServesOnlyACallWithTheSameTokenPrefix) {
   Caller& former = start("a");
-  Caller& next = start("a");
-  nodes->client->set_token_prefix(next.call, 7);
+  Caller& next = call({.name = *LockName::make("a"), .token_prefix = 7});
   for (int i = 0; i < 2; ++i) nodes->client->cancel(former.call);
   serve();
   EXPECT_EQ(next.lease.value().token.high >> 32U, 7U);

@@ -41,7 +41,7 @@ class ClientParts : public testing::Test {
     const LeaseEvents events{[this](core::Instant) { ++extensions; },
                              [this](const Error& why) { loss = why; }};
     event([&] {
-      EXPECT_TRUE(request.all.empty() ? calls.admission.acquire(request, done, events)
+      EXPECT_TRUE(request.all.empty() ? calls.admission.acquire(request, done, events, {})
                                       : calls.multi.acquire(request, done, events));
     });
     return host.sent.at(0);
@@ -166,7 +166,7 @@ TEST_F(ClientParts, ACallForSeveralLocksWaitsOnIfItsFirstIsLostAsItIsGranted) {
 
 TEST_F(ClientParts, NoRequestStartsOrChangesItsCallOnceTheSessionsAreClosed) {
   const auto start = [this](const char* name) {
-    return calls.admission.acquire({*LockName::make(name)}, [](const auto& /*result*/) {}, {}).value();
+    return calls.admission.acquire({*LockName::make(name)}, [](const auto& /*result*/) {}, {}, {}).value();
   };
   const CallId first = start("x");
   event([&] { start("x"); });
