@@ -3,7 +3,7 @@ Some series are controls: their clients are unsafe on purpose, so chaos_judge mu
 there, it would find none in the other series either."""
 import asyncio
 import json
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from .agents import AGENT_SCENARIOS
 from .child import Broken, output, spawn
@@ -32,13 +32,16 @@ from .sentinels import SENTINEL_SCENARIOS
 from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS
 from .settings import Settings
 from .side_by_side import checks, complaints, judged, read_history, table
+from .sites.addressed import AddressedNode
+from .sites.former_master import FORMER_MASTER_SCENARIOS
 from .sites.node import GRACE_S, Layout, ReplicatedNode
 from .sites.scenarios import SITE_SCENARIOS
 
 EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS, **SITE_SCENARIOS,
                   **ROTATION_SCENARIOS, **CAMPAIGN_SCENARIOS, **TREE_SCENARIOS, **MISTAKE_SCENARIOS,
                   **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS, **REPLACEMENT_SCENARIOS,
-                  **COHORT_SCENARIOS, **LEASE_SCENARIOS, **SETTLING_AGENT_SCENARIOS, **APPLICATION_SCENARIOS, **UPKEEP_SCENARIOS}
+                  **COHORT_SCENARIOS, **LEASE_SCENARIOS, **SETTLING_AGENT_SCENARIOS, **APPLICATION_SCENARIOS, **UPKEEP_SCENARIOS,
+                  **FORMER_MASTER_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
@@ -63,6 +66,13 @@ UNDER_HOLDERS = {"max_ttl_s": 30.0, "grace_s": 12.0, "cluster_timeout_s": 15, "t
                  "worker_options": ["--long-percent", "0", "--hold-max", "300ms", "--wait-max", "10s"]}
 # Half of the requests are for free locks, so each worker shows whether it can get one.
 UPKEEP = {"workers": [(3, 50)] * 4, "worker_options": ["--long-percent", "0", "--hold-max", "300ms", "--wait-max", "2s"]}
+# The manual's replica settings. The control lets clients trust the master's own count of its replicas.
+WITH_PROOF = Layout(1, 2, max_lag_s=10, by_address=True)
+WITHOUT_PROOF = replace(WITH_PROOF, replica_proof=False)
+# The default grace. The locks are so few that the successor's clients nearly always hold them.
+ACROSS_A_HANG = {"max_ttl_s": 4.0, "grace_s": 12.0, "locks": ("stock-1", "stock-2"), "workers": [(3, 0)] * 4,
+                 "worker_options": UPKEEP["worker_options"]}
+ONE_AGENT_EACH = {"adapter": "redis-py", "adapter_options": "mixed", "agents": 1}
 
 # Sections are so short that about ten fit into a cohort. Few are long, since each stops its lock for about a ttl.
 IN_COHORTS = {"locks": (HOT_LOCK, "hot-2"), "workers": [(1, 100), (24, 0), (24, 0), (24, 0)],
@@ -91,7 +101,7 @@ class Series:
     cluster_timeout_s: int = NODE_TIMEOUT_S
     needs_replica: bool = False  # each master has one replica, and min-replicas-to-write 1
     gapless: bool = False    # the first worker must get its free locks all the time
-    layout: Layout | None = None  # the only node has replicas and Sentinels
+    layout: Layout | None = None  # the only node has replicas, and usually Sentinels
     only_processes: bool = False  # the downtime of the nodes must be exact
     redis: str = ""          # the nodes must be processes of this version, such as 8.0
     adapter: str = ""        # the directory in chaos/adapters of another client
@@ -150,6 +160,16 @@ ALL = [
            layout=Layout(min_replicas=2), grace_s=GRACE_S, workers=[(3, 0)] * 4, worker_options=HOLDING),
     Series("sites-unsafe", "a master with three replicas on two sites, and min-replicas-to-write 1", "overlaps", ["sites-even"],
            layout=Layout(min_replicas=1), grace_s=GRACE_S, workers=[(3, 0)] * 4, worker_options=HOLDING),
+    Series("hung-master", "a master with two replicas hangs, is replaced, and resumes", "clean", ["hung-cut", "hung-uncut"],
+           layout=WITH_PROOF, **ACROSS_A_HANG),
+    Series("hung-master-agent", "a master behind two agents hangs, is replaced, and resumes", "clean", ["hung-cut"],
+           layout=WITH_PROOF, **ACROSS_A_HANG, **ONE_AGENT_EACH),
+    Series("unproven-cut", "replica_proof=off: a replaced master resumes, cut off from its replicas", "overlaps", ["hung-cut"],
+           layout=WITHOUT_PROOF, **ACROSS_A_HANG),
+    Series("unproven-uncut", "replica_proof=off: a replaced master resumes without any partition", "overlaps", ["hung-uncut"],
+           layout=WITHOUT_PROOF, **ACROSS_A_HANG),
+    Series("unproven-agent", "replica_proof=off: a replaced master resumes behind two agents", "overlaps", ["hung-cut"],
+           layout=WITHOUT_PROOF, **ACROSS_A_HANG, **ONE_AGENT_EACH),
     Series("names", "guarded and fenced, with a name server that hangs, fails and changes its answers", "clean",
            list(NAME_SCENARIOS), names=True),
     # With this max_ttl, clients verify a node several times while it settles, as they do with the default.
@@ -204,6 +224,8 @@ ALL = [
                                        ("two-replicas", 2, "a crash", "held-master-crash"))),
     Series("leases-hostname", "leases survive a planned failover of a master that the Sentinels know by hostname", "clean",
            ["held-planned-failover"], layout=Layout(1, 1, max_lag_s=10, down_after_s=30, by_name=True), **UNDER_HOLDERS),
+    Series("leases-promotion", "leases survive a promotion behind an address, while the former master answers NOREPLICAS",
+           "clean", ["master-abandoned"], layout=WITH_PROOF, **UNDER_HOLDERS | UPKEEP),
     Series("leases-standby", "leases survive the promotion of a PostgreSQL standby", "clean", ["held-standby"],
            database="postgresql", **UNDER_HOLDERS),
     *(Series(f"upkeep{suffix}", f"one node: a planned failover behind its address, and a clock that is set back{remark}", "clean",
@@ -286,7 +308,9 @@ class Runner:
         if series.slots:
             c.use_nodes(await start_slots(series.slots, series.shards, not series.guard, series.cluster_timeout_s, c.settings,
                                           self.place))
-        if series.layout:
+        if series.layout and series.layout.by_address:
+            c.use_nodes([await AddressedNode(series.layout, c.settings, self.place, c.proxy_program).start()])
+        elif series.layout:
             c.use_nodes([await ReplicatedNode(series.layout, c.settings, self.place).start()])
         used = c.nodes
         await self.fresh(series)

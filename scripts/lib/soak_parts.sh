@@ -71,10 +71,10 @@ part_chaos() {
   for series in cluster cluster-one-shard; do in_processes other SEED "$series" redis-next; done
   in_processes other 1 plain-cluster redis-next
   in_processes other SEED rotation redis-8.0
-  for series in sites upkeep leases-{restart,standby,reshard,failover,one-shard,crash,crash-five}; do
+  for series in sites upkeep hung-master{,-agent} leases-{restart,standby,reshard,failover,one-shard,crash,crash-five,promotion}; do
     in_processes other SEED "$series"
   done
-  in_processes other 1 sites-unsafe
+  for series in sites-unsafe unproven-{cut,uncut,agent}; do in_processes other 1 "$series"; done
   for series in upkeep-sentinel leases-{one-replica,two-replicas,hostname}; do in_processes quiet SEED "$series"; done
   in_processes alone SEED cluster-five
 }

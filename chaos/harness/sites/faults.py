@@ -18,6 +18,11 @@ async def accepts_writes(server: SiteServer) -> bool:
     return bool(await server.redis.pipeline(["SET", PROBE, server.name]) == ["OK"])
 
 
+async def refuses_without_replicas(server: SiteServer) -> bool:
+    (reply,) = await server.redis.pipeline(["SET", PROBE, server.name])
+    return str(reply).startswith("NOREPLICAS")
+
+
 async def run_id(server: SiteServer) -> str:
     return str((await server.redis.info("server"))["run_id"])
 

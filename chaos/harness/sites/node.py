@@ -28,6 +28,8 @@ class Layout:
     max_lag_s: int = 3
     down_after_s: int = 3
     by_name: bool = False  # the Sentinels monitor the first master by its hostname
+    by_address: bool = False  # there are no Sentinels, and clients know one address (addressed.py)
+    replica_proof: bool = True  # only a node with an address can turn it off
 
 
 class SiteServer(Server):
