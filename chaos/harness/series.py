@@ -36,12 +36,13 @@ from .sites.addressed import AddressedNode
 from .sites.former_master import FORMER_MASTER_SCENARIOS
 from .sites.node import GRACE_S, Layout, ReplicatedNode
 from .sites.scenarios import SITE_SCENARIOS
+from .sites.stale_sentinels import STALE_SENTINEL_SCENARIOS
 
 EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS, **SITE_SCENARIOS,
                   **ROTATION_SCENARIOS, **CAMPAIGN_SCENARIOS, **TREE_SCENARIOS, **MISTAKE_SCENARIOS,
                   **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS, **REPLACEMENT_SCENARIOS,
                   **COHORT_SCENARIOS, **LEASE_SCENARIOS, **SETTLING_AGENT_SCENARIOS, **APPLICATION_SCENARIOS, **UPKEEP_SCENARIOS,
-                  **FORMER_MASTER_SCENARIOS}
+                  **FORMER_MASTER_SCENARIOS, **STALE_SENTINEL_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
@@ -170,6 +171,8 @@ ALL = [
            layout=WITHOUT_PROOF, **ACROSS_A_HANG),
     Series("unproven-agent", "replica_proof=off: a replaced master resumes behind two agents", "overlaps", ["hung-cut"],
            layout=WITHOUT_PROOF, **ACROSS_A_HANG, **ONE_AGENT_EACH),
+    Series("sentinel-minority", "one Sentinel of three is stale, and others are down", "clean", list(STALE_SENTINEL_SCENARIOS),
+           layout=Layout(1, 2, max_lag_s=6, down_after_s=5), max_ttl_s=6.0, grace_s=GRACE_S, ttls=(3,), **UPKEEP),
     Series("names", "guarded and fenced, with a name server that hangs, fails and changes its answers", "clean",
            list(NAME_SCENARIOS), names=True),
     # With this max_ttl, clients verify a node several times while it settles, as they do with the default.

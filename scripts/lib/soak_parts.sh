@@ -75,7 +75,7 @@ part_chaos() {
     in_processes other SEED "$series"
   done
   for series in sites-unsafe unproven-{cut,uncut,agent}; do in_processes other 1 "$series"; done
-  for series in upkeep-sentinel leases-{one-replica,two-replicas,hostname}; do in_processes quiet SEED "$series"; done
+  for series in upkeep-sentinel sentinel-minority leases-{one-replica,two-replicas,hostname}; do in_processes quiet SEED "$series"; done
   in_processes alone SEED cluster-five
 }
 part_servers() {
