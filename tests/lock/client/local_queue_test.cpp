@@ -80,7 +80,7 @@ TEST(LocalQueues, AnErasedQueueServesAnyOtherName) {
     LocalQueue& queue = queues.of(name);
     const CallId id = queue.id;
     EXPECT_EQ(queues.find(name), &queue);
-    EXPECT_FALSE(std::exchange(queue.history.obstacle, core::Obstacle{}));
+    EXPECT_FALSE(std::exchange(queue.history.was_held, true));
     queues.erase(queue);
     EXPECT_EQ(queues.find(name), nullptr);
     EXPECT_EQ(queues.find(id), nullptr);

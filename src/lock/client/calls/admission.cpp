@@ -292,7 +292,7 @@ void Admission::reassign(LocalQueue& queue) {
   if (next != nullptr && !sessions_.is_closed()) {
     sessions_.serve(entry, *next);
   } else if (request.call == nullptr) {
-    if (request.session.obstacle() == core::Obstacle{}) queue.history.contended_at = scheduler_.now();
+    if (request.session.obstacle() == core::Obstacle{}) queue.cause.on_holder(scheduler_.now());
     if (request.session.setup().mode == CallMode::wait) queue.history.withdrawn = request.session.arrival();
     return sessions_.step(entry, {.kind = EventKind::cancel});
   }
@@ -307,7 +307,7 @@ void Admission::leave(SessionSlot& slot) {
   if (queue.empty() && !queue.is_scheduled) return erase(queue);
   queue.history.was_held = slot.session.was_held();
   if (queue.history.was_held && slot.session.setup().sharing == core::Sharing::exclusive)
-    queue.history.contended_at = scheduler_.now();
+    queue.cause.on_holder(scheduler_.now());
   schedule(queue);
 }
 
@@ -374,9 +374,9 @@ void Admission::on_waiting(SessionEntry& entry, core::Instant now) {
     context_.silent.on_stall(session.votes(), [&] { return sessions_.error_of(&entry, obstacle->code); });
   if (entry.value.call->queue == nullptr) return;
   LocalQueue& queue = *entry.value.call->queue;
-  queue.history.obstacle = obstacle;
+  queue.cause.on_obstacle(*obstacle);
   if (obstacle->code == ErrorCode::contended && !is_about_to_share(session, session.setup().sharing))
-    queue.history.contended_at = now;
+    queue.cause.on_holder(now);
   answer_tries(queue);
 }
 
@@ -393,8 +393,8 @@ void Admission::on_granted(SessionEntry& entry, core::Instant now) {
   if (is_share) {
     shares_.on_granted(*queue, slot, orders_, now);
   } else {
-    queue->history.obstacle = core::Obstacle{ErrorCode::contended};
-    queue->history.contended_at = now;
+    queue->cause.on_obstacle(core::Obstacle{ErrorCode::contended});
+    queue->cause.on_holder(now);
   }
   answer_tries(*queue);
   if (is_share && slot.queue != nullptr) leave(slot);
@@ -462,18 +462,18 @@ Error Admission::why_waiting(const Call& call) const {
   }
   if (call.queue->is_held()) return held_locally();
 
-  const LocalQueue::History& history = call.queue->history;
+  const WaitCause& cause = call.queue->cause;
   const SessionEntry* const request = call.queue->session();
-  const auto holder_seen = history.holder_seen(call.setup.sharing);
+  const auto holder_seen = cause.holder_seen(call.setup.sharing);
   const core::Micros memory = core::holder_memory(call.deadline.timeout());
   core::TimeoutEvidence evidence;
-  const bool is_outdated = request != nullptr && history.obstacle == core::Obstacle{ErrorCode::contended} &&
+  const bool is_outdated = request != nullptr && cause.obstacle() == core::Obstacle{ErrorCode::contended} &&
                            has_missed_all_answers(call, request->value.session, scheduler_.now());
-  if ((history.obstacle || history.latest_share) && !is_outdated) {
-    const core::Obstacle obstacle = history.obstacle.value_or(core::Obstacle{ErrorCode::contended});
+  if ((cause.obstacle() || cause.has_share()) && !is_outdated) {
+    const core::Obstacle obstacle = cause.obstacle().value_or(core::Obstacle{ErrorCode::contended});
     evidence = {.seen = obstacle.code,
                 .is_stall = obstacle.is_stall,
-                .is_confirmed = history.obstacle && request != nullptr && has_heard(request->value.session) &&
+                .is_confirmed = cause.obstacle() && request != nullptr && has_heard(request->value.session) &&
                                 !is_about_to_share(request->value.session, call.setup.sharing),
                 .has_recent_holder = holder_seen && !core::passed(*holder_seen + memory, scheduler_.now())};
   }
@@ -587,7 +587,7 @@ void Admission::resume(std::string_view name, bool as_successor) {
   if (queue == nullptr || !queue->is(QueueState::held_for_guest)) return;
   queue->resume(as_successor);
   scheduler_.clear_timer({Machine::cohort, queue->id.slot});
-  queue->history.contended_at = scheduler_.now();
+  queue->cause.on_holder(scheduler_.now());
   if (as_successor) return begin(*queue, *queue->waiting.first(), {.kind = core::EventKind::begin});
   schedule(*queue);
 }

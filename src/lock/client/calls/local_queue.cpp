@@ -2,12 +2,6 @@
 
 namespace redlock::client {
 
-std::optional<core::Instant> LocalQueue::History::holder_seen(core::Sharing wanted) const {
-  if (!latest_share || latest_share->sharing == wanted) return contended_at;
-  return contended_at && core::passed(latest_share->granted, *contended_at) ? contended_at
-                                                                            : latest_share->granted;
-}
-
 void LocalQueue::throttle() {
   REDLOCK_ASSERT(state_ == State::idle);
   state_ = State::throttled;
@@ -66,6 +60,7 @@ void LocalQueue::recycle() {
   state_ = State::idle;
   guest_cohort_.reset();
   history = {};
+  cause = {};
 }
 
 void LocalQueue::check_invariants() const {

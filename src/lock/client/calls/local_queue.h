@@ -23,6 +23,7 @@
 
 #include "lock/client/calls/call.h"
 #include "lock/client/calls/session_slot.h"
+#include "lock/client/calls/wait_cause.h"
 #include "lock/core/lease/cohort.h"
 
 namespace redlock::client {
@@ -65,22 +66,11 @@ class LocalQueue {
 
   // What the queue's earlier requests have found out.
   struct History {
-    // Why the calls wait, as last seen, and when that was last another holder.
-    std::optional<core::Obstacle> obstacle;
-    std::optional<core::Instant> contended_at;
     // Set if the latest request was withdrawn because it suited no caller: its position in the nodes' queues.
     std::optional<core::Arrival> withdrawn;
-    struct Share {
-      core::Sharing sharing;
-      core::Instant granted;
-    };
-    std::optional<Share> latest_share;
     // How many may ask for permits at once. Attempts of many clients for the last permits split the votes.
     int max_joiners = kMaxJoiners;
     bool was_held = false;  // the latest session had the lock, so no other client can be holding it
-
-    // When a holder was last seen that is in the way of a call for this kind of lock.
-    [[nodiscard]] std::optional<core::Instant> holder_seen(core::Sharing wanted) const;
   };
   // The calls that were waiting when one of them got its share.
   struct Group {
@@ -127,6 +117,7 @@ class LocalQueue {
   CallList waiting;
   CallList tries;  // the calls that do not wait for other holders
   History history;
+  WaitCause cause;
   Group group;
   bool is_scheduled = false;  // for Admission::review()
 

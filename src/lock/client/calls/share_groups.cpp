@@ -33,10 +33,8 @@ void ShareGroups::on_granted(LocalQueue& queue, const SessionSlot& share, std::u
                              core::Instant now) {
   const core::Sharing sharing = share.session.setup().sharing;
   const bool has_permits = core::has_permits(sharing);
-  queue.history.obstacle.reset();
-  queue.history.latest_share = {sharing, now};
-  if (has_permits && queue.waiting.size() >= static_cast<std::size_t>(sharing))
-    queue.history.contended_at = now;
+  queue.cause.on_share(sharing, now);
+  if (has_permits && queue.waiting.size() >= static_cast<std::size_t>(sharing)) queue.cause.on_holder(now);
   if (queue.waiting.empty()) return;
   has_permits ? gather_permits(queue, share, last_order) : gather_readers(queue, share, last_order);
 }
@@ -48,7 +46,7 @@ void ShareGroups::on_joiner_failed(SessionSlot& joiner, ErrorCode why, core::Ins
   queue.group.last_order = 0;
   queue.history.max_joiners = queue.joiners() / 2;
   if (why == ErrorCode::contended && joiner.session.votes().count(Cause::held) > 0)
-    queue.history.contended_at = now;
+    queue.cause.on_holder(now);
   queue.remove_joiner();
 }
 
