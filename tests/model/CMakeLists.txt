@@ -69,8 +69,8 @@ redlock_simulation(sim_rival_votes main 1 --slow --from 190172045706205) # nodes
 redlock_simulation(sim_replaced_link main 1 --slow --from 190172045700220) # an extension is repeated on a new connection
 # Rare situations: a node that settles and then dies, a replaced connection, a second round in the queue, permits that differ,
 # two bursts at once, a wait that hears no answer, a network that slows down quickly, a holder's node that dies while a waiter has
-# the third key, and a try that only a distant node can refuse.
-foreach(seed 6002677 6011055 6041968 6006089 6040987 8027753 10008366 10021527 13007430 13007994)
+# the third key, a try that only a distant node can refuse, and two readers that meet a leftover key.
+foreach(seed 6002677 6011055 6041968 6006089 6040987 8027753 10008366 10021527 13007430 13007994 13000736 14020393)
   redlock_simulation(sim_routine_${seed} main 1 --routine --from ${seed})
 endforeach()
 # A take meets a lock of its own agent while a node hangs, and a distant node completes a majority.

@@ -64,6 +64,7 @@ class Session {
   [[nodiscard]] std::optional<Obstacle> obstacle() const {
     return acquisition() ? acquisition()->obstacle() : std::nullopt;
   }
+  [[nodiscard]] Finding finding() const { return acquisition() ? acquisition()->finding() : Finding{}; }
   // The position in the nodes' queues at which the session waits, or has won the lock. May be kNoArrival.
   [[nodiscard]] Arrival arrival() const {
     return acquisition() ? acquisition()->arrival() : queued() ? claim().wait->arrival() : kNoArrival;

@@ -7,7 +7,6 @@
 #include <string>
 #include <utility>
 
-#include "lock/core/api/timeout_cause.h"
 #include "lock/core/guard/guard_facts.h"
 
 namespace redlock::client {
@@ -292,7 +291,6 @@ void Admission::reassign(LocalQueue& queue) {
   if (next != nullptr && !sessions_.is_closed()) {
     sessions_.serve(entry, *next);
   } else if (request.call == nullptr) {
-    if (request.session.obstacle() == core::Obstacle{}) queue.cause.on_holder(scheduler_.now());
     if (request.session.setup().mode == CallMode::wait) queue.history.withdrawn = request.session.arrival();
     return sessions_.step(entry, {.kind = EventKind::cancel});
   }
@@ -306,8 +304,7 @@ void Admission::leave(SessionSlot& slot) {
   queue.leave();
   if (queue.empty() && !queue.is_scheduled) return erase(queue);
   queue.history.was_held = slot.session.was_held();
-  if (queue.history.was_held && slot.session.setup().sharing == core::Sharing::exclusive)
-    queue.cause.on_holder(scheduler_.now());
+  queue.cause.observe({}, scheduler_.now());
   schedule(queue);
 }
 
@@ -329,33 +326,12 @@ Error never_sent() {
           {}};
 }
 
-// Whether the nodes have answered a round of this request, or have timed out.
-bool has_heard(const core::Session& request) {
-  return request.obstacle() || request.votes().round() > core::Round{1};
-}
-
 // A broken connection or an unchecked hand-over does not show that a node is unavailable. The waiter's next
 // heartbeat does (L10).
 bool asks_again(const core::Session& waiter) {
   const core::Votes& votes = waiter.votes();
   const core::NodeSet unclear = votes.with(Cause::disconnected) | votes.with(Cause::unverified);
   return waiter.waits_in_queue() && (!unclear.empty() || votes.tally().verdict() != core::Verdict::lost);
-}
-
-// Whether a majority has voted for this request's share, which now waits only for its fencing token. The
-// holder that it has seen earlier is then no longer in the way of such shares.
-bool is_about_to_share(const core::Session& request, core::Sharing wanted) {
-  return wanted != core::Sharing::exclusive && wanted == request.setup().sharing &&
-         request.votes().alike().nodes.count() >= core::quorum_of(request.setup().nodes);
-}
-
-// Whether the call's whole wait lay between a refused attempt and the first answer of the wait queue. The key
-// in the way may have been that of another attempt, and be long gone.
-bool has_missed_all_answers(const Call& call, const core::Session& request, core::Instant now) {
-  const core::Votes& votes = request.votes();
-  return request.waits_in_queue() && votes.round() == core::Round{2} && !votes.is_answered() &&
-         call.deadline.has_passed(now) &&
-         core::passed(votes.t0() + call.deadline.timeout(), *call.deadline.at());
 }
 
 bool is_joining(const Call& call) {
@@ -366,18 +342,18 @@ bool is_joining(const Call& call) {
 
 // ---- what sessions report --------------------------------------------------------------------------------
 
+void Admission::on_round(SessionEntry& entry, core::Instant now) {
+  if (LocalQueue* queue = entry.value.call->queue) queue->cause.observe(entry.value.session.finding(), now);
+}
+
 void Admission::on_waiting(SessionEntry& entry, core::Instant now) {
+  on_round(entry, now);
   const core::Session& session = entry.value.session;
   const auto obstacle = session.obstacle();
   if (!obstacle) return;
   if (obstacle->is_stall)
     context_.silent.on_stall(session.votes(), [&] { return sessions_.error_of(&entry, obstacle->code); });
-  if (entry.value.call->queue == nullptr) return;
-  LocalQueue& queue = *entry.value.call->queue;
-  queue.cause.on_obstacle(*obstacle);
-  if (obstacle->code == ErrorCode::contended && !is_about_to_share(session, session.setup().sharing))
-    queue.cause.on_holder(now);
-  answer_tries(queue);
+  if (entry.value.call->queue != nullptr) answer_tries(*entry.value.call->queue);
 }
 
 void Admission::on_granted(SessionEntry& entry, core::Instant now) {
@@ -393,8 +369,7 @@ void Admission::on_granted(SessionEntry& entry, core::Instant now) {
   if (is_share) {
     shares_.on_granted(*queue, slot, orders_, now);
   } else {
-    queue->cause.on_obstacle(core::Obstacle{ErrorCode::contended});
-    queue->cause.on_holder(now);
+    queue->cause.observe({WaitCause::Kind::holder}, now);
   }
   answer_tries(*queue);
   if (is_share && slot.queue != nullptr) leave(slot);
@@ -406,7 +381,7 @@ void Admission::on_failed(SessionEntry& entry, ErrorCode why) {
   Call& call = *slot.call;
   LocalQueue* const queue = call.queue;
   if (is_joining(call)) {
-    ShareGroups::on_joiner_failed(slot, why, scheduler_.now());
+    ShareGroups::on_joiner_failed(slot, scheduler_.now());
     return schedule(*queue);
   }
   Error error = sessions_.error_of(&entry, why);
@@ -462,23 +437,10 @@ Error Admission::why_waiting(const Call& call) const {
   }
   if (call.queue->is_held()) return held_locally();
 
-  const WaitCause& cause = call.queue->cause;
   const SessionEntry* const request = call.queue->session();
-  const auto holder_seen = cause.holder_seen(call.setup.sharing);
-  const core::Micros memory = core::holder_memory(call.deadline.timeout());
-  core::TimeoutEvidence evidence;
-  const bool is_outdated = request != nullptr && cause.obstacle() == core::Obstacle{ErrorCode::contended} &&
-                           has_missed_all_answers(call, request->value.session, scheduler_.now());
-  if ((cause.obstacle() || cause.has_share()) && !is_outdated) {
-    const core::Obstacle obstacle = cause.obstacle().value_or(core::Obstacle{ErrorCode::contended});
-    evidence = {.seen = obstacle.code,
-                .is_stall = obstacle.is_stall,
-                .is_confirmed = cause.obstacle() && request != nullptr && has_heard(request->value.session) &&
-                                !is_about_to_share(request->value.session, call.setup.sharing),
-                .has_recent_holder = holder_seen && !core::passed(*holder_seen + memory, scheduler_.now())};
-  }
-  if (!evidence.has_recent_holder && call.queue->is(QueueState::throttled)) return never_sent();
-  const ErrorCode why = core::timeout_cause(evidence);
+  const ErrorCode why =
+      call.queue->cause.cause(call.setup.sharing, call.deadline.timeout(), scheduler_.now());
+  if (why != ErrorCode::contended && call.queue->is(QueueState::throttled)) return never_sent();
   if (why == ErrorCode::contended && call.session == nullptr) return held_locally();
   return sessions_.error_of(call.session != nullptr ? call.session : request, why);
 }
@@ -487,15 +449,18 @@ Error Admission::why_waiting(const Call& call) const {
 void Admission::answer_tries(LocalQueue& queue) {
   if (queue.tries.empty()) return;
   if (!queue.is_held()) {
-    const auto obstacle =
-        queue.session() != nullptr ? queue.session()->value.session.obstacle() : std::nullopt;
     // The request of another try may still win split votes. It ends soon, with the answer for all of them.
-    if (!obstacle || obstacle->is_stall || !queue.session()->value.call->waits()) return;
-    if (obstacle->code == ErrorCode::no_quorum && asks_again(queue.session()->value.session)) return;
+    if (queue.session() == nullptr || !queue.session()->value.call->waits()) return;
+    const core::Session& request = queue.session()->value.session;
+    const auto obstacle = request.obstacle();
+    if (!obstacle || obstacle->is_stall) return;
+    if (obstacle->code == ErrorCode::no_quorum && asks_again(request)) return;
   }
   for (Call* tries = queue.tries.first(); tries != nullptr;) {
     Call& call = *std::exchange(tries, tries->following);
-    if (call.setup.sharing == core::Sharing::exclusive) answer(call, unexpected<Error>(why_waiting(call)));
+    if (call.setup.sharing != core::Sharing::exclusive) continue;
+    if (Error why = why_waiting(call); why.code != ErrorCode::too_slow)
+      answer(call, unexpected<Error>(std::move(why)));
   }
 }
 

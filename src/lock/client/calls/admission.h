@@ -100,6 +100,7 @@ class Admission final : public Sessions::Listener {
   void answer(Call& call, expected<Granted, Error> result);
 
   // Sessions::Listener
+  void on_round(SessionEntry& entry, core::Instant now) override;
   void on_waiting(SessionEntry& entry, core::Instant now) override;
   void on_granted(SessionEntry& entry, core::Instant now) override;
   void on_failed(SessionEntry& entry, ErrorCode why) override;

@@ -58,7 +58,7 @@ Call* oldest_waiter(const LocalQueue& queue, const ReadTiming& timing) {
 Call* call_for_new_request(const LocalQueue& queue, const ReadTiming& timing) {
   Call* waiter = first_with_time(queue, !queue.history.withdrawn, timing);
   if (waiter == nullptr) waiter = queue.waiting.first();
-  if (waiter != nullptr && queue.cause.obstacle() && queue.cause.obstacle()->is_stall) {
+  if (waiter != nullptr && queue.cause.is_stalled()) {
     Call* const oldest = oldest_waiter(queue, timing);
     if (oldest != nullptr && core::asks_alike(oldest->setup, waiter->setup)) waiter = oldest;
   }

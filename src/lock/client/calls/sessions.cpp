@@ -326,7 +326,10 @@ void Sessions::run(Entry& entry, core::Instant now) {
     if (log_.enabled()) log_.trace(entry.value, action);
     // attempt() overwrites actions_. This is safe, because want_attempt is always the last action. attempt()
     // may also end the session, so do not use `entry` afterwards.
-    if (action.kind == ActionKind::want_attempt) return attempt(entry);
+    if (action.kind == ActionKind::want_attempt) {
+      if (entry.value.call != nullptr) listener_.on_round(entry, now);
+      return attempt(entry);
+    }
     run(entry, action, now);
   }
   log_.check(entry.value, now);

@@ -28,6 +28,7 @@ class Sessions {
   class Listener {
    public:
     virtual ~Listener() = default;
+    virtual void on_round(SessionEntry& entry, core::Instant now) = 0;    // before a new token replaces it
     virtual void on_waiting(SessionEntry& entry, core::Instant now) = 0;  // after a step without a result
     virtual void on_granted(SessionEntry& entry, core::Instant now) = 0;  // must call grant()
     virtual void on_failed(SessionEntry& entry, ErrorCode why) = 0;

@@ -39,14 +39,14 @@ void ShareGroups::on_granted(LocalQueue& queue, const SessionSlot& share, std::u
   has_permits ? gather_permits(queue, share, last_order) : gather_readers(queue, share, last_order);
 }
 
-void ShareGroups::on_joiner_failed(SessionSlot& joiner, ErrorCode why, core::Instant now) {
+void ShareGroups::on_joiner_failed(SessionSlot& joiner, core::Instant now) {
   Call& call = *std::exchange(joiner.call, nullptr);
   LocalQueue& queue = *call.queue;
   call.session = nullptr;
   queue.group.last_order = 0;
   queue.history.max_joiners = queue.joiners() / 2;
-  if (why == ErrorCode::contended && joiner.session.votes().count(Cause::held) > 0)
-    queue.cause.on_holder(now);
+  queue.cause.observe(joiner.session.finding(), now);
+  queue.cause.observe({}, now);
   queue.remove_joiner();
 }
 

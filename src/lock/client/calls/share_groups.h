@@ -20,7 +20,7 @@ class ShareGroups {
   static void keep_order_of_permits(SessionEntry& won);
   // Call this after a call of the queue has got a share. Calls up to `last_order` may follow it.
   void on_granted(LocalQueue& queue, const SessionSlot& share, std::uint64_t last_order, core::Instant now);
-  static void on_joiner_failed(SessionSlot& joiner, ErrorCode why, core::Instant now);
+  static void on_joiner_failed(SessionSlot& joiner, core::Instant now);
 
  private:
   void gather_readers(LocalQueue& queue, const SessionSlot& first, std::uint64_t last_order);

@@ -7,7 +7,6 @@
 
 #include <algorithm>
 
-#include "lock/core/api/timeout_cause.h"
 #include "lock/core/vote/grant.h"
 
 namespace redlock::core {
@@ -146,6 +145,19 @@ std::optional<Obstacle> Acquisition::obstacle() const {
   return awaits_late_raise ? kNoAnswer : obstacle_in(attempt.last_votes());
 }
 
+// An obstacle outlasts its round. A holder does not: only the votes at hand can show one.
+Finding Acquisition::finding() const {
+  using enum Finding::Kind;
+  const auto seen = obstacle();
+  if (seen && seen->is_stall) return {silent, seen->code};
+  const Votes& first_round = state_ == State::attempting ? running<Attempt>().votes() : votes();
+  if (first_round.alike().nodes.count() >= quorum_of(setup_.nodes)) return {free};
+  if (!seen) return {nothing};
+  if (seen->code != ErrorCode::contended) return {fault, seen->code};
+  const bool is_refused = votes().tally().verdict() == Verdict::lost;
+  return {is_refused && (state_ != State::queued || claim_.wait->has_met_rival()) ? holder : nothing};
+}
+
 // A round that is not decided yet may already show that another client has the lock. The keys of a minority
 // do not show that while the other nodes are late.
 std::optional<Obstacle> Acquisition::obstacle_in(const Votes& votes) {
@@ -153,7 +165,7 @@ std::optional<Obstacle> Acquisition::obstacle_in(const Votes& votes) {
   if (why == ErrorCode::contended && votes.is_answered()) return Obstacle{};
   if (votes.tally().verdict() != Verdict::lost) return std::nullopt;
   if (!votes.awaits_late_nodes()) return Obstacle{why};
-  return Obstacle{timeout_cause({.seen = why}), true};
+  return Obstacle{why == ErrorCode::contended ? ErrorCode::too_slow : why, true};
 }
 
 void Acquisition::await_token(Actions& out) {

@@ -55,6 +55,19 @@ struct Obstacle {
   friend bool operator==(const Obstacle&, const Obstacle&) = default;
 };
 
+// What the latest round of a request shows about its lock.
+struct Finding {
+  enum class Kind : std::uint8_t {
+    nothing,  // the round is undecided
+    holder,   // other clients' keys leave no majority
+    free,     // a majority has voted for the request
+    fault,    // the nodes cannot grant the lock
+    silent    // too many nodes are late, so their next replies may show something else
+  };
+  Kind kind = Kind::nothing;
+  ErrorCode code = ErrorCode::too_slow;  // of a fault or a silence
+};
+
 class Acquisition {
  public:
   enum class State : std::uint8_t {
@@ -86,6 +99,7 @@ class Acquisition {
   [[nodiscard]] const LeaseTerm& term() const { return term_; }
   // None until the nodes have answered the current attempt, or have timed out.
   [[nodiscard]] std::optional<Obstacle> obstacle() const;
+  [[nodiscard]] Finding finding() const;
   // Our position in the nodes' queues, if we have one.
   [[nodiscard]] Arrival arrival() const {
     return state_ == State::queued ? claim_.wait->arrival() : arrival_;

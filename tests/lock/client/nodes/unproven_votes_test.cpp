@@ -82,6 +82,7 @@ TEST_F(UnprovenVotesTest, ARefusalDoesNotWait) {
 
 TEST_F(UnprovenVotesTest, AFailureNamesTheReplicas) {
   ask();
+  host.answer(core::Node{2}, kTimedOut);
   host.advance(8s);
   ASSERT_TRUE(caller.error);
   EXPECT_EQ(caller.error->code, ErrorCode::too_slow);

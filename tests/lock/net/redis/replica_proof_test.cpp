@@ -1,7 +1,6 @@
 // The proof that a replica follows (rule S18), on real servers: what it sends, and when it stops grants.
 #include <gtest/gtest.h>
 
-#include <atomic>
 #include <chrono>
 #include <string>
 #include <thread>
@@ -63,11 +62,9 @@ TEST(ReplicaProofOnRedis, WithoutWaitLocksWorkSilently) {
     SCOPED_TRACE(setting);
     ReplicatedMaster node({setting});
     node.replica.hang();
-    std::atomic<int> warnings{0};
     ClientOptions options{.nodes = {node.master.url()}};
-    options.log = [&](LogLevel level, std::string_view) { warnings += level >= LogLevel::warning ? 1 : 0; };
+    options.log = [](LogLevel level, std::string_view line) { EXPECT_LT(level, LogLevel::warning) << line; };
     take_locks(options, 10);
-    EXPECT_EQ(warnings, 0);
   }
 }
 
