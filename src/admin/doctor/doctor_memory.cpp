@@ -67,6 +67,9 @@ void report_refusal(const NodeFacts& node, Findings& out) {
 }
 
 void report_unmarked(const NodeFacts& node, Findings& out) {
+  if (node.probe.found.may_be_stranger())
+    return out.add(Severity::warning, "guard-unmarked", node, std::string(core::kUnconfirmedServer),
+                   std::string(core::kUnconfirmedRemedy));
   if (node.probe.lacks_tables)
     return out.add(
         Severity::warning, "guard-unmarked", node,

@@ -103,7 +103,7 @@ std::string InitCall::refusal(std::size_t i) const {
                           : "the node is a replica; only masters vote (if its master is off for good, run "
                             "REPLICAOF NO ONE)";
   if (probe.found.may_be_stranger())
-    return std::string(core::kUnconfirmedServer) + "; start the other Sentinels, or remove them from the URL";
+    return std::string(core::kUnconfirmedServer) + "; " + std::string(core::kUnconfirmedRemedy);
   if (probe.write_error.cause == Cause::out_of_memory)
     return probe.write_error.text + "; raise maxmemory first";
   if (probe.found.evicts) return core::why_evicting(probe.found).text();

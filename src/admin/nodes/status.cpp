@@ -31,6 +31,8 @@ NodeStatus status_of(const NodeProbe& probe, const ClientOptions& options) {
   node.run_id = probe.run_id;
   node.uptime = probe.uptime;
   if (probe.state == GuardState::settling) node.settling_left = probe.found.reading.settling_left;
+  if (probe.state == GuardState::unmarked && probe.found.may_be_stranger())
+    node.text = std::string(core::kUnconfirmedServer) + "; " + std::string(core::kUnconfirmedRemedy);
   if (probe.state == GuardState::evicting) node.text = core::why_evicting(probe.found).text();
   const bool settles = probe.state == GuardState::settling || probe.state == GuardState::changed;
   if (settles && core::has_evicted(probe.found)) node.text = core::kEvicted.text();

@@ -356,7 +356,7 @@ void Client::on_verified(core::Node node, const core::Verification* found) {
     unproven_.on_verified(node, *found);
     const core::NodeVerdict verdict = guard_.verdict(node, found->reading);
     record_verdict(node, verdict, found->reading);
-    context_.states.on_verified(node, verdict.cause, found->reading);
+    context_.states.on_verified(node, verdict.cause, *found);
     round_trip = core::elapsed(found->reading.sent, found->reading.received);
   }
   if (nodes_) nodes_->on_verified(node, found != nullptr && guard_.votes(node, found->reading), round_trip);

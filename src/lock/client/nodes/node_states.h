@@ -32,8 +32,10 @@ class NodeStates {
     settling_.set(node, verdict.cause == Cause::settling && check.settling);
     if (settling_.has(node)) settles_until_[node] = check.sent + verdict.time_left;
   }
-  void on_verified(core::Node node, Cause verdict, const core::Reading& reading) {
+  void on_verified(core::Node node, Cause verdict, const core::Verification& found) {
+    const core::Reading& reading = found.reading;
     on_refusal(node, verdict);
+    strangers_.set(node, found.may_be_stranger());
     if (reading.failed != Cause::none) return;
     masters_.set(node, reading.master);
     with_replicas_.set(node, reading.replicas > 0);
@@ -58,6 +60,7 @@ class NodeStates {
   }
 
   // ---- for the advice in errors
+  [[nodiscard]] bool lacks_sentinels() const { return !strangers_.empty(); }
   // Until a node has voted, a quarantine probably means that the nodes are new.
   [[nodiscard]] bool may_all_be_new() const { return !have_voted_; }
   // Whether the nodes that are not known to be masters are needed, and may be replicas of the others.
@@ -82,6 +85,7 @@ class NodeStates {
   core::NodeSet masters_;
   core::NodeSet with_replicas_;
   core::NodeSet promoted_;
+  core::NodeSet strangers_;  // empty servers that too few Sentinels name (S19)
 };
 
 }  // namespace redlock::client

@@ -11,6 +11,8 @@ std::string Reporter::advice(ErrorCode code, const core::Votes& votes) const {
   constexpr const char* kReplicaAdvice =
       "each listed server counts as an independent node, and replicas cannot vote; list a master without its "
       "replicas";
+  if (code == ErrorCode::settling && states_.lacks_sentinels())
+    return std::string(core::kUnconfirmedServer) + "; " + std::string(core::kUnconfirmedRemedy);
   if (code == ErrorCode::settling && states_.may_all_be_new() && votes.count(Cause::own_clock) == 0) {
     if (states_.may_list_replicas()) return kReplicaAdvice;
     return states_.may_have_failed_over() ? "" : config_.first_contact_advice;

@@ -153,6 +153,8 @@ enum class Naming : std::uint8_t {
 
 inline constexpr std::string_view kUnconfirmedServer =
     "the server is empty, and is initialized only once a majority of the listed Sentinels name it";
+inline constexpr std::string_view kUnconfirmedRemedy =
+    "start the other Sentinels, or remove them from the URL";
 
 // The result of one guard check. The client sends the check after a group of requests for votes, in the same
 // write. So the node executes the check directly after these requests.

@@ -50,6 +50,7 @@ class Handshake {
   // If `guarded` is set, the handshake includes the verification for the guard.
   explicit Handshake(const NodeUrl& url, bool guarded = false) : url_(url), guarded_(guarded) {}
 
+  [[nodiscard]] bool verifies() const { return guarded_; }
   // Makes later handshakes refuse a server that is not a master. Takes effect at the next begin().
   void want_master() { wants_master_ = true; }
   void allow_cluster_member() { allows_cluster_member_ = true; }

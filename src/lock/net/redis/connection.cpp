@@ -45,7 +45,7 @@ Connection::Connection(HostContext& shared, const NodeUrl& url, Events events, S
       locator_(shared, url, slot, log_,
                {.moved = [this] { arm(locator_.deadline()); },
                 .leave = [this](Failure failure) { go_down(std::move(failure)); }}),
-      handshake_(url, static_cast<bool>(events_.check)),
+      handshake_(url, events_.check || (shared.guarded && locator_.has_sentinels())),
       pipeline_(shared.encoder, shared.min_node_timeout, locator_.watched(events_.reply),
                 locator_.watched(events_.check), events_.verified),
       stream_(shared, {.moved = [this] { arm(stream_.deadline()); },
@@ -260,7 +260,7 @@ void Connection::on_handshake_failed() {
 void Connection::on_ready() {
   if (!locator_.confirm_member(handshake_.member()))
     return go_down({unknown(Cause::no_owner), "this address now belongs to another cluster member"});
-  if (events_.check && locator_.must_locate_again(handshake_.verification())) {
+  if (handshake_.verifies() && locator_.must_locate_again(handshake_.verification())) {
     stream_.close();
     return attempt();
   }

@@ -27,9 +27,7 @@ MasterLocator::MasterLocator(HostContext& shared, const NodeUrl& url, Slot* slot
       log_(log),
       events_(std::move(events)),
       query_(shared, url, events_.moved),
-      address_query_(shared, url_, events_.moved) {
-  query_.require_majority(shared.administers);
-}
+      address_query_(shared, url_, events_.moved) {}
 
 // Ask the Sentinels before each attempt: the master may have moved even if the last attempt reached it.
 void MasterLocator::locate(Done done) {
@@ -93,7 +91,7 @@ void MasterLocator::on_verified(const core::Verification& found) {
   const core::Reading& reading = found.reading;
   if (reading.failed != Cause::none || !reading.master) return;
   chosen_.on_verified(found);
-  query_.require_majority(shared_.administers || reading.mark_state == core::MarkState::missing);
+  query_.require_majority(reading.mark_state == core::MarkState::missing);
   if (chosen_.is_useless()) on_refusing_master();
 }
 

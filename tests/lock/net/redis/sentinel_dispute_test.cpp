@@ -1,6 +1,7 @@
 // Sentinels that disagree, or of which few answer, in front of real servers (rule S19).
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <string>
 #include <vector>
@@ -66,10 +67,15 @@ TEST(SentinelDispute, AMinorityMarksNoServer) {
   const auto initialized = admin::init(options).value();
   EXPECT_FALSE(initialized.done);
   EXPECT_TRUE(mentions(initialized.nodes.at(0).text, {"majority", "Sentinels"}));
+  EXPECT_TRUE(mentions(admin::status(options)->nodes.at(0).text, {"majority", "Sentinels"}));
+  const auto findings = admin::doctor(options).value();
+  const auto unmarked = std::ranges::find(findings, "guard-unmarked", &admin::Finding::id);
+  ASSERT_NE(unmarked, findings.end());
+  EXPECT_TRUE(mentions(unmarked->what, {"majority", "Sentinels"}));
   auto locks = LockManager::create(options).value();
   const auto lease = locks.acquire("job", {.wait = 1500ms});
   ASSERT_FALSE(lease);
-  EXPECT_TRUE(mentions(lease.error().message(), {"majority", "Sentinels"}));
+  EXPECT_TRUE(mentions(lease.error().detail, {"majority", "Sentinels"}));
   EXPECT_EQ(unrelated.command({"EXISTS", "redlock:guard"}), "0");
 }
 
@@ -82,6 +88,26 @@ TEST(SentinelDispute, TheSecondOfTwoIsAwaitedForAFirstMark) {
   EXPECT_FALSE(locks.try_acquire("job"));
   EXPECT_GE(second.accepted(), 2);
   EXPECT_TRUE(eventually([&] { return master.command({"EXISTS", "redlock:guard"}) == "1"; }));
+}
+
+TEST(SentinelDispute, InitAwaitsDistantSentinels) {
+  const RedisServer master(volatile_server());
+  FakeServer first(always(address(master.port())));
+  FakeServer second(after(1100ms, address(master.port())));
+  FakeServer third(after(1100ms, address(master.port())));
+  ClientOptions options = listing({first.port(), second.port(), third.port()});
+  options.connect_timeout = 4s;
+  EXPECT_TRUE(admin::init(options)->done);
+}
+
+TEST(SentinelDispute, StatusDoesNotAwaitTheSecondOfTwoForAMarkedServer) {
+  const RedisServer master(volatile_server());
+  ASSERT_TRUE(admin::init({.nodes = {master.url()}})->done);
+  FakeServer first(always(address(master.port())));
+  FakeServer silent(always(""));
+  ClientOptions options = listing({first.port(), silent.port()});
+  options.connect_timeout = 1h;  // waiting for any part of it would exceed the test's time limit
+  EXPECT_TRUE(admin::status(options)->ready);
 }
 
 }  // namespace
