@@ -25,7 +25,7 @@ TEST(Prompt, OnlyReplicasThatAreOnlineCount) {
                                   "slave2:ip=c,port=3,state=online,offset=0,lag=1,type=replica\r\n");
   EXPECT_EQ(answer.wait, Wait::done);
   EXPECT_EQ(answer.reading.failed, Cause::none);
-  EXPECT_EQ(answer.reading.replication, (core::Replication{true, 2, 3, 2, 700, 900}));
+  EXPECT_EQ(answer.reading.replication, (core::Replication{true, 2, 3, 2, 700, 900, 0}));
 }
 
 TEST(Prompt, WithoutAMinimumTheReplicasAreNotRead) {

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "lock/core/guard/guard.h"
-
 namespace redlock::client {
 namespace {
 
@@ -114,7 +112,7 @@ std::vector<HeldVote> UnprovenVotes::take_decided(const std::function<bool(const
     } else {
       if (is_due && !std::exchange(one.is_late, true))
         decided.push_back(without_proof(one.vote, {core::ReplyKind::unknown, Cause::timed_out}));
-      if (is_due) one.review_at = now + core::Guard::kVerifyEvery;
+      if (is_due) one.review_at = now + core::ReplicaProof::kSampleEvery;
       prompt(node, true);
       wake_by(one.review_at, now);
       waiting_.push_back(std::move(one));

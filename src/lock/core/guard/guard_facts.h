@@ -136,7 +136,11 @@ struct Replication {
   std::uint16_t online = 0;
   std::int64_t acknowledged = 0;         // the greatest offset of those that are online
   std::optional<std::int64_t> offset{};  // the master's own; a hand-over message omits it
+  // The least of those that are online: whole seconds since the master last read anything from it.
+  std::optional<std::uint32_t> lag{};
 
+  // Replicas show the offset 0 while they load a full sync.
+  [[nodiscard]] constexpr bool all_load() const { return offset && lag && acknowledged == 0; }
   [[nodiscard]] constexpr bool lacks_replicas() const { return has_minimum && good == 0; }
   friend constexpr bool operator==(const Replication&, const Replication&) = default;
 };

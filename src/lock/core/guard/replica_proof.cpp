@@ -1,13 +1,12 @@
 #include "lock/core/guard/replica_proof.h"
 
+#include <chrono>
 #include <iterator>
 
 namespace redlock::core {
 namespace {
 
-// A busy client reads thousands of offsets before a replica acknowledges one. With these limits, the samples
-// cover a minute.
-constexpr Micros kSampleEvery{250000};
+// The samples cover a minute.
 constexpr std::size_t kMaxSamples = 256;
 
 }  // namespace
@@ -17,29 +16,67 @@ void ReplicaProof::add(const Reading& reading) {
   Connection& known = connection_;
   if (reading.history != known.latest.history || !reading.master) {
     known.samples.clear();
+    known.exchanges.clear();
     known.followed_at = known.hidden_since = std::nullopt;
+    known.is_syncing = false;
   }
   known.latest = reading;
   if (!reading.master) return;
+  known.is_syncing = known.is_syncing || reading.replication.all_load();
   note_visibility(reading);
+  note_offsets(reading);
+  if (known.is_syncing) note_lag(reading);
+}
+
+void ReplicaProof::note_offsets(const Reading& reading) {
+  Connection& known = connection_;
   const std::int64_t acknowledged = reading.replication.acknowledged;
   const auto first_open = std::ranges::find_if(
       known.samples, [acknowledged](const Sample& sample) { return sample.offset >= acknowledged; });
-  if (first_open != known.samples.begin()) known.followed_at = std::prev(first_open)->sent;
+  if (first_open != known.samples.begin()) {
+    const Instant passed_sample = std::prev(first_open)->sent;
+    follow(passed_sample);
+    if (elapsed(passed_sample, reading.sent) <= max_age_ / 2) known.is_syncing = false;
+  }
   known.samples.erase(known.samples.begin(), first_open);
   if (reading.replication.offset && !predates_clock_stop(reading.sent))
     add_sample({reading.sent, *reading.replication.offset});
 }
 
-// Replicas show the offset 0 while they load a full sync, and some services list none at all. But a master
-// that resumes also omits replicas, namely those whose links were reset.
+// A master that resumes reads what has arrived during its hang within one loop iteration, so whatever it
+// reads well after a reply is new. Unlike an offset, this does not rule out that the network has delayed it.
+void ReplicaProof::note_lag(const Reading& reading) {
+  constexpr Micros kLoopIteration{250000};
+  std::vector<Exchange>& exchanges = connection_.exchanges;
+  if (const auto lag = reading.replication.lag) {
+    const Micros last_heard = std::chrono::seconds(std::int64_t{*lag} + 1);  // at most so long ago
+    const auto first_open = std::ranges::find_if(exchanges, [&](const Exchange& one) {
+      return !passed(one.received + kLoopIteration + last_heard, reading.sent);
+    });
+    if (first_open != exchanges.begin()) follow(std::prev(first_open)->sent);
+    exchanges.erase(exchanges.begin(), first_open);
+  }
+
+  if (predates_clock_stop(reading.sent)) return;
+  if (!exchanges.empty() && elapsed(exchanges.back().sent, reading.sent) < kSampleEvery) return;
+  if (exchanges.size() == kMaxSamples) exchanges.erase(exchanges.begin());
+  exchanges.push_back({reading.sent, reading.received});
+}
+
+void ReplicaProof::follow(Instant at) {
+  auto& followed_at = connection_.followed_at;
+  if (!followed_at || passed(*followed_at, at)) followed_at = at;
+}
+
+// Some services list no replicas, or no offsets. But a master that resumes also omits replicas, namely those
+// whose links were reset.
 void ReplicaProof::note_visibility(const Reading& reading) {
   const Replication& shown = reading.replication;
   Connection& known = connection_;
   known.has_listed_replicas = known.has_listed_replicas || shown.listed > 0;
   const bool has_offsets = shown.offset && shown.acknowledged > 0;
   const bool may_be_healthy = shown.good > 0 && (shown.online > 0 || !known.has_listed_replicas);
-  if (has_offsets || !may_be_healthy) {
+  if (has_offsets || shown.all_load() || !may_be_healthy) {
     known.hidden_since.reset();
   } else if (!known.hidden_since) {
     known.hidden_since = reading.received;
@@ -59,6 +96,7 @@ void ReplicaProof::add_sample(const Sample& sample) {
 void ReplicaProof::clock_stopped(Instant now) {
   clock_stopped_at_ = now;
   connection_.samples.clear();
+  connection_.exchanges.clear();
   connection_.followed_at.reset();
 }
 
@@ -106,12 +144,14 @@ bool ReplicaProof::accepts_hand_over(const Reading& check) const {
 
 bool ReplicaProof::is_due(Instant now) const {
   return connection_.latest.master && is_needed() && !covers(now, true) && !is_denied(now) &&
-         !hides_offsets();
+         !hides_offsets() && !connection_.latest.replication.all_load();
 }
 
 // Replicas that are loading do not answer, so WAIT would only block the connection.
 std::optional<Prompt> ReplicaProof::prompt(bool is_repeated, Instant now) const {
   if (hides_offsets()) return Prompt::none;
+  if (connection_.latest.replication.all_load())
+    return elapsed(connection_.latest.sent, now) >= kSampleEvery ? std::optional(Prompt::none) : std::nullopt;
   if (is_denied(now)) return std::nullopt;
   return is_repeated ? Prompt::without_write : Prompt::after_write;
 }

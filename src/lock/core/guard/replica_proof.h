@@ -4,7 +4,10 @@
 //
 // Each INFO replication is a *sample*: when the client sent it, and the master's offset. Once a replica has
 // acknowledged a greater offset, it has received a write that was made after that time. The master was
-// therefore *followed* then. One object serves one node, and keeps nothing from one connection to the next.
+// therefore *followed* then. Replicas that load a full sync, or catch up after it, cannot show that. For them
+// it suffices that the master has read from them after it had answered a sample, which their lag shows.
+//
+// One object serves one node, and keeps nothing from one connection to the next.
 #pragma once
 
 #include <algorithm>
@@ -41,6 +44,8 @@ class ReplicaProof {
   };
   enum class Verdict : std::uint8_t { accepted, awaited, rejected };
 
+  // A busy client reads thousands of offsets before a replica acknowledges one, so it keeps only some.
+  static constexpr Micros kSampleEvery{250000};
   // After this time, WAIT is tried again, so that running clients benefit from a new permission.
   static constexpr Micros kDeniedFor{60000000};
 
@@ -88,10 +93,16 @@ class ReplicaProof {
     Instant sent;
     std::int64_t offset = 0;
   };
+  struct Exchange {
+    Instant sent;
+    Instant received;
+  };
   // What one server has shown since the client connected to it.
   struct Connection {
     Reading latest;
-    std::vector<Sample> samples;  // that no replica has passed yet, by their offsets
+    std::vector<Sample> samples;      // that no replica has passed yet, by their offsets
+    std::vector<Exchange> exchanges;  // only while `is_syncing`: those after which no replica was heard yet
+    bool is_syncing = false;          // all replicas were loading, and none has caught up since
     std::optional<Instant> followed_at;
     std::optional<Instant> hidden_since;  // when the first of the latest readings without offsets arrived
     std::optional<Instant> denied_at;
@@ -105,6 +116,9 @@ class ReplicaProof {
   [[nodiscard]] bool is_denied(Instant now) const;
   [[nodiscard]] bool hides_offsets() const { return connection_.hidden_since && !connection_.has_won_tie; }
   [[nodiscard]] bool predates_clock_stop(Instant at) const;
+  void note_offsets(const Reading& reading);
+  void note_lag(const Reading& reading);
+  void follow(Instant at);
   void note_visibility(const Reading& reading);
   void add_sample(const Sample& sample);
 

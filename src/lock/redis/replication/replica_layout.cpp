@@ -83,6 +83,8 @@ core::Replication read_replication(std::string_view replication) {
     ++shown.online;
     const auto offset = parse_number<std::int64_t>(link_field(line, ",offset="));
     shown.acknowledged = std::max(shown.acknowledged, offset.value_or(0));
+    if (const auto lag = parse_number<std::uint32_t>(link_field(line, ",lag=")))
+      shown.lag = std::min(shown.lag.value_or(*lag), *lag);
   });
   return shown;
 }

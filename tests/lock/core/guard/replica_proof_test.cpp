@@ -29,6 +29,11 @@ class ReplicaProofTest : public testing::Test {
     reading.replication.listed = reading.replication.online = 0;
     return reading;
   }
+  static Reading syncing(Micros sent, std::uint32_t lag, std::int64_t acknowledged = 0) {
+    Reading reading = shown(sent, 100000 + sent.count(), acknowledged);
+    reading.replication.lag = lag;
+    return reading;
+  }
   void prove(Micros followed) {
     proof.add(shown(followed, 100, 100));
     proof.add(shown(followed + 1ms, 200, 200));
@@ -185,12 +190,31 @@ TEST_F(ReplicaProofTest, AServerThatHasListedReplicasDoesNotHideThem) {
   EXPECT_EQ(proof.judge(grant), awaited);
 }
 
-TEST_F(ReplicaProofTest, ReplicasThatAreAllLoadingExempt) {
-  prove(0s);
-  const auto grant = grant_with(shown(20s, 300, 0));
-  EXPECT_FALSE(proof.is_due(at(20s))) << "WAIT would block the connection in vain";
-  proof.add(shown(20002ms, 300, 0));
+TEST_F(ReplicaProofTest, ReplicasThatAreAllLoadingMustBeHeardAfterAReply) {
+  const auto grant = grant_with(syncing(0s, 0), true);
+  EXPECT_FALSE(proof.is_due(at(0s))) << "WAIT would block the connection in vain";
+  EXPECT_EQ(proof.prompt(true, at(2ms)), std::nullopt);
+  EXPECT_EQ(proof.prompt(true, at(250ms)), Prompt::none);
+  proof.add(syncing(1250ms, 0));
+  EXPECT_EQ(proof.judge(grant), awaited) << "the lag is rounded";
+  proof.add(syncing(1252ms, 0));
   EXPECT_EQ(proof.judge(grant), accepted);
+}
+
+TEST_F(ReplicaProofTest, ALoadingReplicaThatHasLeftDuringAHangProvesNothing) {
+  const auto grant = grant_with(syncing(0s, 0));
+  for (std::uint32_t seconds = 0; seconds < 10; ++seconds) {
+    proof.add(syncing(std::chrono::seconds(seconds) + 999ms, seconds));
+    EXPECT_EQ(proof.judge(grant), awaited);
+  }
+}
+
+TEST_F(ReplicaProofTest, TheLagCountsAfterAFullSyncUntilAReplicaHasCaughtUp) {
+  for (Micros now = 0s; now < 3s; now += 1s) proof.add(syncing(now, 0));
+  for (Micros now = 3s; now < 30s; now += 1s) EXPECT_EQ(verdict_with(syncing(now, 0, 7)), accepted);
+  const std::int64_t caught_up = *syncing(30s, 0).replication.offset;
+  for (Micros now = 30s; now < 45s; now += 1s) proof.add(syncing(now, 0, caught_up));
+  EXPECT_EQ(verdict_with(syncing(45s, 0, caught_up)), awaited);
 }
 
 TEST_F(ReplicaProofTest, TheWinnerOfATieGetsNoExemption) {  // S19

@@ -92,6 +92,8 @@ core::Replication Replicas::shown() const {
     if (link->has_ended || are_hidden) continue;
     shown.online = ++shown.listed;
     shown.acknowledged = std::max(shown.acknowledged, link->acknowledged);
+    const auto lag = static_cast<std::uint32_t>(world_.queue.now() / 1s - link->acknowledged_at / 1s);
+    shown.lag = std::min(shown.lag.value_or(lag), lag);
   }
   return shown;
 }
