@@ -88,6 +88,7 @@ void ReplicaSets::fail_over(int node) {
   const bool cut_off = dice_.coin();
   if (std::exchange(state(node).is_failing_over, true)) return;
   world_.trace(world_.queue.now(), "node", node, "fails over from server", old, cut_off ? "(cut off)" : "");
+  if (dice_.chance(200000)) at(old).replicas().load(dice_.between(1s, 30s));
   if (hang > 0us) at(old).stop(hang);
   world_.queue.after(leave_after, [=, this] { at(old).replicas().leave(cut_off); });
   world_.queue.after(promote_after, [=, this] { promote(node, successor); });
