@@ -154,8 +154,15 @@ void ReplicaSets::disturb_sentinels() {
   });
 }
 
-// A Sentinel that hangs looks like one that is down. The others answer in any order.
+// A client that is sent to another server cannot reach its keys on the master.
 std::optional<redis::SentinelPoll::Choice> ReplicaSets::poll(int node, bool needs_majority, Dice& dice) {
+  auto choice = choose(node, needs_majority, dice);
+  if (choice && server_at(choice->address) != state(node).master) at(state(node).master).note_later_ends();
+  return choice;
+}
+
+// A Sentinel that hangs looks like one that is down. The others answer in any order.
+std::optional<redis::SentinelPoll::Choice> ReplicaSets::choose(int node, bool needs_majority, Dice& dice) {
   const std::vector<Sentinel>& sentinels = state(node).sentinels;
   redis::SentinelPoll poll(sentinels.size());
   const std::size_t first = dice.below(sentinels.size());

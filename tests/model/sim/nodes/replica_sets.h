@@ -58,6 +58,7 @@ class ReplicaSets {
   void promote(int node, int successor);
   void demote(int node);
   void disturb_sentinels();
+  std::optional<redis::SentinelPoll::Choice> choose(int node, bool needs_majority, Dice& dice);
   void end_faults();
   Server& at(int server) { return *servers_[static_cast<std::size_t>(server)]; }
   Node& state(int node) { return nodes_[static_cast<std::size_t>(node)]; }
