@@ -1,4 +1,3 @@
-// Long, since requests and the guard's queries share one connection and its failures.
 #include "databases/sql/database_node.h"
 
 #include <algorithm>

@@ -59,6 +59,7 @@ class LeaseRecord : public ListItem<LeaseRecord> {
     return over_ || seen_expired_ ? std::chrono::milliseconds{0} : time_until(valid_until_);
   }
   // The token for a holder that has just read `valid_for`. After a pause, the loop has yet to signal `lost`.
+  // In the last millisecond of the lease, this waits for that millisecond to pass.
   [[nodiscard]] std::stop_token lost_token(std::chrono::milliseconds valid_for, bool has_loop) const;
   // Call this before the holder gets any token. From now on, the lease does not pass to another caller.
   [[nodiscard]] Token reveal_token() const {

@@ -1,5 +1,3 @@
-// Long, since every call and event of the interface passes through here.
-//
 // Implements Client by passing each call and each event to the object that handles it. Some of these objects
 // do not know each other, for example NodeGuard and Sessions. This file connects them.
 #include "lock/client/client.h"

@@ -7,7 +7,8 @@ namespace redlock::keeper {
 namespace {
 
 constexpr Micros kLaneTurn{2'000};
-// A longer turn means that the machine has stalled.
+// After each turn, the lane rests for as long as it has worked, so that it takes at most half of the loop's
+// time. A turn beyond this limit was prolonged by a stall of the machine, and earns no longer rest.
 constexpr Micros kMaxRest{200'000};
 
 }  // namespace

@@ -127,13 +127,13 @@ void AcquireJob::win() {
     if (const auto lock = weak.lock()) lock->on_written(answered, node);
   };
   const Outcome taken{true, known.token, known.valid_until, known.value.is_long(), false, known.value.id()};
-  if (taken.is_long && round.request.rest == Millis{0}) return lengthen(taken);
+  if (taken.is_long && round.request.rest == Millis{0}) return extend_to_full_ttl(taken);
   finish(taken);
 }
 
 // If the lock turns out to have ended while the lease of the take was valid, another client's command has
 // ended it.
-void AcquireJob::lengthen(const Outcome& taken) {
+void AcquireJob::extend_to_full_ttl(const Outcome& taken) {
   const auto done = [this, taken](const expected<Outcome, std::string>& written) {
     if (written && (written->made || !core::passed(taken.valid_until, nodes_.now()))) return finish(taken);
     fail(kMayBeTaken);

@@ -1,8 +1,10 @@
-// Takes a lock for a client. A *take* is one write to every node that sets the key and stores the record. If
-// agents split the votes, each withdraws its take, and tries again after a random pause.
+// Acquires a lock for a client. Each attempt, called a *take* in the code, is one write to every node that
+// sets the key and stores the record. If agents split the votes, each withdraws its attempt, and tries again
+// after a random pause.
 //
-// The take of a long lock sets keys that last for max_ttl, so agents that die with split votes do not block
-// the name for long. A second write gives the keys their full TTL, and only then is the client answered.
+// The attempt for a long lock sets keys that last for max_ttl, so agents that die with split votes do not
+// block the name for long. A second write extends the keys to their full TTL, and only then is the client
+// answered.
 #pragma once
 
 #include <functional>
@@ -28,7 +30,7 @@ class AcquireJob final : public JobFor<Outcome> {
   [[nodiscard]] NodeSet untouched(const Round& take) const;
   void repair_obstacle(Token granted, const Outcome& refusal);
   void win();
-  void lengthen(const Outcome& taken);
+  void extend_to_full_ttl(const Outcome& taken);
   void withdraw(std::function<void()> withdrawn);
   void send_withdrawal();
   void complete(const Round& withdrawal);

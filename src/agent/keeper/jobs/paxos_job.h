@@ -4,11 +4,11 @@
 //
 //   round    | verdict (nodes/verdicts.h) | what follows
 //   promise  | held                       | on_lead(), which writes
-//            | few_keys                   | on_few_keys(): the end, or on_lead() under a valid lease,
-//            |                            | or on_undecided()
+//            | few_keys: a majority has   | on_few_keys(): the lock has ended, or on_lead() under a valid
+//            | promised, but not its key  | lease, or on_undecided()
 //            | outbid                     | another promise
 //   write    | committed                  | on_commit()
-//            | ended_before               | the answer "not made"
+//            | ended_before               | the client learns that the change had no effect
 //            | lacks_keys                 | the same write, which now sets missing keys
 //            | interrupted                | on_interrupted(): another promise
 #pragma once

@@ -11,7 +11,7 @@
 
 namespace redlock::detail {
 
-struct Call;
+struct ThreadCall;
 struct LeaseState;
 
 struct Command {
@@ -25,7 +25,7 @@ struct Command {
   };
   Kind kind = Kind::acquire;
   Command* next = nullptr;
-  Call* call = nullptr;  // on the stack of the thread that waits for the answer; may be null
+  ThreadCall* call = nullptr;  // on the stack of the thread that waits for the answer; may be null
   // Keeps the lease while the command is queued, since the command may be a part of it.
   std::shared_ptr<LeaseState> lease{};
 };

@@ -11,10 +11,10 @@
 namespace redlock {
 namespace {
 
-using detail::Call;
 using detail::Command;
 using detail::LeaseState;
 using detail::ManagerCore;
+using detail::ThreadCall;
 
 void end_lease(std::shared_ptr<LeaseState>& state, Command::Kind how) noexcept {
   const std::shared_ptr<ManagerCore> core = state->core;
@@ -93,7 +93,7 @@ expected<std::chrono::milliseconds, Error> Lease::extend(std::optional<std::chro
   if (!state_) return detail::empty_lease();
   if (auto error = core::validate_ttl(ttl, state_->core->options()))
     return unexpected<Error>(std::move(*error));
-  Call call(Command::Kind::extend);
+  ThreadCall call(Command::Kind::extend);
   call.command.lease = state_;
   call.ttl = ttl;
   if (auto refused = state_->core->ask(call, {})) return unexpected<Error>(std::move(*refused));
@@ -110,7 +110,7 @@ Released Lease::release() {
   const auto state = std::move(state_);
   state_.reset();
   state->give_up();
-  Call call(Command::Kind::release);
+  ThreadCall call(Command::Kind::release);
   call.command.lease = state;
   if (state->core->ask(call, {})) return Released::unknown;
   return call.released;
@@ -131,7 +131,7 @@ Detached Lease::detach() {
   // The process may exit next, and nobody could adopt the lease unless its adoption lock is freed first.
   const auto state = std::exchange(state_, nullptr);
   state->give_up();
-  Call call(Command::Kind::detach);
+  ThreadCall call(Command::Kind::detach);
   call.command.lease = state;
   state->core->ask(call, {});
   return given;

@@ -19,7 +19,7 @@ expected<std::shared_ptr<detail::LeaseState>, Error> await_lease(
     std::shared_ptr<detail::ManagerCore> core, expected<core::LockRequest, Error>& request) {
   if (!request) return unexpected<Error>(std::move(request.error()));
   auto lease = std::make_shared<detail::LeaseState>(std::move(core), request->name);
-  detail::Call call(detail::Command::Kind::acquire);
+  detail::ThreadCall call(detail::Command::Kind::acquire);
   detail::LatestLease& latest = detail::latest_lease();
   const std::size_t name_hash = std::hash<std::string>()(request->name.str());
   request->may_be_reentrant = latest.name_hash == name_hash;

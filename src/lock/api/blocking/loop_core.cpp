@@ -94,7 +94,7 @@ core::Millis LoopCore::valid_for(const LeaseState& lease) const {
   return in_own_process() ? lease.valid_for() : core::Millis{0};
 }
 
-std::optional<Error> LoopCore::ask(Call& call, const std::stop_token& stop) {
+std::optional<Error> LoopCore::ask(ThreadCall& call, const std::stop_token& stop) {
   if (!in_own_process()) return closed_error();
   if (on_loop_thread()) return wrong_thread_error();
   const os::NotCancelled here;

@@ -29,9 +29,9 @@ class LoopCore final : public ManagerCore {
   [[nodiscard]] bool in_own_process() const override;
   [[nodiscard]] bool on_loop_thread() const override { return std::this_thread::get_id() == loop_thread_id_; }
   [[nodiscard]] core::Millis valid_for(const LeaseState& lease) const override;
-  std::optional<Error> ask(Call& call, const std::stop_token& stop) override;
+  std::optional<Error> ask(ThreadCall& call, const std::stop_token& stop) override;
   bool post(Command& command) noexcept override;
-  bool submit(const std::shared_ptr<Call>& call) override { return push(call->command); }
+  bool submit(const std::shared_ptr<ThreadCall>& call) override { return push(call->command); }
   void cancel(const std::shared_ptr<LeaseState>& lease) noexcept override;
   void shut_down() override;
 

@@ -152,7 +152,7 @@ void LoopSide::execute_one(Command& command) {
   // The command may be a part of the lease. So keep the lease until this function has executed the command.
   const std::shared_ptr<LeaseState> lease =
       command.kind == Command::Kind::acquire ? command.lease : std::move(command.lease);
-  Call* const call = command.call;
+  ThreadCall* const call = command.call;
   if (call != nullptr) waiting_.add(*call);
   if (closing()) {
     if (call != nullptr) fail(*call, closed_error());
@@ -184,7 +184,7 @@ void LoopSide::execute_one(Command& command) {
   }
 }
 
-void LoopSide::acquire(Call& call, const std::shared_ptr<LeaseState>& lease) {
+void LoopSide::acquire(ThreadCall& call, const std::shared_ptr<LeaseState>& lease) {
   const auto done = [this, &call](expected<client::Granted, Error> result) {
     if (!result) return fail(call, std::move(result.error()));
     leases_.add(*call.command.lease, std::move(*result));
@@ -203,7 +203,7 @@ void LoopSide::acquire(Call& call, const std::shared_ptr<LeaseState>& lease) {
   call.own_request.reset();
 }
 
-void LoopSide::extend(Call& call, const std::shared_ptr<LeaseState>& lease) {
+void LoopSide::extend(ThreadCall& call, const std::shared_ptr<LeaseState>& lease) {
   if (lease->loss) return fail(call, *lease->loss);
   auto started =
       client_.extend(lease->call, call.ttl, [this, &call, lease](expected<core::Instant, Error> result) {
@@ -214,7 +214,7 @@ void LoopSide::extend(Call& call, const std::shared_ptr<LeaseState>& lease) {
   if (!started) fail(call, std::move(started.error()));
 }
 
-void LoopSide::release(Call* call, LeaseState& lease) {
+void LoopSide::release(ThreadCall* call, LeaseState& lease) {
   leases_.remove(lease);
   client::ReleaseCallback done;
   if (call != nullptr) {
@@ -232,13 +232,13 @@ void LoopSide::shut_down() {
   wakeups_.wake();  // a waiting thread may have locked what the holders' callbacks need
   leases_.close();
   const auto fail_all = [this] {
-    while (Call* const call = waiting_.first()) fail(*call, closed_error());
+    while (ThreadCall* const call = waiting_.first()) fail(*call, closed_error());
   };
   engine_->host().drain({.unanswered = fail_all, .closed = {}});
   execute(manager_.commands_.close());
 }
 
-void LoopSide::answer(Call& call) {
+void LoopSide::answer(ThreadCall& call) {
   waiting_.remove(call);
   if (call.on_answer != nullptr) {
     quick_calls_ = 0;  // this caller will not run the loop
@@ -257,7 +257,7 @@ void LoopSide::answer(Call& call) {
   if (closing()) wakeups_.wake();  // run() no longer wakes threads once the manager is closing
 }
 
-void LoopSide::fail(Call& call, Error error) {
+void LoopSide::fail(ThreadCall& call, Error error) {
   call.error = std::move(error);
   answer(call);
 }

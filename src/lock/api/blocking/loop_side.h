@@ -43,13 +43,13 @@ class LoopSide {
   void on_commands();
   void execute(Command* oldest);
   void execute_one(Command& command);
-  void acquire(Call& call, const std::shared_ptr<LeaseState>& lease);
-  void extend(Call& call, const std::shared_ptr<LeaseState>& lease);
-  void release(Call* call, LeaseState& lease);
+  void acquire(ThreadCall& call, const std::shared_ptr<LeaseState>& lease);
+  void extend(ThreadCall& call, const std::shared_ptr<LeaseState>& lease);
+  void release(ThreadCall* call, LeaseState& lease);
   void shut_down();
 
-  void answer(Call& call);
-  void fail(Call& call, Error error);
+  void answer(ThreadCall& call);
+  void fail(ThreadCall& call, Error error);
 
   std::unique_ptr<net::Engine> engine_;
   client::Client& client_;
@@ -58,14 +58,14 @@ class LoopSide {
   LoopTurns& turns_ = manager_.turns_;
   const bool lends_;
   const std::vector<std::string> warnings_;
-  LinkedList<Call> waiting_;  // calls that are not answered yet
+  LinkedList<ThreadCall> waiting_;  // calls that are not answered yet
   HeldLeases leases_;
   // Calls in a row that overlapped no other, and came within kPause; at most kQuickCalls.
   int quick_calls_ = 0;
   std::uint64_t last_answer_ = 0;  // when the last call was answered, in ms of uv_now()
 
   // ---- set while a caller runs the loop
-  const Call* here_ = nullptr;              // its call, until that is answered
+  const ThreadCall* here_ = nullptr;        // its call, until that is answered
   bool only_sends_ = false;                 // it does not wait for an answer
   const LeaseState* here_lease_ = nullptr;  // the lease that it asks for, or holds
 };

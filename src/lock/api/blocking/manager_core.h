@@ -43,8 +43,8 @@ LatestLease& latest_lease() noexcept;
 
 // A request from a thread to the loop. It is stored on the stack of that thread, which waits for the answer.
 // The loop answers each call exactly once, so the thread needs no timeout of its own.
-struct Call : ListItem<Call> {
-  explicit Call(Command::Kind kind) {
+struct ThreadCall : ListItem<ThreadCall> {
+  explicit ThreadCall(Command::Kind kind) {
     command.kind = kind;
     command.call = this;
   }
@@ -54,7 +54,7 @@ struct Call : ListItem<Call> {
   core::LockRequest* request = nullptr;  // for an acquire
   std::optional<core::Millis> ttl;       // for an extend
   // For a non-blocking call, which is on the heap: runs on the loop thread instead of waking a caller.
-  void (*on_answer)(Call&) noexcept = nullptr;
+  void (*on_answer)(ThreadCall&) noexcept = nullptr;
   // Owns `request` for such a call. An overloaded client has thousands of them, so the loop frees it early.
   std::shared_ptr<core::LockRequest> own_request;
 
@@ -79,12 +79,12 @@ class ManagerCore {
 
   // Has the loop execute the call, and waits for the answer. Returns the error `closed` or `wrong_thread` if
   // that is not possible. If `stop` is requested, an acquire is cancelled.
-  virtual std::optional<Error> ask(Call& call, const std::stop_token& stop) = 0;
+  virtual std::optional<Error> ask(ThreadCall& call, const std::stop_token& stop) = 0;
   // Has the loop execute a command for which nobody waits. Returns false, without effect, once the manager
   // has ended.
   virtual bool post(Command& command) noexcept = 0;
   // Like post(), for a call that has `on_answer`.
-  virtual bool submit(const std::shared_ptr<Call>& call) = 0;
+  virtual bool submit(const std::shared_ptr<ThreadCall>& call) = 0;
   // Cancels the acquire that would get this lease. Call it after that was submitted, since the loop keeps the
   // order.
   virtual void cancel(const std::shared_ptr<LeaseState>& lease) noexcept = 0;

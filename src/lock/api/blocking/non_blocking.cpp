@@ -15,11 +15,11 @@ namespace {
 // The submitting thread shares ownership, because it may still be registering `on_stop` when the answer
 // arrives.
 template <class Done>
-struct PendingCall : detail::Call {
-  PendingCall(detail::Command::Kind kind, Done&& callback) : Call(kind), done(std::move(callback)) {}
+struct PendingCall : detail::ThreadCall {
+  PendingCall(detail::Command::Kind kind, Done&& callback) : ThreadCall(kind), done(std::move(callback)) {}
   ~PendingCall() { os::happens_after(this); }
 
-  static void complete(Call& answered) noexcept {
+  static void complete(ThreadCall& answered) noexcept {
     const auto call = std::move(static_cast<PendingCall&>(answered).self);
     (*call->done)(*call);
     call->done.reset();
@@ -62,7 +62,7 @@ expected<void, Error> submit_acquire(const std::shared_ptr<detail::ManagerCore>&
                                      core::LockRequest&& request, Done done, Make make) {
   const auto lease = detail::make_pooled<detail::LeaseState>(manager, request.name);
   return submit(lease, detail::make_pooled<core::LockRequest>(std::move(request)),
-                [done = std::move(done), make = std::move(make)](detail::Call& answered) mutable {
+                [done = std::move(done), make = std::move(make)](detail::ThreadCall& answered) mutable {
                   if (answered.error) return done(unexpected<Error>(std::move(*answered.error)));
                   done(make(answered.command.lease));
                 });
@@ -121,7 +121,7 @@ expected<void, Error> Lease::release_async(std::function<void(Released)> done) {
   }
   const auto state = std::exchange(state_, nullptr);
   state->give_up();
-  return submit(state, nullptr, [done = std::move(done)](const detail::Call& answered) {
+  return submit(state, nullptr, [done = std::move(done)](const detail::ThreadCall& answered) {
     if (done) done(answered.released);
   });
 }

@@ -10,7 +10,7 @@
 namespace redlock::detail {
 namespace {
 
-void note_result(Call& call, std::optional<Error> error) {
+void note_result(ThreadCall& call, std::optional<Error> error) {
   call.error = std::move(error);
   if (call.error) return;
   LeaseState& lease = *call.command.lease;
@@ -33,7 +33,7 @@ class SimulatedCore final : public ManagerCore {
     return simulation_->valid_for(*lease.simulated);
   }
 
-  std::optional<Error> ask(Call& call, const std::stop_token& stop) override {
+  std::optional<Error> ask(ThreadCall& call, const std::stop_token& stop) override {
     if (on_loop_thread()) return wrong_thread_error();
     if (call.command.kind == Command::Kind::acquire) {
       SimulatedLease& prepared = prepare(call);
@@ -48,7 +48,7 @@ class SimulatedCore final : public ManagerCore {
     return std::nullopt;
   }
 
-  bool submit(const std::shared_ptr<Call>& call) override {
+  bool submit(const std::shared_ptr<ThreadCall>& call) override {
     if (call->command.kind == Command::Kind::acquire)
       return simulation_->acquire_async(prepare(*call), [call](std::optional<Error> error) {
         note_result(*call, std::move(error));
@@ -74,7 +74,7 @@ class SimulatedCore final : public ManagerCore {
   void shut_down() override { simulation_->close(id_); }
 
  private:
-  SimulatedLease& prepare(const Call& call) {
+  SimulatedLease& prepare(const ThreadCall& call) {
     const auto& lease = call.command.lease;
     lease->lost = std::stop_source();
     lease->simulated = simulation_->prepare(id_, *call.request, [weak = std::weak_ptr(lease)] {

@@ -1,5 +1,3 @@
-// Long, since every step of a call changes the same local queue.
-//
 // How calls enter the local queues, and for which of them the nodes are asked.
 #include "lock/client/calls/admission.h"
 

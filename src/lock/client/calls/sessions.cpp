@@ -1,4 +1,3 @@
-// Long, since calls, events and actions all step the same sessions.
 #include "lock/client/calls/sessions.h"
 
 #include <algorithm>

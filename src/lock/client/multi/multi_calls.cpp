@@ -1,5 +1,3 @@
-// Long, since a call and its lease consist of the same parts.
-//
 // How a call for several locks gets them. Each of these locks is a *part* of the call, and has a session of
 // its own.
 #include "lock/client/multi/multi_calls.h"
@@ -30,7 +28,7 @@ expected<CallId, Error> MultiCalls::acquire(const core::LockRequest& request, Ac
   for (const LockName& name : request.all)
     if (auto why = admission_.refusal(name)) return unexpected<Error>(std::move(*why));
   CallEntry& entry = calls_.add();
-  Call& call = entry.value;
+  MultiCall& call = entry.value;
   call.parts.resize(request.all.size());
   call.names = request.all;
   call.options = options;
@@ -68,7 +66,7 @@ expected<CallId, Error> MultiCalls::acquire(const core::LockRequest& request, Ac
 
 // Returns the names that other calls of this client wait for, or will need. All clients put the same one
 // first, unless its holder would keep the other locks idle for long.
-std::vector<int> MultiCalls::busy_names(const Call& call) const {
+std::vector<int> MultiCalls::busy_names(const MultiCall& call) const {
   const int own = call.is_wanted ? 1 : 0;
   std::vector<int> busy;
   for (std::size_t name = 0; name < call.names.size(); ++name)
@@ -81,7 +79,7 @@ std::vector<int> MultiCalls::busy_names(const Call& call) const {
   return busy;
 }
 
-void MultiCalls::leave_gate(Call& call) {
+void MultiCalls::leave_gate(MultiCall& call) {
   if (std::exchange(call.is_wanted, false)) wanted_.remove(call.names);
 }
 
@@ -137,7 +135,7 @@ void MultiCalls::run(CallEntry& entry) {
   scheduler_.arm();
 }
 
-CallSpec MultiCalls::spec_of(const Call& call, PartId part, const core::MultiAction& action) {
+CallSpec MultiCalls::spec_of(const MultiCall& call, PartId part, const core::MultiAction& action) {
   // The time to collect the other locks. If others want them too, it covers the turns of several cohorts.
   constexpr core::Millis kTimeToCollect{20};
   constexpr core::Millis kTimeAtGate{200};
@@ -161,7 +159,7 @@ CallSpec MultiCalls::spec_of(const Call& call, PartId part, const core::MultiAct
 }
 
 void MultiCalls::start(CallEntry& entry, const core::MultiAction& action) {
-  Call& call = entry.value;
+  MultiCall& call = entry.value;
   const bool attempts = action.kind == core::MultiAction::Kind::attempt;
   const bool is_try = call.machine.is_try();
   // Wait queues are sorted by time of arrival. Use one time for all locks of the call. Otherwise two such
@@ -198,7 +196,7 @@ void MultiCalls::start(CallEntry& entry, const core::MultiAction& action) {
     });
 }
 
-void MultiCalls::give_up(Call& call, int name) {
+void MultiCalls::give_up(MultiCall& call, int name) {
   PartEntry* part = find(call.parts[static_cast<std::size_t>(name)]);
   if (part == nullptr) return;
   part->value.held ? admission_.give_up(part->value.session) : admission_.cancel(part->value.session);
@@ -210,17 +208,17 @@ void MultiCalls::drop_part(PartEntry& part) {
   parts_.remove(part);
 }
 
-void MultiCalls::end_parts(Call& call) {
+void MultiCalls::end_parts(MultiCall& call) {
   for (std::size_t name = 0; name < call.parts.size(); ++name) give_up(call, static_cast<int>(name));
 }
 
 // Adds to the error which of the locks it is about.
-void MultiCalls::name_lock(Error& error, const Call& call, int name) {
+void MultiCalls::name_lock(Error& error, const MultiCall& call, int name) {
   error.detail = core::detail_for_lock(call.names[static_cast<std::size_t>(name)].str(), error.detail);
 }
 
 void MultiCalls::fail(CallEntry& entry, ErrorCode why) {
-  Call& call = entry.value;
+  MultiCall& call = entry.value;
   end_parts(call);
   leave_gate(call);
   call.error.code = why;
@@ -234,7 +232,7 @@ void MultiCalls::fail(CallEntry& entry, ErrorCode why) {
 // ---- events ----------------------------------------------------------------------------------------------
 
 // Whether a part has failed only because the call had spent its time waiting for the holder of another lock.
-bool MultiCalls::is_cut_short(const Call& call, const Error& why, core::Instant now) {
+bool MultiCalls::is_cut_short(const MultiCall& call, const Error& why, core::Instant now) {
   // A refusal by the local queue shows no holder.
   const bool has_waited =
       call.error.code == ErrorCode::contended && (!call.error.nodes.empty() || call.had_part);
@@ -245,7 +243,7 @@ void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {
   PartEntry* part = find(id);
   if (part == nullptr) return result ? admission_.give_up(result->call) : void();
   CallEntry& entry = call_of(*part);
-  Call& call = entry.value;
+  MultiCall& call = entry.value;
   const core::Instant now = scheduler_.now();
   const int name = part->value.name;
   if (!result) {
@@ -290,7 +288,7 @@ void MultiCalls::on_timer(std::uint32_t slot) {
 // Asks all nodes which clients wait for the locks that this call holds. If a client that came earlier waits
 // for one of them, this call may have to give its locks up. Otherwise both could wait for ever, each for a
 // lock that the other one holds.
-void MultiCalls::look(Call& call) {
+void MultiCalls::look(MultiCall& call) {
   each_part(call, [&](PartEntry& part) {
     const SessionSlot* held = part.value.held ? sessions_.held(part.value.session) : nullptr;
     if (held == nullptr) return;
@@ -345,7 +343,7 @@ using State = core::MultiAcquisition::State;
 //   - The common lease gets the largest fencing token of its locks. The fencing counters of the other locks
 //     are raised to this token.
 void MultiCalls::finish(CallEntry& entry) {
-  Call& call = entry.value;
+  MultiCall& call = entry.value;
   const core::Instant now = scheduler_.now();
   const core::Micros least = std::max(core::Micros{call.options.min_validity}, core::kSignalMargin);
   const bool extends_all = call.machine.waited() && !call.options.watchdog;
@@ -369,7 +367,7 @@ void MultiCalls::finish(CallEntry& entry) {
   if (call.rounds == 0) conclude(entry);
 }
 
-void MultiCalls::begin_raise(PartEntry& part, Call& call) {
+void MultiCalls::begin_raise(PartEntry& part, MultiCall& call) {
   const SessionSlot* held = sessions_.held(part.value.session);
   if (held == nullptr) return;
   ++call.rounds;
@@ -383,7 +381,7 @@ void MultiCalls::begin_raise(PartEntry& part, Call& call) {
 }
 
 void MultiCalls::after_round(CallEntry& entry, std::optional<ErrorCode> failure) {
-  Call& call = entry.value;
+  MultiCall& call = entry.value;
   if (call.machine.state() != State::finishing) return;
   if (failure) {
     // The caller has no lease to lose yet, and may go on waiting.
@@ -396,7 +394,7 @@ void MultiCalls::after_round(CallEntry& entry, std::optional<ErrorCode> failure)
 }
 
 void MultiCalls::conclude(CallEntry& entry) {
-  Call& call = entry.value;
+  MultiCall& call = entry.value;
   bool all = true;
   each_part(call, [&](PartEntry& part) { all = all && sessions_.held(part.value.session) != nullptr; });
   if (!all) return;  // one lock is lost already, and on_lost() will be called next
@@ -411,7 +409,7 @@ void MultiCalls::conclude(CallEntry& entry) {
 }
 
 void MultiCalls::grant(CallEntry& entry) {
-  Call& call = entry.value;
+  MultiCall& call = entry.value;
   core::CommonLease common;
   common.watchdog = call.options.watchdog;
   common.max_hold = call.options.max_hold;
@@ -440,7 +438,7 @@ void MultiCalls::grant(CallEntry& entry) {
 // Finds the end of the common lease: it ends as soon as any of its locks does. Each end has one value for
 // CLOCK_BOOTTIME and one for CLOCK_MONOTONIC_RAW (lock/core/base/time.h). So this takes the earliest value
 // for each clock.
-void MultiCalls::find_end(Call& call) {
+void MultiCalls::find_end(MultiCall& call) {
   std::optional<core::Instant> first;
   each_part(call, [&](const PartEntry& part) {
     const core::Instant end = part.value.valid_until;
@@ -453,7 +451,7 @@ void MultiCalls::on_extended(PartId id, core::Instant end) {
   PartEntry* part = find(id);
   if (part == nullptr) return;
   CallEntry& entry = call_of(*part);
-  Call& call = entry.value;
+  MultiCall& call = entry.value;
   const core::Instant before = std::exchange(part->value.valid_until, end);
   const bool was_first = before.boot == call.valid_until.boot || before.raw == call.valid_until.raw;
   if (!call.held || !was_first) return;
@@ -466,7 +464,7 @@ void MultiCalls::on_lost(PartId id, Error why) {
   PartEntry* part = find(id);
   if (part == nullptr) return;
   CallEntry& entry = call_of(*part);
-  Call& call = entry.value;
+  MultiCall& call = entry.value;
   const int name = part->value.name;
   drop_part(*part);
   if (!call.held) {
@@ -584,7 +582,7 @@ std::vector<CallId> MultiCalls::split(CallId lease) {
 void MultiCalls::close() {
   scheduler_.begin_later([this] {
     calls_.each([&](CallEntry& entry) {
-      Call& call = entry.value;
+      MultiCall& call = entry.value;
       each_part(call, [&](PartEntry& part) { parts_.remove(part); });
       if (!call.held)
         scheduler_.call_back([done = std::move(call.done)] {

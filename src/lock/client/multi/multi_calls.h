@@ -65,7 +65,7 @@ class MultiCalls {
     core::CounterRaise raise;   // raises the fencing counter on all nodes, if that is needed
     core::NodeSet has_earlier;  // nodes on which an earlier client waits for this lock
   };
-  struct Call {
+  struct MultiCall {
     core::MultiAcquisition machine;
     std::vector<LockName> names;
     std::vector<PartId> parts;  // one for each name; generation 0: the call neither has nor awaits this lock
@@ -86,7 +86,7 @@ class MultiCalls {
     Reports nodes;   // the nodes' answers about the first lock
     Error error;     // why the latest part failed
   };
-  using CallEntry = Slots<Call>::Entry;
+  using CallEntry = Slots<MultiCall>::Entry;
   using PartEntry = Slots<Part>::Entry;
   // Each of these collects the results of one operation on all locks.
   struct Extension;
@@ -98,34 +98,34 @@ class MultiCalls {
   [[nodiscard]] PartEntry* find(PartId part) { return parts_.find(part.slot, part.generation); }
   [[nodiscard]] CallEntry& call_of(const PartEntry& part) { return calls_.at(part.value.call); }
   template <class Fn>
-  void each_part(const Call& call, Fn&& fn) {
+  void each_part(const MultiCall& call, Fn&& fn) {
     for (const PartId id : call.parts)
       if (PartEntry* part = find(id)) fn(*part);
   }
 
   // ---- getting the locks
-  [[nodiscard]] std::vector<int> busy_names(const Call& call) const;
-  void leave_gate(Call& call);
+  [[nodiscard]] std::vector<int> busy_names(const MultiCall& call) const;
+  void leave_gate(MultiCall& call);
   void run(CallEntry& entry);
-  [[nodiscard]] static CallSpec spec_of(const Call& call, PartId part, const core::MultiAction& action);
+  [[nodiscard]] static CallSpec spec_of(const MultiCall& call, PartId part, const core::MultiAction& action);
   void start(CallEntry& entry, const core::MultiAction& action);
-  void give_up(Call& call, int name);
+  void give_up(MultiCall& call, int name);
   void drop_part(PartEntry& part);
-  void end_parts(Call& call);
-  static void name_lock(Error& error, const Call& call, int name);
-  void look(Call& call);
+  void end_parts(MultiCall& call);
+  static void name_lock(Error& error, const MultiCall& call, int name);
+  void look(MultiCall& call);
   void fail(CallEntry& entry, ErrorCode why);
-  [[nodiscard]] static bool is_cut_short(const Call& call, const Error& why, core::Instant now);
+  [[nodiscard]] static bool is_cut_short(const MultiCall& call, const Error& why, core::Instant now);
   void on_answer(PartId id, expected<Granted, Error> result);
   void make_way(CallEntry& entry);
 
   // ---- the common lease
   void finish(CallEntry& entry);
-  void begin_raise(PartEntry& part, Call& call);
+  void begin_raise(PartEntry& part, MultiCall& call);
   void after_round(CallEntry& entry, std::optional<ErrorCode> failure);
   void conclude(CallEntry& entry);
   void grant(CallEntry& entry);
-  void find_end(Call& call);
+  void find_end(MultiCall& call);
   void on_lost(PartId id, Error why);
   void on_extended(PartId id, core::Instant end);
   void answer_extension(CallId lease, Extension& all);
@@ -134,7 +134,7 @@ class MultiCalls {
   Scheduler& scheduler_ = context_.scheduler;
   Sessions& sessions_;
   Admission& admission_;
-  Slots<Call> calls_;
+  Slots<MultiCall> calls_;
   Slots<Part> parts_;
   WantedNames wanted_;
   core::MultiActions actions_;  // the actions of the current step

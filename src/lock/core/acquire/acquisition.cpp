@@ -1,5 +1,3 @@
-// Long, since attempts, pauses and the wait queue are states of one machine.
-//
 // The events of an acquisition, adoption, and how it ends. It is specified in
 // docs/internals/protocol.md ("Acquire", steps 4 to 6; "Hold", detach and adopt; rules S1, S2, L2, L3, L5
 // and L10).

@@ -1,4 +1,3 @@
-// Long, since all of these steps share the state of a node, which no other class may change.
 #include "lock/core/guard/guard.h"
 
 #include <algorithm>

@@ -117,7 +117,7 @@ void CredentialsCache::start(const CredentialsProvider& provider, core::Micros n
   if (threads_ >= kMaxProviderThreads)
     return fail(options.name + " has not returned from its last " + std::to_string(threads_) + " calls", true,
                 now);
-  call_ = Call{++started_, now + options.timeout, {}};
+  call_ = Fetch{++started_, now + options.timeout, {}};
   CredentialsRequest request = request_;
   request.stop = call_->stop.get_token();
   const auto work = [self = shared_from_this(), provider, request, number = started_] {

@@ -50,7 +50,7 @@ class CredentialsCache : public std::enable_shared_from_this<CredentialsCache> {
   bool is_news(const std::string& error);
 
  private:
-  struct Call {
+  struct Fetch {
     std::uint64_t number;
     core::Micros deadline;
     std::stop_source stop;
@@ -64,7 +64,7 @@ class CredentialsCache : public std::enable_shared_from_this<CredentialsCache> {
 
   CredentialsRequest request_;
   State state_;
-  std::optional<Call> call_;
+  std::optional<Fetch> call_;
   std::uint64_t started_ = 0;  // the number of the latest call
   std::uint64_t stored_ = 0;   // the number of the call that returned state_.login
   core::Micros due_{0};        // when to call next

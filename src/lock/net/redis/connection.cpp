@@ -1,5 +1,5 @@
-// Long, since all failures end in go_down(), so that one place gives requests their final answers and plans
-// the next attempt.
+// All failures end in go_down(), so that one place gives requests their final answers and plans the next
+// attempt.
 #include "lock/net/redis/connection.h"
 
 #include <utility>

@@ -1,5 +1,3 @@
-// Long, since sending and receiving must agree on every entry of one list.
-//
 // This code runs once for each request and each reply. So memory is allocated only when a buffer grows, and
 // the caller reads the clock once per batch.
 #include "lock/net/redis/pipeline.h"
