@@ -14,12 +14,12 @@
 #include <utility>
 #include <vector>
 
+#include "lock/client/by_token/releases.h"
+#include "lock/client/by_token/token_extensions.h"
 #include "lock/client/calls/admission.h"
 #include "lock/client/calls/adoptions.h"
 #include "lock/client/calls/holder_notes.h"
-#include "lock/client/calls/releases.h"
 #include "lock/client/calls/sessions.h"
-#include "lock/client/calls/token_extensions.h"
 #include "lock/client/interface/guest.h"
 #include "lock/client/multi/multi_calls.h"
 #include "lock/client/nodes/context.h"

@@ -12,9 +12,9 @@
 #include <string>
 #include <string_view>
 
+#include "lock/client/by_token/releases.h"
 #include "lock/client/calls/holder_notes.h"
 #include "lock/client/calls/lock_log.h"
-#include "lock/client/calls/releases.h"
 #include "lock/client/calls/session_slot.h"
 #include "lock/client/loop/slots.h"
 #include "lock/client/nodes/context.h"

@@ -1,4 +1,4 @@
-#include "lock/client/calls/token_extensions.h"
+#include "lock/client/by_token/token_extensions.h"
 
 #include <optional>
 #include <utility>

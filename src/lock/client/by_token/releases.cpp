@@ -1,5 +1,5 @@
 // Removes keys in the background. A session is the state machine of a call and its lease.
-#include "lock/client/calls/releases.h"
+#include "lock/client/by_token/releases.h"
 
 #include <utility>
 
