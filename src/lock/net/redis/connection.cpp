@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "lock/config/node_mode.h"
 #include "lock/config/node_url_list.h"
 #include "lock/net/redis/slot.h"
 #include "lock/os/clocks.h"
@@ -34,6 +35,12 @@ const NodeLog::Log& log_for(const HostContext& shared, const NodeUrl& url) {
   return url.transport == NodeUrl::Transport::cluster && url.tag.empty() ? none : shared.log;
 }
 
+// A command such as `init` needs no guard, but must know whether to await a majority of the Sentinels (S19).
+bool may_write_first_mark(const HostContext& shared, const NodeUrl& url) {
+  return shared.administers && url.transport == NodeUrl::Transport::sentinel &&
+         options::mode_of(url) == options::Mode::standard;
+}
+
 }  // namespace
 
 Connection::Connection(HostContext& shared, const NodeUrl& url, Events events, Slot* slot)
@@ -45,7 +52,7 @@ Connection::Connection(HostContext& shared, const NodeUrl& url, Events events, S
       locator_(shared, url, slot, log_,
                {.moved = [this] { arm(locator_.deadline()); },
                 .leave = [this](Failure failure) { go_down(std::move(failure)); }}),
-      handshake_(url, events_.check || (shared.guarded && locator_.has_sentinels())),
+      handshake_(url, events_.check || may_write_first_mark(shared, url)),
       pipeline_(shared.encoder, shared.min_node_timeout, locator_.watched(events_.reply),
                 locator_.watched(events_.check), events_.verified),
       stream_(shared, {.moved = [this] { arm(stream_.deadline()); },

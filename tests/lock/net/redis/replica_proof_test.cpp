@@ -62,9 +62,15 @@ TEST(ReplicaProofOnRedis, WithoutWaitLocksWorkSilently) {
     SCOPED_TRACE(setting);
     ReplicatedMaster node({setting});
     node.replica.hang();
-    ClientOptions options{.nodes = {node.master.url()}};
-    options.log = [](LogLevel level, std::string_view line) { EXPECT_LT(level, LogLevel::warning) << line; };
-    take_locks(options, 10);
+    const auto warnings_with = [&](const std::string& parameters) {
+      std::vector<std::string> lines;
+      ClientOptions options{.nodes = {node.master.url() + parameters}};
+      options.log_level = LogLevel::warning;
+      options.log = [&](LogLevel, std::string_view line) { lines.emplace_back(line); };
+      take_locks(options, 10);
+      return lines;
+    };
+    EXPECT_EQ(warnings_with(""), warnings_with("?replica_proof=off"));
   }
 }
 
