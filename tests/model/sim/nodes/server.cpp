@@ -134,27 +134,8 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
         answer.reply = refusal();
       } else if (demoted() && !writable_replica_) {
         answer.reply = {core::ReplyKind::failed, Cause::read_only};
-      } else if (const auto value = core::value_request(flight.request)) {
-        const auto tell = [this](core::Waiter waiter, const RedisModel::Message& message) {
-          return publish(waiter, message);
-        };
-        record::ValueResult result =
-            redis_.execute_value(now, *value, flight.key, tell, world_.swarm.scripts());
-        if (!value->is_listing())
-          world_.trace(now, "node", index_, "step", value->step, "epoch", value->version.epoch.round, "write",
-                       value->version.write, "ttl", value->ttl.count(), value->sets_key ? "sets" : "");
-        answer.reply = result.reply;
-        answer.text = std::move(result.text);
       } else {
-        answer.reply = redis_.execute(
-            now, flight.request, flight.key,
-            [this](core::Waiter waiter, const RedisModel::Message& message) {
-              return publish(waiter, message);
-            },
-            flight.by_old_client ? world_.swarm.old_scripts() : world_.swarm.scripts(connection.process()));
-        answer.kept = redis_.kept_for(now, core::token_of(flight.request), flight.key);
-        answer.share = redis_.share_of(core::token_of(flight.request), flight.key);
-        note_lateness(connection, flight);
+        execute(connection, flight, answer);
       }
       if (world_.on_request) world_.on_request(index_, connection.process(), flight.key);
       break;
@@ -186,6 +167,28 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
       answer.reply.kind == core::ReplyKind::granted || answer.result == core::OrderResult::done;
   if (has_written) connection.last_write = replicas_.write();
   return answer;
+}
+
+void Server::execute(Connection& connection, const Flight& flight, Answer& answer) {
+  const auto now = world_.queue.now();
+  const auto tell = [this](core::Waiter waiter, const RedisModel::Message& message) {
+    return publish(waiter, message);
+  };
+  if (const auto value = core::value_request(flight.request)) {
+    record::ValueResult result = redis_.execute_value(now, *value, flight.key, tell, world_.swarm.scripts());
+    if (!value->is_listing())
+      world_.trace(now, "node", index_, "step", value->step, "epoch", value->version.epoch.round, "write",
+                   value->version.write, "ttl", value->ttl.count(), value->sets_key ? "sets" : "");
+    answer.reply = result.reply;
+    answer.text = std::move(result.text);
+    return;
+  }
+  answer.reply = redis_.execute(
+      now, flight.request, flight.key, tell,
+      flight.by_old_client ? world_.swarm.old_scripts() : world_.swarm.scripts(connection.process()));
+  answer.kept = redis_.kept_for(now, core::token_of(flight.request), flight.key);
+  answer.share = redis_.share_of(core::token_of(flight.request), flight.key);
+  note_lateness(connection, flight);
 }
 
 // NOREPLICAS

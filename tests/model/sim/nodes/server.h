@@ -140,6 +140,7 @@ class Server {
   void evict_some();
   core::ServerId new_id();
   [[nodiscard]] Answer ask(Connection& connection, const Flight& flight);
+  void execute(Connection& connection, const Flight& flight, Answer& answer);
   [[nodiscard]] Answer examine(const Connection& connection, const Flight& flight);
   void note_lateness(const Connection& connection, const Flight& flight);
   void execute(Connection& connection, const Flight& flight);
