@@ -208,6 +208,17 @@ TEST(QueueSplit, TheEarliestGivesUpAfterTwoSecondsAndSoonerBesideAHolder) {  // 
   EXPECT_EQ(behind.wait.outcome(), Outcome::withdraw) << "our key may be one that the holder lost";
 }
 
+TEST(QueueSplit, WithdrawsForAHolderEvenIfOneOfItsNodesHasFailedSinceOurVote) {  // L9
+  const Reply holder = queued(30s, 40);
+  WaitDriver driver(3);
+  driver.all(Round{3}, holder, 1ms, 3);
+  driver.hand_over(0, Round{3}, 10ms);
+  ASSERT_TRUE(driver.wake(50ms));
+  driver.answer({test::granted(), holder, holder}, 51ms);
+  EXPECT_LE(driver.answer_until_outcome({test::granted(), holder}, 51ms), 400ms);
+  EXPECT_EQ(driver.wait.outcome(), Outcome::withdraw);
+}
+
 TEST(QueueSplit, ANodeIsOutOfReachWhileItHasNoConnection) {  // L5
   for (const Cause cause : {Cause::not_connected, Cause::disconnected, Cause::connecting}) {
     WaitDriver driver(3);
