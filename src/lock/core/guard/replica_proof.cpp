@@ -144,14 +144,13 @@ bool ReplicaProof::accepts_hand_over(const Reading& check) const {
 
 bool ReplicaProof::is_due(Instant now) const {
   return connection_.latest.master && is_needed() && !covers(now, true) && !is_denied(now) &&
-         !hides_offsets() && !connection_.latest.replication.all_load();
+         !hides_offsets();
 }
 
-// Replicas that are loading do not answer, so WAIT would only block the connection.
+// Replicas that seem to be loading are prompted too: those of a new master show the offset 0 until its first
+// write, and answer at once.
 std::optional<Prompt> ReplicaProof::prompt(bool is_repeated, Instant now) const {
   if (hides_offsets()) return Prompt::none;
-  if (connection_.latest.replication.all_load())
-    return elapsed(connection_.latest.sent, now) >= kSampleEvery ? std::optional(Prompt::none) : std::nullopt;
   if (is_denied(now)) return std::nullopt;
   return is_repeated ? Prompt::without_write : Prompt::after_write;
 }

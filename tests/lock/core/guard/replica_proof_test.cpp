@@ -192,9 +192,8 @@ TEST_F(ReplicaProofTest, AServerThatHasListedReplicasDoesNotHideThem) {
 
 TEST_F(ReplicaProofTest, ReplicasThatAreAllLoadingMustBeHeardAfterAReply) {
   const auto grant = grant_with(syncing(0s, 0), true);
-  EXPECT_FALSE(proof.is_due(at(0s))) << "WAIT would block the connection in vain";
-  EXPECT_EQ(proof.prompt(true, at(2ms)), std::nullopt);
-  EXPECT_EQ(proof.prompt(true, at(250ms)), Prompt::none);
+  EXPECT_EQ(proof.prompt(false, at(2ms)), Prompt::after_write)
+      << "they may only have nothing to acknowledge yet";
   proof.add(syncing(1250ms, 0));
   EXPECT_EQ(proof.judge(grant), awaited) << "the lag is rounded";
   proof.add(syncing(1252ms, 0));
