@@ -91,6 +91,9 @@ class Clients(ReplicaTest):
     def test_a_running_agent_warns_once_when_a_third_replica_arrives(self) -> None:
         self.attach(2)
         self.configure("min-replicas-to-write", 1)
+        # After a full sync, Redis may send a replica nothing for a second, which is as long as the agent waits for a vote.
+        self.master.command("SET", "streamed", "1")
+        eventually(lambda: all(replica.command("EXISTS", "streamed") == 1 for replica in self.replicas), "the replicas get writes")
         log = Path(self.path("log"))
         with log.open("w", encoding="utf-8") as file:
             self.start("agent", "--listen", f"127.0.0.1:{(port := support.free_port())}", stderr=file)
