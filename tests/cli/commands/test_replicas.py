@@ -93,7 +93,7 @@ class Clients(ReplicaTest):
         self.configure("min-replicas-to-write", 1)
         # After a full sync, Redis may send a replica nothing for a second, which is as long as the agent waits for a vote.
         self.master.command("SET", "streamed", "1")
-        eventually(lambda: all(replica.command("EXISTS", "streamed") == 1 for replica in self.replicas), "the replicas get writes")
+        eventually(lambda: all(replica.command("EXISTS", "streamed") == 1 for replica in self.replicas), "writes arrive")
         log = Path(self.path("log"))
         with log.open("w", encoding="utf-8") as file:
             self.start("agent", "--listen", f"127.0.0.1:{(port := support.free_port())}", stderr=file)
