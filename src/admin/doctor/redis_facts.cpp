@@ -15,6 +15,7 @@
 #include "admin/access/redis_admin.h"
 #include "admin/doctor/acl_rules.h"
 #include "admin/doctor/doctor_facts.h"
+#include "lock/config/node_parameters.h"
 #include "lock/config/redis_parameters.h"
 #include "lock/core/messages/holder_note.h"
 #include "lock/redis/codec.h"
@@ -105,8 +106,7 @@ bool is_refused_by_acl(const net::RawAnswer& answer, std::size_t at) {
 
 // A server reports an unknown command before it checks the user's permissions.
 bool is_unknown_command(const net::RawAnswer& answer) {
-  return has_reply(answer, Type::error) &&
-         answer.values.front().text.find("unknown command") != std::string::npos;
+  return has_reply(answer, Type::error) && redis::is_unknown_command(answer.values.front().text);
 }
 
 void add_dry_run(Question& question, std::string_view user, std::vector<std::string_view> command) {
@@ -294,8 +294,7 @@ class Gathering {
     const bool requires_replicas = redis::read_replica_layout(node.probe.replication).min_replicas != 0;
     if (!options_.guard.enabled || !requires_replicas || node.probe.found.reading.has_witnesses())
       return false;
-    const std::pair<std::string, std::string> off{"replica_proof", "off"};
-    if (std::ranges::count(url_of(node).parameters, off) > 0) {
+    if (!options::wants_replica_proof(url_of(node))) {
       node.proof_exemption = ProofExemption::turned_off;
       return false;
     }
