@@ -43,8 +43,8 @@ class UnprovenVotes {
   [[nodiscard]] bool accepts_hand_over(core::Node node, const core::Reading& check) const {
     return proofs_[node].accepts_hand_over(check);
   }
-  // Returns the replies to deliver now, and prompts the replicas for the other votes. A vote that has waited
-  // for a second is given up unless `is_awaited` is true for it.
+  // Returns the replies to deliver now, and prompts the replicas for the other votes. A vote that has timed
+  // out is soon given up unless `is_awaited` is true for it.
   [[nodiscard]] std::vector<HeldVote> take_decided(const std::function<bool(const HeldVote&)>& is_awaited);
 
  private:

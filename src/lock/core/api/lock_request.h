@@ -54,8 +54,8 @@ struct LockRequest {
   std::vector<LockName> all{};  // for several locks, their distinct names; one lock needs no allocation
   std::optional<Instant> called_at{};  // if the call has waited for the event loop; deadlines count from then
   bool may_be_reentrant = false;       // its thread has acquired this lock, and has not released it itself
-  std::uint32_t token_prefix =
-      0;  // for one lock; unless it is 0, it replaces the first 32 bits of the tokens
+  // Only for one lock. Unless it is 0, it replaces the first 32 bits of the call's tokens.
+  std::uint32_t token_prefix = 0;
 
   [[nodiscard]] std::span<const LockName> names() const { return all.empty() ? std::span(&name, 1) : all; }
 };
