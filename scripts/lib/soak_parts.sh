@@ -108,7 +108,7 @@ part_search() { groups search dev computing search; }
 part_mutants() {
   groups mutants dev computing mutants
   needs dev chaos_programs
-  step --after build-dev other chaos-mutants scripts/mutants --no-build --chaos
+  step --after build-dev other chaos-mutants scripts/mutants
 }
 part_endurance() {
   needs dev tests_soak

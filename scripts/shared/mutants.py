@@ -8,8 +8,6 @@ A mutant is a table under its name:
                  options with which that program must find the bug in `scripts/soak mutants`. These mutants share one
                  copy of the sources, so their edits of C++ must change nothing unless the word MUTATED is true
     chaos        for the control of a chaos run: the entry of ctest that must fail with a worker that has the bug
-    units        further unit tests for scripts/mutants, as PROGRAM or PROGRAM:FILTER
-    seeds        how many seeds scripts/mutants gives the simulator
 
 Each mutant needs one of these programs, or `chaos`, so that `scripts/soak mutants` runs it.
 
@@ -20,7 +18,7 @@ from __future__ import annotations
 
 import sys
 import tomllib
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from pathlib import Path
 
 DIRECTORIES = ("src",)
@@ -44,8 +42,6 @@ class Mutant:
     search: str | None = None
     search_agents: str | None = None
     chaos: str | None = None
-    units: list[str] = field(default_factory=list)
-    seeds: int = 6000
 
     def finders(self) -> dict[str, str]:
         named = {"sim": self.sim, "sim_tables": self.sim_tables, "search": self.search, "search_agents": self.search_agents}

@@ -143,7 +143,6 @@ redlock_command_test(purity_check_notices GROUP quick NEEDS uses_a_clock
 redlock_python_test(sweep GROUP main FILE sim/test_sweep.py)
 
 add_subdirectory(fuzz)
-# The source tree of scripts/mutants has a fault already, so the text that a mutant replaces may be missing there.
 if(REDLOCK_ALL_TESTS AND REDLOCK_BUILD_MUTANTS AND NOT REDLOCK_SANITIZE)
   add_subdirectory(mutants)
 endif()

@@ -1,5 +1,5 @@
 # The mutants of *.toml that name a finder are all in one copy of the pure layers, which is compiled once.
-# `--break NAME` activates one. scripts/mutants builds each mutant alone, and also asks the unit tests.
+# `--break NAME` activates one.
 set(layers lock/core lock/client lock/redis storage/core admin/rules databases/record agent/keeper databases/sql)
 set(copy "${CMAKE_CURRENT_BINARY_DIR}/mutated")
 set(generator "${PROJECT_SOURCE_DIR}/scripts/shared/mutants.py")
