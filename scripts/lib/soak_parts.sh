@@ -37,10 +37,12 @@ no_release_warnings() { ! grep -a 'warning: ' build/logs/release/build-*.log | g
 
 # ---- parts
 
-# A control must show a violation, which only seed 1 is known to cause.
+# Chaos series mostly wait, so those of the queue `either` run two at a time. A control must show a violation, which only seed 1
+# is known to cause.
 in_containers() { step --after build-dev containers "chaos-$2" chaos_suite "$@"; } # SEED SERIES
 in_processes() { # QUEUE SEED SERIES [SERVER]
-  step --after build-dev "$1" "chaos-$3" ${4:+with_server "$4"} "${chaos[@]}" --processes --seed "$2" --series "$3"
+  local queue=${1/either/chaos-$((${#steps[@]} % 2))}
+  step --after build-dev "$queue" "chaos-$3" ${4:+with_server "$4"} "${chaos[@]}" --processes --seed "$2" --series "$3"
 }
 
 part_sweep() {
@@ -62,19 +64,22 @@ part_chaos() {
     trees mistakes restarts rollout-three rollout-five replacement agent-restarts agent-applications; do
     in_containers SEED "$series"
   done
+  # scripts/test all runs the other controls, with the same seed.
   for series in plain-one-node broken-quorum broken-drift broken-overload; do in_containers 1 "$series"; done
   step --after build-dev other npm-adapter chaos/adapters/npm-redlock/run --install-only build/dev/chaos/adapters/npm-redlock
-  step --after npm-adapter containers chaos-npm-redlock chaos_suite 1 npm-redlock
   step --after npm-adapter containers chaos-agent-npm chaos_suite SEED agent-npm
   if ((EUID == 0)); then in_containers SEED names; else step other chaos-names say 'SKIPPED: it needs root'; fi
-
-  for series in cluster cluster-one-shard; do in_processes other SEED "$series" redis-next; done
-  in_processes other 1 plain-cluster redis-next
   in_processes other SEED rotation redis-8.0
+}
+part_failovers() {
+  local series
+  needs dev chaos_programs
+  for series in cluster cluster-one-shard; do in_processes either SEED "$series" redis-next; done
+  in_processes either 1 plain-cluster redis-next
   for series in sites upkeep hung-master{,-agent} leases-{restart,standby,reshard,failover,one-shard,crash,crash-five,promotion}; do
-    in_processes other SEED "$series"
+    in_processes either SEED "$series"
   done
-  for series in sites-unsafe unproven-{cut,uncut,agent}; do in_processes other 1 "$series"; done
+  for series in sites-unsafe unproven-agent; do in_processes either 1 "$series"; done
   for series in upkeep-sentinel sentinel-minority leases-{one-replica,two-replicas,hostname}; do in_processes quiet SEED "$series"; done
   in_processes alone SEED cluster-five
 }
@@ -88,9 +93,9 @@ part_databases() {
   # The oldest and the newest MySQL; the chaos run uses 8.4.
   for server in mariadb-11 mysql-8.0 mysql-9; do server_tests mariadb "$server"; done
   needs dev chaos_programs
-  for series in restarts-database postgresql mariadb sqlite; do in_processes other SEED "$series"; done
-  in_processes other 1 plain-database
-  if command -v micromamba >/dev/null; then in_processes other SEED mysql; else step other chaos-mysql say 'SKIPPED: it needs micromamba'; fi
+  for series in restarts-database postgresql mariadb sqlite; do in_processes either SEED "$series"; done
+  in_processes either 1 plain-database
+  if command -v micromamba >/dev/null; then in_processes either SEED mysql; else step other chaos-mysql say 'SKIPPED: it needs micromamba'; fi
 }
 part_released() {
   local version
