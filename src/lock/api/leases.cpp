@@ -2,6 +2,8 @@
 
 #include <thread>
 
+#include "lock/core/base/failure.h"
+
 namespace redlock::detail {
 
 const std::string& LeaseRecord::name_of(const LeaseRecord* lease) {
@@ -62,7 +64,7 @@ void HeldLeases::add(LeaseRecord& lease, client::Granted&& grant) {
 expected<core::Instant, Error> HeldLeases::extend(LeaseRecord& lease, expected<core::Instant, Error> until) {
   if (!until) return until;
   const std::lock_guard lock(lease.mutex_);
-  if (lease.over_) return unexpected<Error>(Error{ErrorCode::lost, "", {}, {}});
+  if (lease.over_) return core::failure(ErrorCode::lost);
   return lease.valid_until_ = *until;
 }
 

@@ -16,6 +16,7 @@
 
 #include "lock/api/linked_list.h"
 #include "lock/client/interface/types.h"
+#include "lock/core/base/failure.h"
 #include "lock/core/vote/validity.h"
 #include "lock/os/clocks.h"
 #include "lock/os/process.h"
@@ -29,7 +30,7 @@ inline std::chrono::milliseconds time_until(core::Instant end) {
 }
 
 inline unexpected<Error> empty_lease() {
-  return unexpected<Error>(Error{ErrorCode::lost, "the lease is empty", {}, {}});
+  return core::failure(ErrorCode::lost, "the lease is empty");
 }
 
 // The caller allocates the record before the first request. It is freed when neither the holder nor the

@@ -29,7 +29,7 @@ std::optional<Error> refusal_of_session_locks(const core::LockRequest& request) 
           ? "lock=session releases locks when this process exits, so it cannot honor min_hold"
           : nullptr;
   if (why == nullptr) return std::nullopt;
-  return Error{ErrorCode::invalid, std::string(why) + "; use lock=table", {}, {}};
+  return core::error(ErrorCode::invalid, std::string(why) + "; use lock=table");
 }
 
 // The guard does not check the replies to removals, nor to some of the guest's requests.
@@ -296,14 +296,18 @@ void Client::deliver(core::Node node, RequestTag tag, const core::Reply& reply, 
 
 void Client::on_hand_over(core::Node node, std::string_view key, const core::HandOverMessage& hand_over,
                           const core::Reading* reading) {
-  const auto call = sessions_.awaiting(key, hand_over.token);
-  if (!call) return;
-  const auto t0 = sessions_.t0_of(*call, hand_over.heartbeat);
+  SessionEntry* const waiter = sessions_.awaiting(key, hand_over.token);
+  if (waiter == nullptr) return;
+  const auto t0 = waiter->value.session.t0_of(hand_over.heartbeat);
   core::Reply vote = guard_.check_hand_over(node, hand_over, reading, t0);
   // A hand-over cannot wait for its proof. `unverified` makes the waiter ask the node again.
   if (vote.counted() && reading != nullptr && !unproven_.accepts_hand_over(node, *reading))
     vote.reject(Cause::unverified);
-  sessions_.on_hand_over(*call, node, hand_over, vote);
+  sessions_.step(*waiter, {.kind = core::EventKind::hand_over,
+                           .node = node,
+                           .round = hand_over.heartbeat,
+                           .reply = vote,
+                           .token = hand_over.token});
   // The guard's commands end all leases if this machine's clock stood still, as in a paused virtual machine.
   // Run them only now, so that they also end a lease that this message has just won.
   if (guard_.has_commands()) run_guard_commands();

@@ -14,6 +14,7 @@
 #include "lock/config/password_file.h"
 #include "lock/config/text/prefix.h"
 #include "lock/config/text/url_parts.h"
+#include "lock/core/base/failure.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/core/messages/request.h"
 #include "lock/core/vote/validity.h"
@@ -38,7 +39,7 @@ std::optional<Error> as_error(const std::vector<std::string>& errors) {
   if (errors.empty()) return std::nullopt;
   std::string detail;
   for (const auto& error : errors) (detail += detail.empty() ? "" : "; ") += error;
-  return Error{ErrorCode::invalid, std::move(detail), {}, {}};
+  return core::error(ErrorCode::invalid, std::move(detail));
 }
 
 void check_length(std::string_view what, milliseconds value, milliseconds minimum,

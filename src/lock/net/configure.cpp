@@ -14,6 +14,7 @@
 #include "lock/config/node_mode.h"
 #include "lock/config/node_parameters.h"
 #include "lock/config/node_url_list.h"
+#include "lock/core/base/failure.h"
 #include "lock/core/messages/holder_note.h"
 #include "lock/net/link/node_link.h"
 #include "lock/net/socket/tls_context.h"
@@ -63,7 +64,7 @@ std::optional<Error> tls_error(const ClientOptions& options, const std::vector<N
   const bool wanted = std::any_of(nodes.begin(), nodes.end(), [](const NodeUrl& url) { return url.tls; });
   if (!wanted) return std::nullopt;
   if (const auto context = TlsContext(options.tls).current(); !context)
-    return Error{ErrorCode::invalid, context.error(), {}, {}};
+    return core::error(ErrorCode::invalid, context.error());
   return std::nullopt;
 }
 
@@ -103,7 +104,7 @@ expected<Configuration, Error> configure(const ClientOptions& options, bool admi
   Configuration made;
   for (NodeUrl& url : result.urls) {
     if (auto problem = url.is_database() ? missing_component(url) : redis::hiredis_mismatch())
-      return unexpected<Error>(Error{ErrorCode::invalid, std::move(*problem), {}, {}});
+      return core::failure(ErrorCode::invalid, std::move(*problem));
     fill_in_login(url, options);
     made.client.session_locks = url.session_locks;  // such a database is always the only node
     made.client.without_replica_proof.set(core::node_at(static_cast<int>(made.host.nodes.size())),

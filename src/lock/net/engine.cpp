@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "lock/core/base/assert.h"
+#include "lock/core/base/failure.h"
 #include "lock/net/configure.h"
 #include "lock/os/descriptors.h"
 
@@ -20,7 +21,7 @@ namespace redlock::net {
 namespace {
 
 Error cannot_start(const char* what, int status) {
-  return Error{ErrorCode::overloaded, std::string(what) + ": " + uv_strerror(status), {}, {}};
+  return core::error(ErrorCode::overloaded, std::string(what) + ": " + uv_strerror(status));
 }
 
 }  // namespace

@@ -3,12 +3,13 @@
 
 #include "lock/api/async/async_core.h"
 #include "lock/config/node_url_list.h"
+#include "lock/core/base/failure.h"
 
 namespace redlock {
 namespace {
 
 unexpected<Error> client_moved_from() {
-  return unexpected<Error>(Error{ErrorCode::closed, "the client was moved from", {}, {}});
+  return core::failure(ErrorCode::closed, "the client was moved from");
 }
 
 using Ended = expected<std::function<void()>, Error>;

@@ -6,16 +6,15 @@
 #include <string>
 
 #include "lock/config/default_ttl.h"
+#include "lock/core/base/failure.h"
 
 namespace redlock::detail {
 namespace {
 
 unexpected<Error> client_closed() {
-  return unexpected<Error>(
-      Error{ErrorCode::closed,
-            "it was destroyed, or was inherited through fork() and cannot be used in the child process",
-            {},
-            {}});
+  return core::failure(
+      ErrorCode::closed,
+      "it was destroyed, or was inherited through fork() and cannot be used in the child process");
 }
 
 }  // namespace

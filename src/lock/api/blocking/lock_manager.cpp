@@ -9,6 +9,7 @@
 #include "lock/api/blocking/loop_core.h"
 #include "lock/api/blocking/manager_core.h"
 #include "lock/config/node_url_list.h"
+#include "lock/core/base/failure.h"
 
 namespace redlock {
 namespace {
@@ -33,7 +34,7 @@ expected<std::shared_ptr<detail::LeaseState>, Error> await_lease(
 }
 
 unexpected<Error> moved_from() {
-  return unexpected<Error>(Error{ErrorCode::closed, "this LockManager was used after being moved", {}, {}});
+  return core::failure(ErrorCode::closed, "this LockManager was used after being moved");
 }
 
 // Ends the manager. In a child after fork, its state is never freed: the std::thread in it belongs to a

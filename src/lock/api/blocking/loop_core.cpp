@@ -11,6 +11,7 @@
 #include "lock/api/blocking/loop_side.h"
 #include "lock/api/blocking/observer_thread.h"
 #include "lock/config/default_ttl.h"
+#include "lock/core/base/failure.h"
 #include "lock/net/engine.h"
 #include "lock/os/clocks.h"
 #include "lock/os/process.h"
@@ -20,7 +21,7 @@ namespace redlock::detail {
 namespace {
 
 Error cannot_start(const char* what, const char* why) {
-  return Error{ErrorCode::overloaded, std::string(what) + ": " + why, {}, {}};
+  return core::error(ErrorCode::overloaded, std::string(what) + ": " + why);
 }
 
 // Returns a function that calls `log` on the loop thread, whichever thread runs the loop.

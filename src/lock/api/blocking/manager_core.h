@@ -11,6 +11,7 @@
 #include "lock/api/blocking/command.h"
 #include "lock/api/blocking/wakeups.h"
 #include "lock/api/leases.h"
+#include "lock/core/base/failure.h"
 
 namespace redlock::detail {
 
@@ -101,11 +102,11 @@ class ManagerCore {
 };
 
 inline Error closed_error() {
-  return Error{ErrorCode::closed, "the lock manager was destroyed or belongs to another process", {}, {}};
+  return core::error(ErrorCode::closed, "the lock manager was destroyed or belongs to another process");
 }
 
 inline Error wrong_thread_error() {
-  return Error{ErrorCode::wrong_thread, "this would deadlock; use a different thread", {}, {}};
+  return core::error(ErrorCode::wrong_thread, "this would deadlock; use a different thread");
 }
 
 }  // namespace redlock::detail

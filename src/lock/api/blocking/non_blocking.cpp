@@ -6,6 +6,7 @@
 
 #include "lock/api/blocking/block_pool.h"
 #include "lock/api/blocking/manager_core.h"
+#include "lock/core/base/failure.h"
 #include "lock/os/system.h"
 #include "redlock/lock_manager.h"
 
@@ -73,7 +74,7 @@ template <class Names>
 expected<core::LockRequest, Error> make_request(const std::shared_ptr<detail::ManagerCore>& manager,
                                                 const Names& names, AcquireOptions&& options,
                                                 const detail::LockMode& mode, bool has_callback) {
-  if (!has_callback) return unexpected<Error>(Error{ErrorCode::invalid, "the callback is empty", {}, {}});
+  if (!has_callback) return core::failure(ErrorCode::invalid, "the callback is empty");
   if (!manager || !manager->in_own_process()) return unexpected<Error>(detail::closed_error());
   return core::make_request(names, std::move(options), mode, manager->options());
 }

@@ -7,6 +7,7 @@
 
 #include "lock/api/blocking/raise.h"
 #include "lock/api/blocking/thread_leases.h"
+#include "lock/core/base/failure.h"
 #include "redlock/error.h"
 
 namespace redlock {
@@ -43,8 +44,8 @@ std::optional<std::uint64_t> RecursiveMutex::fencing_token() const {
 bool RecursiveMutex::lock_again() {
   if (!mutex_.leases_->held_here()) return false;
   if (mutex_.valid_for() == std::chrono::milliseconds{0})
-    detail::raise(Error{
-        ErrorCode::lost, "unlock the mutex as many times as it was locked, then lock it again", {}, {}});
+    detail::raise(
+        core::error(ErrorCode::lost, "unlock the mutex as many times as it was locked, then lock it again"));
   const std::lock_guard lock(guard_);
   inner_.push_back(std::this_thread::get_id());
   return true;

@@ -80,10 +80,8 @@ void Releases::on_timer(std::uint32_t slot) {
 }
 
 void Releases::answer(Slot& slot, Released result) {
-  if (!slot.done) return;
-  scheduler_.call_back(
-      [done = std::exchange(slot.done, nullptr), result,
-       nodes = context_.reporter.reports(slot.release.votes(), slot.messages)] { done(result, nodes); });
+  if (slot.done)
+    scheduler_.answer(slot.done, result, context_.reporter.reports(slot.release.votes(), slot.messages));
 }
 
 void Releases::run(Entry& entry, core::Instant now) {

@@ -17,10 +17,10 @@ using QueueState = LocalQueue::State;
 
 std::optional<Error> Admission::refusal(const LockName& name) const {
   if (core::is_own_key(context_.config.prefix, name.str()))
-    return Error{ErrorCode::invalid, std::string(core::kOwnKeyRefusal), {}, {}};
-  if (sessions_.is_closed()) return Error{ErrorCode::closed, "", {}, {}};
+    return core::error(ErrorCode::invalid, std::string(core::kOwnKeyRefusal));
+  if (sessions_.is_closed()) return core::error(ErrorCode::closed);
   if (calls_.size() < context_.config.max_pending_calls) return std::nullopt;
-  return Error{ErrorCode::overloaded, "too many calls are pending (max_pending_calls)", {}, {}};
+  return core::error(ErrorCode::overloaded, "too many calls are pending (max_pending_calls)");
 }
 
 Call* Admission::find(CallId id) {
@@ -64,8 +64,8 @@ expected<CallId, Error> Admission::acquire(const core::LockRequest& request, Acq
   // The limit leaves out one caller: the holder, or the one that is about to ask the nodes.
   if (!tries && queue.waiting.size() + (queue.is_held() || !queue.tries.empty() ? 1 : 0) >
                     context_.config.max_waiters_per_name)
-    return unexpected<Error>(Error{
-        ErrorCode::overloaded, "too many callers are waiting for this lock (max_waiters_per_name)", {}, {}});
+    return core::failure(ErrorCode::overloaded,
+                         "too many callers are waiting for this lock (max_waiters_per_name)");
 
   CallSpec spec{.order = next_order(),
                 .mode = tries ? CallMode::try_lock : CallMode::wait,
@@ -119,9 +119,8 @@ void Admission::cancel(CallId id) {
 }
 
 void Admission::close() {
-  scheduler_.begin_later([this] {
-    calls_.each([&](auto& entry) { fail(entry.value, {ErrorCode::closed, "", {}, {}}); });
-  });
+  scheduler_.begin_later(
+      [this] { calls_.each([&](auto& entry) { fail(entry.value, core::error(ErrorCode::closed)); }); });
 }
 
 void Admission::check_invariants() {
@@ -238,7 +237,7 @@ void Admission::limit_try(Call& call, core::Instant now) {
 
 // A try stays in the queue until the request before it shows whether the lock is free.
 void Admission::admit_behind(LocalQueue& queue, Call& call) {
-  if (call.setup.mode == CallMode::attempt) return fail(call, {ErrorCode::contended, {}, {}, {}});
+  if (call.setup.mode == CallMode::attempt) return fail(call, core::error(ErrorCode::contended));
   const bool is_shared = call.setup.sharing != core::Sharing::exclusive;
   if (queue.is_held() && !is_shared) return;
   const core::Instant now = scheduler_.now();
@@ -314,14 +313,14 @@ void Admission::leave(SessionSlot& slot) {
 namespace {
 
 Error held_locally() {
-  return {ErrorCode::contended, "another caller in this process holds the lock or is waiting for it", {}, {}};
+  return core::error(ErrorCode::contended,
+                     "another caller in this process holds the lock or is waiting for it");
 }
 
 Error never_sent() {
-  return {ErrorCode::too_slow,
-          "the request was not sent, because the nodes are behind with this client's earlier ones",
-          {},
-          {}};
+  return core::error(
+      ErrorCode::too_slow,
+      "the request was not sent, because the nodes are behind with this client's earlier ones");
 }
 
 // A broken connection or an unchecked hand-over does not show that a node is unavailable. The waiter's next
@@ -481,9 +480,7 @@ void Admission::answer(Call& call, expected<Granted, Error> result) {
   if (call.session != nullptr) call.session->value.call = nullptr;
   if (call.queue != nullptr) call.queue->list_of(call).remove(call);
   if (call.deadline.at() || call.may_wait_for_itself) scheduler_.clear_timer({Machine::call, call.slot});
-  scheduler_.call_back([done = std::exchange(call.done, nullptr), result = std::move(result)]() mutable {
-    done(std::move(result));
-  });
+  scheduler_.answer(call.done, std::move(result));
   calls_.remove(calls_.at(call.slot));
 }
 

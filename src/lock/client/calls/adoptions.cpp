@@ -115,7 +115,7 @@ void Adoptions::on_lock_refused(CallId id, Error why) {
 
   if (why.code != ErrorCode::contended) return fail(id, std::move(why));
   if (std::exchange(adoption.has_waited, true))
-    return fail(id, {ErrorCode::lost, "another caller has already adopted this lease", {}, {}});
+    return fail(id, core::error(ErrorCode::lost, "another caller has already adopted this lease"));
   const auto round_trip = std::chrono::ceil<core::Millis>(core::elapsed(adoption.began, scheduler_.now()));
   ask_again(kDetachDelay + kDetachRoundTrips * round_trip);
 }
@@ -137,7 +137,7 @@ void Adoptions::conclude(CallId id) {
   const core::Instant now = scheduler_.now();
   const core::Millis least = adoption.request->options.min_validity;
   if (!update_end(adoption) || !core::lasts_long_enough(adoption.grant.valid_until, least, now))
-    return fail(id, {ErrorCode::too_slow, {}, {}, {}});
+    return fail(id, core::error(ErrorCode::too_slow));
   allow_removal(adoption.lock, now);
   adoption.grant.call = id;
   adoption.grant.is_adopted = true;
@@ -146,7 +146,7 @@ void Adoptions::conclude(CallId id) {
 
 void Adoptions::cancel(CallId id) {
   scheduler_.begin_later([this, id] {
-    if (has(id) && find(id)->done) fail(id, {ErrorCode::cancelled, {}, {}, {}});
+    if (has(id) && find(id)->done) fail(id, core::error(ErrorCode::cancelled));
   });
 }
 
@@ -155,9 +155,7 @@ void Adoptions::fail(CallId id, Error why) {
   admission_.cancel(adoption.lock);
   admission_.cancel(adoption.lease);
   allow_removal(adoption.lease, scheduler_.now());
-  scheduler_.call_back([done = std::move(adoption.done), why = std::move(why)]() mutable {
-    done(unexpected<Error>(std::move(why)));
-  });
+  scheduler_.answer(adoption.done, unexpected<Error>(std::move(why)));
   admission_.give_up(end(id));
 }
 
@@ -186,7 +184,7 @@ void Adoptions::on_new_end(CallId id) {
 expected<void, Error> Adoptions::extend(CallId id, std::optional<core::Millis> ttl, ExtendCallback done) {
   Adoption& adoption = *find(id);
   if (adoption.rounds > 0)
-    return unexpected<Error>(Error{ErrorCode::overloaded, "this lease is already being extended", {}, {}});
+    return core::failure(ErrorCode::overloaded, "this lease is already being extended");
   for (const CallId session : {adoption.lease, adoption.lock}) {
     auto begun = sessions_.extend(session, ttl, [this, id](expected<core::Instant, Error> result) {
       on_extended(id, std::move(result));
@@ -235,10 +233,7 @@ CallId Adoptions::end(CallId id) {
   Adoption& adoption = *find(id);
   const CallId lease = adoption.lease;
   sessions_.release(adoption.lock, nullptr, true);
-  if (adoption.extended)
-    scheduler_.call_back([done = std::move(adoption.extended)] {
-      done(unexpected<Error>(Error{ErrorCode::lost, {}, {}, {}}));
-    });
+  scheduler_.answer(adoption.extended, core::failure(ErrorCode::lost));
   adoptions_.remove(adoptions_.at(id.slot ^ kAdoption));
   return lease;
 }
@@ -247,7 +242,7 @@ void Adoptions::close() {
   scheduler_.begin_later([this] {
     adoptions_.each([this](const auto& entry) {
       const CallId id{entry.slot | kAdoption, entry.generation};
-      entry.value.done ? fail(id, {ErrorCode::closed, {}, {}, {}}) : admission_.give_up(end(id));
+      entry.value.done ? fail(id, core::error(ErrorCode::closed)) : admission_.give_up(end(id));
     });
   });
 }

@@ -64,9 +64,8 @@ Granted Sessions::grant(SessionEntry& entry, core::Instant now) {
 // The session stays in its slot, because replies to its requests may still arrive. It gets a new id.
 Granted Sessions::pass_on(SessionEntry& entry, Call& next, core::Instant now) {
   SessionSlot& slot = entry.value;
-  answer_extension(slot, unexpected<Error>(Error{ErrorCode::lost, "", {}, {}}));
-  if (auto done = std::exchange(slot.holder.released, nullptr))
-    scheduler_.call_back([done = std::move(done)] { done(Released::released, {}); });
+  scheduler_.answer(slot.holder.extended, core::failure(ErrorCode::lost));
+  scheduler_.answer(slot.holder.released, Released::released, Reports());
   ++entry.generation;
   slot.note.text.swap(next.note);
   slot.call = &next;
@@ -76,7 +75,7 @@ Granted Sessions::pass_on(SessionEntry& entry, Call& next, core::Instant now) {
 }
 
 Error Sessions::error_of(const SessionEntry* entry, ErrorCode why) const {
-  if (entry == nullptr) return {why, {}, {}, {}};
+  if (entry == nullptr) return core::error(why);
   return context_.reporter.error(why, entry->value.session.votes(), entry->value.messages);
 }
 
@@ -99,37 +98,29 @@ void Sessions::check_invariants() {
 // ---- leases ----------------------------------------------------------------------------------------------
 
 expected<void, Error> Sessions::extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done) {
-  if (closed_) return unexpected<Error>(Error{ErrorCode::closed, "", {}, {}});
+  if (closed_) return core::failure(ErrorCode::closed);
   Entry* now_held = find(lease);
   if (now_held && now_held->value.holder.extended)
-    return unexpected<Error>(Error{ErrorCode::overloaded, "this lease is already being extended", {}, {}});
+    return core::failure(ErrorCode::overloaded, "this lease is already being extended");
   // Give the callback to the session now. If the lease ends before the extension starts, the session can then
   // still answer the caller.
   if (now_held) now_held->value.holder.extended = std::exchange(done, nullptr);
   scheduler_.begin_later([this, lease, ttl, done = std::move(done)]() mutable {
-    if (Entry* entry = find(lease)) {
-      const core::Millis wanted = ttl.value_or(entry->value.session.setup().ttl);
-      step(*entry, {.kind = EventKind::extend, .ttl = wanted});
-    } else if (done) {
-      scheduler_.call_back([done = std::move(done)] {
-        done(unexpected<Error>(Error{ErrorCode::lost, "", {}, {}}));
-      });
-    }
+    Entry* const entry = find(lease);
+    if (entry == nullptr) return scheduler_.answer(done, core::failure(ErrorCode::lost));
+    step(*entry, {.kind = EventKind::extend, .ttl = ttl.value_or(entry->value.session.setup().ttl)});
   });
   return {};
 }
 
 void Sessions::release(CallId lease, ReleaseCallback done, bool at_once, TokenIs token, ReleaseWait wait) {
   scheduler_.begin_later([this, lease, at_once, token, wait, done = std::move(done)]() mutable {
-    Entry* entry = find(lease);
-    if (entry && entry->value.holds()) {
-      entry->value.holder.released = std::move(done);
-      entry->value.holder.release_wait = wait;
-      if (closed_ || !listener_.pass_on(*entry, token, at_once))
-        step(*entry, {.kind = EventKind::release, .at_once = at_once});
-      return;
-    }
-    if (done) scheduler_.call_back([done = std::move(done)] { done(Released::already_gone, {}); });
+    if (held(lease) == nullptr) return scheduler_.answer(done, Released::already_gone, Reports());
+    Entry& entry = *find(lease);
+    entry.value.holder.released = std::move(done);
+    entry.value.holder.release_wait = wait;
+    if (closed_ || !listener_.pass_on(entry, token, at_once))
+      step(entry, {.kind = EventKind::release, .at_once = at_once});
   });
 }
 
@@ -253,28 +244,10 @@ void Sessions::on_lost(core::Node node, std::string_view key, Token token, std::
   });
 }
 
-// ---- hand-over messages ----------------------------------------------------------------------------------
-
-std::optional<CallId> Sessions::awaiting(std::string_view key, Token token) {
+SessionEntry* Sessions::awaiting(std::string_view key, Token token) {
   const auto found = in_queue_.find(token);
-  if (found == in_queue_.end()) return std::nullopt;
-  const Entry& entry = slots_.at(found->second);
-  return entry.value.key == key ? std::optional(CallId{entry.slot, entry.generation}) : std::nullopt;
-}
-
-std::optional<core::Instant> Sessions::t0_of(CallId call, core::Round heartbeat) {
-  const Entry* entry = find(call);
-  return entry ? entry->value.session.t0_of(heartbeat) : std::nullopt;
-}
-
-void Sessions::on_hand_over(CallId call, core::Node node, const core::HandOverMessage& message,
-                            const core::Reply& vote) {
-  if (Entry* entry = find(call))
-    step(*entry, {.kind = EventKind::hand_over,
-                  .node = node,
-                  .round = message.heartbeat,
-                  .reply = vote,
-                  .token = message.token});
+  Entry* const entry = found != in_queue_.end() ? &slots_.at(found->second) : nullptr;
+  return entry != nullptr && entry->value.key == key ? entry : nullptr;
 }
 
 // ---- actions ----------------------------------------------------------------------------------------------
@@ -356,15 +329,16 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
       break;
     case ActionKind::extended:
       notes_.on_extended(slot, now);
-      answer_extension(slot, action.end);
+      scheduler_.answer(slot.holder.extended, action.end);
       break;
     case ActionKind::extend_failed:
       slot.holder.failed_extension = slot.session.extension().round();
-      answer_extension(
-          slot, unexpected<Error>(action.error == ErrorCode::lost
-                                      ? context_.reporter.loss(slot.session, slot.messages, now)
-                                      : context_.reporter.error(
-                                            action.error, slot.session.extension().votes(), slot.messages)));
+      scheduler_.answer(
+          slot.holder.extended,
+          unexpected<Error>(
+              action.error == ErrorCode::lost
+                  ? context_.reporter.loss(slot.session, slot.messages, now)
+                  : context_.reporter.error(action.error, slot.session.extension().votes(), slot.messages)));
       break;
     case ActionKind::auto_extended:
       notes_.on_extended(slot, now);
@@ -376,12 +350,10 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
         });
       break;
     case ActionKind::lost:
-      if (slot.begin_removal() && slot.holder.events.lost)
-        scheduler_.call_back(
-            [lost = std::move(slot.holder.events.lost),
-             why = slot.holder.clock_failed
-                       ? context_.reporter.clock_loss()
-                       : context_.reporter.loss(slot.session, slot.messages, now)] { lost(why); });
+      if (!slot.begin_removal() || !slot.holder.events.lost) break;
+      scheduler_.answer(slot.holder.events.lost,
+                        slot.holder.clock_failed ? context_.reporter.clock_loss()
+                                                 : context_.reporter.loss(slot.session, slot.messages, now));
       break;
     case ActionKind::clean:
       if (slot.holder.removes_until && core::passed(*slot.holder.removes_until, now)) break;
@@ -449,20 +421,14 @@ void Sessions::remove_keys(Entry& entry, const core::Action& action) {
                   entry.value.holder.release_wait);
 }
 
-void Sessions::answer_extension(SessionSlot& slot, expected<core::Instant, Error> result) {
-  if (auto done = std::exchange(slot.holder.extended, nullptr))
-    scheduler_.call_back([done = std::move(done), result = std::move(result)] { done(result); });
-}
-
 // Ends a session. The next caller for the same lock starts in this loop iteration. Its requests reach each
 // node after those that remove the keys of this session.
 void Sessions::drop(Entry& entry) {
   scheduler_.clear_timer({Machine::session, entry.slot});
-  if (entry.value.holder.extended)
-    answer_extension(entry.value, unexpected<Error>(Error{ErrorCode::lost, "", {}, {}}));
+  SessionSlot::Holder& holder = entry.value.holder;
+  if (holder.extended) scheduler_.answer(holder.extended, core::failure(ErrorCode::lost));
   // remove_keys() has taken this callback unless the lease was already lost.
-  if (auto done = std::exchange(entry.value.holder.released, nullptr))
-    scheduler_.call_back([done = std::move(done)] { done(Released::already_gone, {}); });
+  if (holder.released) scheduler_.answer(holder.released, Released::already_gone, Reports());
   listener_.on_ended(entry);
   if (!in_queue_.empty()) in_queue_.erase(entry.value.session.token());
   slots_.remove(entry);

@@ -118,15 +118,8 @@ class Sessions {
   // Call this if a deployment's only node has freed this lock early, as a database with lock=session does
   // when the connection ends. The lease becomes lost.
   void on_lost(core::Node node, std::string_view key, Token token, std::string_view why);
-
-  // ---- hand-over messages
   // The session that waits for `key` under this token, or has already won it with the votes of other nodes.
-  [[nodiscard]] std::optional<CallId> awaiting(std::string_view key, Token token);
-  // Returns when that session sent this heartbeat, or none if that is no longer stored.
-  [[nodiscard]] std::optional<core::Instant> t0_of(CallId call, core::Round heartbeat);
-  // `vote` is the vote that the message represents, after the guard has checked it.
-  void on_hand_over(CallId call, core::Node node, const core::HandOverMessage& message,
-                    const core::Reply& vote);
+  [[nodiscard]] SessionEntry* awaiting(std::string_view key, Token token);
 
   [[nodiscard]] bool empty() const { return slots_.size() == 0; }
   void check_invariants();
@@ -149,7 +142,6 @@ class Sessions {
   void run(Entry& entry, const core::Action& action, core::Instant now);
   void send_request(Entry& entry, const core::Action& action, core::Instant now);
   void remove_keys(Entry& entry, const core::Action& action);
-  void answer_extension(SessionSlot& slot, expected<core::Instant, Error> result);
   void report_watchdog(SessionSlot& slot, core::Instant now, bool extended);
   void drop(Entry& entry);
 

@@ -13,15 +13,14 @@
 #include "lock/client/interface/key_fate.h"
 #include "lock/client/interface/reports.h"
 #include "lock/core/api/lock_request.h"
+#include "lock/core/base/failure.h"
 #include "lock/core/base/time.h"
 #include "lock/core/guard/guard.h"
 #include "lock/core/lease/cohort.h"
 #include "lock/core/messages/request.h"
-#include "redlock/error.h"
 #include "redlock/lease.h"
 #include "redlock/name.h"
 #include "redlock/options.h"
-#include "redlock/result.h"
 #include "redlock/token.h"
 
 namespace redlock::client {

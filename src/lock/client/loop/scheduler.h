@@ -36,6 +36,14 @@ class Scheduler {
   void call_back(Fn&& callback) {
     callbacks_.add(std::forward<Fn>(callback));
   }
+  // The same for a callback that runs once. It may be empty, and is empty afterwards.
+  template <class Callback, class... Results>
+  void answer(Callback& callback, Results... results) {
+    if (!callback) return;
+    call_back([done = std::exchange(callback, nullptr), ... results = std::move(results)]() mutable {
+      done(std::move(results)...);
+    });
+  }
 
   // Sets a timer, or clears it if `at` is empty. The host learns the new deadline at the end of the current
   // event. If no event is being handled, call arm() afterwards.

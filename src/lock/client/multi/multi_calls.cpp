@@ -222,9 +222,7 @@ void MultiCalls::fail(CallEntry& entry, ErrorCode why) {
   end_parts(call);
   leave_gate(call);
   call.error.code = why;
-  scheduler_.call_back([done = std::move(call.done), error = std::move(call.error)]() mutable {
-    done(unexpected<Error>(std::move(error)));
-  });
+  scheduler_.answer(call.done, unexpected<Error>(std::move(call.error)));
   scheduler_.clear_timer({Machine::multi, entry.slot});
   calls_.remove(entry);
 }
@@ -429,8 +427,7 @@ void MultiCalls::grant(CallEntry& entry) {
   call.held = true;
   leave_gate(call);
   scheduler_.clear_timer({Machine::multi, entry.slot});
-  scheduler_.call_back(
-      [done = std::move(call.done), granted = std::move(granted)]() mutable { done(std::move(granted)); });
+  scheduler_.answer(call.done, std::move(granted));
 }
 
 // ---- while the common lease is held ----------------------------------------------------------------------
@@ -473,9 +470,7 @@ void MultiCalls::on_lost(PartId id, Error why) {
   }
   name_lock(why, call, name);
   end_parts(call);
-  if (call.events.lost)
-    scheduler_.call_back(
-        [lost = std::move(call.events.lost), why = std::move(why)]() mutable { lost(std::move(why)); });
+  scheduler_.answer(call.events.lost, std::move(why));
   calls_.remove(entry);
 }
 
@@ -493,7 +488,7 @@ expected<void, Error> MultiCalls::extend(CallId lease, std::optional<core::Milli
   // lost.
   if (entry == nullptr || !entry->value.held) return sessions_.extend(lease, ttl, std::move(done));
   if (entry->value.extending)
-    return unexpected<Error>(Error{ErrorCode::overloaded, "this lease is already being extended", {}, {}});
+    return core::failure(ErrorCode::overloaded, "this lease is already being extended");
   const auto all = std::make_shared<Extension>();
   all->done = std::move(done);
   expected<void, Error> begun;
@@ -521,7 +516,7 @@ void MultiCalls::answer_extension(CallId lease, Extension& all) {
     entry->value.extending = false;
     find_end(entry->value);
   } else if (!all.error) {
-    all.error = Error{ErrorCode::lost, "", {}, {}};
+    all.error = core::error(ErrorCode::lost);
   }
   if (all.error) return all.done(unexpected<Error>(std::move(*all.error)));
   all.done(entry->value.valid_until);
@@ -568,13 +563,10 @@ std::vector<CallId> MultiCalls::sessions_of(CallId lease) {
 }
 
 std::vector<CallId> MultiCalls::split(CallId lease) {
-  std::vector<CallId> sessions;
   CallEntry* entry = find(lease);
-  if (entry == nullptr || !entry->value.held) return sessions;
-  each_part(entry->value, [&](PartEntry& part) {
-    sessions.push_back(part.value.session);
-    parts_.remove(part);
-  });
+  if (entry == nullptr || !entry->value.held) return {};
+  std::vector<CallId> sessions = sessions_of(lease);
+  each_part(entry->value, [&](PartEntry& part) { parts_.remove(part); });
   calls_.remove(*entry);
   return sessions;
 }
@@ -584,10 +576,7 @@ void MultiCalls::close() {
     calls_.each([&](CallEntry& entry) {
       MultiCall& call = entry.value;
       each_part(call, [&](PartEntry& part) { parts_.remove(part); });
-      if (!call.held)
-        scheduler_.call_back([done = std::move(call.done)] {
-          done(unexpected<Error>(Error{ErrorCode::closed, "", {}, {}}));
-        });
+      scheduler_.answer(call.done, core::failure(ErrorCode::closed));
       scheduler_.clear_timer({Machine::multi, entry.slot});
       calls_.remove(entry);
     });

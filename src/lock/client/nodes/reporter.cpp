@@ -45,7 +45,7 @@ Error Reporter::error(ErrorCode code, const core::Votes& votes, const Messages& 
 }
 
 Error Reporter::clock_loss() const {
-  Error error{ErrorCode::lost, {}, {}, {}};
+  Error error = core::error(ErrorCode::lost);
   for (const std::string& label : *labels_)
     error.nodes.push_back({label, Vote::unknown, Cause::own_clock, {}, {}, {}});
   return error;
@@ -55,18 +55,15 @@ Error Reporter::clock_loss() const {
 // reason.
 Error Reporter::loss(const core::Session& session, const Messages& messages, core::Instant now) const {
   if (session.has_vanished())
-    return {ErrorCode::lost,
-            "its keys were deleted from a majority of the nodes, for example by a cache cleanup, so another "
-            "client may have held the lock",
-            {},
-            {}};
+    return core::error(
+        ErrorCode::lost,
+        "its keys were deleted from a majority of the nodes, for example by a cache cleanup, so another "
+        "client may have held the lock");
   const core::Micros slept = session.suspended(now);
   if (slept != core::Micros{0})
-    return {ErrorCode::lost,
-            "this machine was suspended for " + core::duration_text(std::chrono::floor<core::Millis>(slept)) +
-                ", and the lock expired during that time",
-            {},
-            {}};
+    return core::error(ErrorCode::lost, "this machine was suspended for " +
+                                            core::duration_text(std::chrono::floor<core::Millis>(slept)) +
+                                            ", and the lock expired during that time");
   const core::Votes& votes = session.extension().votes();
   Error lost = error(ErrorCode::lost, votes, messages);
   const int in_maintenance =

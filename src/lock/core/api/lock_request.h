@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "lock/core/base/failure.h"
 #include "lock/core/base/share.h"
 #include "lock/core/base/time.h"
 #include "redlock/detached.h"
@@ -67,9 +68,7 @@ inline constexpr std::size_t kMaxNames = 1000;
 // Returns each name once, in the order of the list. If a call took the same lock twice, it would wait for
 // itself. Error: `invalid`, if there is no name, if there are too many, or if one of them is not valid.
 inline expected<std::vector<LockName>, Error> distinct_names(const std::vector<std::string>& names) {
-  const auto invalid = [](std::string why) {
-    return unexpected<Error>(Error{ErrorCode::invalid, std::move(why), {}, {}});
-  };
+  const auto invalid = [](std::string why) { return failure(ErrorCode::invalid, std::move(why)); };
   if (names.empty()) return invalid("the list of names is empty, so there is nothing to lock");
   std::vector<LockName> distinct;
   std::set<std::string_view> known;
@@ -91,11 +90,8 @@ inline expected<Sharing, Error> sharing_of(bool shared, std::optional<int> permi
   if (shared) return Sharing::readers;
   if (!permits) return Sharing::exclusive;
   if (*permits >= 1 && *permits <= kMaxPermits) return core::permits(*permits);
-  return unexpected<Error>(Error{ErrorCode::invalid,
-                                 "the number of permits is " + std::to_string(*permits) +
-                                     ", but it must be between 1 and " + std::to_string(kMaxPermits),
-                                 {},
-                                 {}});
+  return failure(ErrorCode::invalid, "the number of permits is " + std::to_string(*permits) +
+                                         ", but it must be between 1 and " + std::to_string(kMaxPermits));
 }
 
 // Interprets the values that are not meant literally.
@@ -127,8 +123,7 @@ inline expected<LockRequest, Error> make_request(std::string_view name, AcquireO
   auto sharing = sharing_of(mode.shared, mode.permits);
   if (!sharing) return unexpected<Error>(std::move(sharing.error()));
   if (options.stop.stop_requested())
-    return unexpected<Error>(
-        Error{ErrorCode::cancelled, "a stop was requested before the call started", {}, {}});
+    return failure(ErrorCode::cancelled, "a stop was requested before the call started");
   return LockRequest{std::move(*lock_name), std::move(options), *sharing, mode.patient, adopted};
 }
 

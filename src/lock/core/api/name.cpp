@@ -1,17 +1,15 @@
 // Checks the names of locks, and makes any bytes printable.
 #include "redlock/name.h"
 
+#include "lock/core/base/failure.h"
+
 namespace redlock {
 
 expected<LockName, Error> LockName::make(std::string name) {
-  if (name.empty())
-    return unexpected<Error>(Error{ErrorCode::invalid, "a lock name cannot be empty", {}, {}});
+  if (name.empty()) return core::failure(ErrorCode::invalid, "a lock name cannot be empty");
   if (name.size() > kMaxBytes)
-    return unexpected<Error>(Error{ErrorCode::invalid,
-                                   "a lock name is limited to " + std::to_string(kMaxBytes) +
-                                       " bytes; this one has " + std::to_string(name.size()),
-                                   {},
-                                   {}});
+    return core::failure(ErrorCode::invalid, "a lock name is limited to " + std::to_string(kMaxBytes) +
+                                                 " bytes; this one has " + std::to_string(name.size()));
   return LockName(std::move(name));
 }
 

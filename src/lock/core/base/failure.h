@@ -1,0 +1,21 @@
+// Builds the errors that come from the client itself, without answers of nodes.
+#pragma once
+
+#include <string>
+#include <utility>
+
+#include "redlock/error.h"
+#include "redlock/result.h"
+
+namespace redlock::core {
+
+inline Error error(ErrorCode code, std::string detail = {}) {
+  return {code, std::move(detail), {}, {}};
+}
+
+// The same as the result of a call.
+inline unexpected<Error> failure(ErrorCode code, std::string detail = {}) {
+  return unexpected<Error>(error(code, std::move(detail)));
+}
+
+}  // namespace redlock::core
