@@ -37,15 +37,18 @@ build_targets() { build "$1" ${targets_of[$1]}; } # PRESET
 
 chaos=(timeout --foreground 1500 chaos/run --build build/dev)
 
+chaos_run() { # SEED SERIES... [OPTION]
+  rm -rf "build/chaos/$2-$1"
+  "${chaos[@]}" --seed "$1" --out "build/chaos/$2-$1" --series "${@:2}"
+}
+
 # Runs faults against five real nodes: in containers if an engine runs or can be started, otherwise as plain processes.
 chaos_suite() { # SEED SERIES...
-  local status=0 suite=("${chaos[@]}" --seed "$1" --out "build/chaos/$2-$1" --series "${@:2}")
-  rm -rf "build/chaos/$2-$1"
-  "${suite[@]}" || status=$?
+  local status=0
+  chaos_run "$@" || status=$?
   ((status == 69)) || return "$status"
   say 'SKIPPED: containers, for the reason in this log; the nodes were plain processes'
-  rm -rf "build/chaos/$2-$1"
-  "${suite[@]}" --processes
+  chaos_run "$@" --processes
 }
 
 # Runs a command with another server first on PATH.

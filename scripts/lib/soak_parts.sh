@@ -42,7 +42,7 @@ no_release_warnings() { ! grep -a 'warning: ' build/logs/release/build-*.log | g
 in_containers() { step --after build-dev containers "chaos-$2" chaos_suite "$@"; } # SEED SERIES
 in_processes() { # QUEUE SEED SERIES [SERVER]
   local queue=${1/either/chaos-$((${#steps[@]} % 2))}
-  step --after build-dev "$queue" "chaos-$3" ${4:+with_server "$4"} "${chaos[@]}" --processes --seed "$2" --series "$3"
+  step --after build-dev "$queue" "chaos-$3" ${4:+with_server "$4"} chaos_run "$2" "$3" --processes
 }
 
 part_sweep() {
