@@ -93,7 +93,7 @@ class Client {
   void name_holder(CallId lease, const std::string& identity);
   // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.
   // Returns its votes, or nothing if the lease is lost. With `holds_back`, the next call for this lock does
-  // not start before resume(), but waits at most for core::Cohort::kDuration (calls/admission.cpp).
+  // not start before resume(), but waits at most for core::Cohort::kDuration (calls/cohorts.h).
   [[nodiscard]] std::optional<core::LiveVotes> abandon(CallId lease, bool holds_back = false);
   // Whether a call is held back that belongs to the holder's cohort. The guest may then release the lock
   // without handing it over.

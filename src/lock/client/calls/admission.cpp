@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "lock/client/calls/cohorts.h"
+#include "lock/client/calls/wait_errors.h"
 #include "lock/core/guard/guard_facts.h"
 
 namespace redlock::client {
@@ -305,38 +307,6 @@ void Admission::leave(SessionSlot& slot) {
   schedule(queue);
 }
 
-// ---- answers ----------------------------------------------------------------------------------------------
-//
-// How calls end: with a grant, with the error of their request, or at their deadline (rules L2 and L13 in
-// docs/internals/protocol.md).
-
-namespace {
-
-Error held_locally() {
-  return core::error(ErrorCode::contended,
-                     "another caller in this process holds the lock or is waiting for it");
-}
-
-Error never_sent() {
-  return core::error(
-      ErrorCode::too_slow,
-      "the request was not sent, because the nodes are behind with this client's earlier ones");
-}
-
-// A broken connection or an unchecked hand-over does not show that a node is unavailable. The waiter's next
-// heartbeat does (L10).
-bool asks_again(const core::Session& waiter) {
-  const core::Votes& votes = waiter.votes();
-  const core::NodeSet unclear = votes.with(Cause::disconnected) | votes.with(Cause::unverified);
-  return waiter.waits_in_queue() && (!unclear.empty() || votes.tally().verdict() != core::Verdict::lost);
-}
-
-bool is_joining(const Call& call) {
-  return call.queue != nullptr && call.queue->is_joiner(call);
-}
-
-}  // namespace
-
 // ---- what sessions report --------------------------------------------------------------------------------
 
 void Admission::on_round(SessionEntry& entry, core::Instant now) {
@@ -359,7 +329,7 @@ void Admission::on_granted(SessionEntry& entry, core::Instant now) {
   Call& call = *slot.call;
   LocalQueue* const queue = call.queue;
   if (slot.queue != nullptr) slot.queue->hold();
-  form_cohort(slot, now);
+  if (context_.config.cohorts) form_cohort(slot, orders_, now);
   answer(call, sessions_.grant(entry, now));
   if (queue == nullptr) return;
   const bool is_share = slot.session.setup().sharing != core::Sharing::exclusive;
@@ -415,7 +385,7 @@ void Admission::expire(Call& call) {
   }
   const core::Instant now = scheduler_.now();
   if (call.queue != nullptr && call.queue->is(QueueState::throttled)) sessions_.log().overload(now);
-  Error why = why_waiting(call);
+  Error why = why_waiting(call, sessions_, scheduler_);
   const bool awaits_quarantine = call.deadline.has_default_timeout() && context_.quarantine.goes_on(why, now);
   if (!call.deadline.ends_call(why.code != ErrorCode::contended && !awaits_quarantine, now))
     return set_timer(call);
@@ -425,38 +395,12 @@ void Admission::expire(Call& call) {
   fail(call, std::move(why));
 }
 
-// Whatever keeps the queue's request from its lock also keeps the calls behind it waiting. Until that request
-// knows better, they have waited for what kept the one before it.
-Error Admission::why_waiting(const Call& call) const {
-  if (call.queue == nullptr) {
-    const auto obstacle = call.session->value.session.obstacle();
-    return sessions_.error_of(call.session, obstacle ? obstacle->code : ErrorCode::too_slow);
-  }
-  if (call.queue->is_held()) return held_locally();
-
-  const SessionEntry* const request = call.queue->session();
-  const ErrorCode why =
-      call.queue->cause.cause(call.setup.sharing, call.deadline.timeout(), scheduler_.now());
-  if (why != ErrorCode::contended && call.queue->is(QueueState::throttled)) return never_sent();
-  if (why == ErrorCode::contended && call.session == nullptr) return held_locally();
-  return sessions_.error_of(call.session != nullptr ? call.session : request, why);
-}
-
-// Ends the tries that are behind a holder, or behind a request that is known to be getting nowhere.
 void Admission::answer_tries(LocalQueue& queue) {
-  if (queue.tries.empty()) return;
-  if (!queue.is_held()) {
-    // The request of another try may still win split votes. It ends soon, with the answer for all of them.
-    if (queue.session() == nullptr || !queue.session()->value.call->waits()) return;
-    const core::Session& request = queue.session()->value.session;
-    const auto obstacle = request.obstacle();
-    if (!obstacle || obstacle->is_stall) return;
-    if (obstacle->code == ErrorCode::no_quorum && asks_again(request)) return;
-  }
+  if (queue.tries.empty() || !is_futile_to_try(queue)) return;
   for (Call* tries = queue.tries.first(); tries != nullptr;) {
     Call& call = *std::exchange(tries, tries->following);
     if (call.setup.sharing != core::Sharing::exclusive) continue;
-    if (Error why = why_waiting(call); why.code != ErrorCode::too_slow)
+    if (Error why = why_waiting(call, sessions_, scheduler_); why.code != ErrorCode::too_slow)
       answer(call, unexpected<Error>(std::move(why)));
   }
 }
@@ -484,60 +428,27 @@ void Admission::answer(Call& call, expected<Granted, Error> result) {
   calls_.remove(calls_.at(call.slot));
 }
 
-// ---- cohorts ----------------------------------------------------------------------------------------------
-//
-// How one grant serves all calls that were waiting for it, its *cohort* (docs/internals/waiting.md):
-//   - A released lease passes to the next caller. lock/core/lease/cohort.h decides whether that is permitted.
-//   - Readers and calls for permits get shares of their own (share_groups.h).
-//   - The guest's callers take turns with tokens of their own.
-
-void Admission::form_cohort(SessionSlot& slot, core::Instant now) {
-  if (!context_.config.cohorts || slot.queue == nullptr || !slot.call->spec.joins_cohort) return;
-  const std::size_t others = slot.queue->waiting.size() - (slot.call->waits() ? 1 : 0);
-  if (others > 0) slot.session.form_cohort({others, orders_}, now);
-}
+// ---- cohorts (cohorts.h) ---------------------------------------------------------------------------------
 
 bool Admission::pass_on(SessionEntry& entry, TokenIs token, bool at_once) {
-  SessionSlot& slot = entry.value;
-  if (slot.queue == nullptr || slot.queue->waiting.empty()) return false;
-  Call& next = *slot.queue->waiting.first();
-  if (!next.spec.joins_cohort || next.is_cancelled || next.spec.keys.token_prefix != 0) return false;
-  if (!HolderNotes::also_describe(slot, next)) return false;
+  Call* const next = successor_of(entry.value);
+  if (next == nullptr) return false;
   const core::Instant now = scheduler_.now();
-  if (!slot.session.pass_on({next.setup, next.spec.order}, token, at_once, now)) return false;
-  answer(next, sessions_.pass_on(entry, next, now));
+  if (!entry.value.session.pass_on({next->setup, next->spec.order}, token, at_once, now)) return false;
+  answer(*next, sessions_.pass_on(entry, *next, now));
   return true;
 }
 
-// ---- the guest -------------------------------------------------------------------------------------------
-//
-// The guest reveals the tokens of the leases that it takes over (Client::abandon()), so these cannot pass to
-// the next caller. Instead, the queue is *held back* until the guest releases the lock. The next caller then
-// makes an ordinary attempt, which reaches each node together with the release. So the lock changes hands in
-// one round trip. If another client is faster, the attempt fails.
-
 void Admission::hold_back(const SessionSlot& lease) {
-  if (lease.queue == nullptr || lease.queue->waiting.empty() || !context_.config.cohorts) return;
-  LocalQueue& queue = *lease.queue;
-  const Call& next = *queue.waiting.first();
-  if (!next.spec.joins_cohort || next.setup.sharing != core::Sharing::exclusive) return;
+  if (!context_.config.cohorts || !is_wanted_by_guest(lease)) return;
   const core::Instant now = scheduler_.now();
-  // The lock may be released elsewhere, so some call must have time left to ask the nodes.
-  const core::Micros needed = 2 * core::Cohort::kDuration;
-  if (!next.deadline.leaves(needed, now) && !queue.waiting.last()->deadline.leaves(needed, now)) return;
-  // Each member gets its fencing token from the nodes, so the cohort never runs out of them.
-  const core::Cohort formed({queue.waiting.size(), orders_}, {1, core::kMaxFencing}, now);
-  queue.hold_for_guest(formed);
-  scheduler_.set_timer({Machine::cohort, queue.id.slot}, now + core::Cohort::kDuration);
+  if (hold_for_guest(*lease.queue, orders_, now))
+    scheduler_.set_timer({Machine::cohort, lease.queue->id.slot}, now + core::Cohort::kDuration);
 }
 
-// A successor sets its own keys, so its options need not match those of the holder.
 bool Admission::has_successor(std::string_view name) {
   const LocalQueue* const queue = queues_.find(name);
-  if (queue == nullptr || !queue->is(QueueState::held_for_guest) || sessions_.is_closed()) return false;
-  const Call* const next = queue->waiting.first();
-  return next != nullptr && next->spec.joins_cohort &&
-         queue->guest_cohort()->admits({next->setup, next->spec.order}, next->setup, scheduler_.now());
+  return queue != nullptr && !sessions_.is_closed() && has_guest_successor(*queue, scheduler_);
 }
 
 // A successor starts at once, before it can be cancelled. The release has handed the lock to nobody, so other

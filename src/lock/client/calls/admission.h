@@ -94,7 +94,6 @@ class Admission final : public Sessions::Listener {
   void leave(SessionSlot& slot);
 
   void expire(Call& call);
-  [[nodiscard]] Error why_waiting(const Call& call) const;
   void answer_tries(LocalQueue& queue);
   void fail(Call& call, Error why);
   void answer(Call& call, expected<Granted, Error> result);
@@ -106,8 +105,6 @@ class Admission final : public Sessions::Listener {
   void on_failed(SessionEntry& entry, ErrorCode why) override;
   void on_ended(SessionEntry& entry) override;
   [[nodiscard]] bool pass_on(SessionEntry& entry, TokenIs token, bool at_once) override;
-
-  void form_cohort(SessionSlot& slot, core::Instant now);
 
   Context& context_;
   Scheduler& scheduler_ = context_.scheduler;

@@ -128,4 +128,8 @@ class LocalQueue {
   std::optional<core::Cohort> guest_cohort_;
 };
 
+inline bool is_joining(const Call& call) {
+  return call.queue != nullptr && call.queue->is_joiner(call);
+}
+
 }  // namespace redlock::client

@@ -59,7 +59,7 @@ class ClientParts : public testing::Test {
     return host.sent.back();
   }
   bool awaits_hand_over(const Sent& one) {
-    return sessions.awaiting("x", core::token_of(one.request)).has_value();
+    return sessions.awaiting("x", core::token_of(one.request)) != nullptr;
   }
 
   FakeHost host{1};
@@ -74,11 +74,10 @@ class ClientParts : public testing::Test {
 TEST_F(ClientParts, OutdatedIdsFindNothing) {
   event([&] {
     sessions.forget({});
-    sessions.on_hand_over({}, core::node_at(0), {}, kGranted);
     calls.releases.on_reply(core::node_at(0), {}, kGranted, "");
     calls.releases.on_reply_to_origin(core::node_at(0), {}, kNotConnected);
   });
-  EXPECT_FALSE(sessions.t0_of({}, core::Round{1}));
+  EXPECT_FALSE(sessions.awaiting("x", {}));
   EXPECT_FALSE(sessions.awaits({}));
   EXPECT_FALSE(calls.admission.earlier_waits({}));
   EXPECT_FALSE(TokenExtensions(context).awaits({}));

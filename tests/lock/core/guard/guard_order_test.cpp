@@ -95,6 +95,7 @@ TEST_F(GuardOrders, ANewMarkAloneEarnsNoReceipt) {  // S13
   EXPECT_FALSE(order.receipt);
 }
 
+// The settling time is 10,102 ms, and 22,102 ms with the grace for a replica.
 TEST_F(GuardOrders, OnlyAListedNodeWithTenfoldSettlingTimeStartsAgain) {
   const struct {
     bool listed;
