@@ -39,7 +39,7 @@ chaos=(timeout --foreground 1500 chaos/run --build build/dev)
 
 chaos_run() { # SEED SERIES... [OPTION]
   rm -rf "build/chaos/$2-$1"
-  "${chaos[@]}" --seed "$1" --out "build/chaos/$2-$1" --series "${@:2}"
+  ${chaos_server:+with_server "$chaos_server"} "${chaos[@]}" --seed "$1" --out "build/chaos/$2-$1" --series "${@:2}"
 }
 
 # Runs faults against five real nodes: in containers if an engine runs or can be started, otherwise as plain processes.

@@ -7,6 +7,8 @@
 # Gives each seed of a step its own range of seeds for a simulator.
 with_first_seed() { "${@:2}" --from "$(($1 * 1000000))"; } # SEED COMMAND...
 
+chaos_processes() { chaos_server=${3:-} chaos_run "$1" "$2" --processes; } # SEED SERIES [SERVER]
+
 check_workflows() {
   find_tool actionlint actionlint || { (($? == 77)) && say 'SKIPPED: the workflows, which need actionlint or micromamba'; return; }
   actionlint .github/workflows/*.yml
@@ -42,7 +44,7 @@ no_release_warnings() { ! grep -a 'warning: ' build/logs/release/build-*.log | g
 in_containers() { step --after build-dev containers "chaos-$2" chaos_suite "$@"; } # SEED SERIES
 in_processes() { # QUEUE SEED SERIES [SERVER]
   local queue=${1/either/chaos-$((${#steps[@]} % 2))}
-  step --after build-dev "$queue" "chaos-$3" ${4:+with_server "$4"} chaos_run "$2" "$3" --processes
+  step --after build-dev "$queue" "chaos-$3" chaos_processes "${@:2}"
 }
 
 part_sweep() {
