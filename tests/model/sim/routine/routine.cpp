@@ -101,7 +101,6 @@ void Routine::plan_traffic(Micros at) {
   const bool is_heavy = dice_.chance(world_.swarm.agents || is_contended ? 100000 : 300000);
   traffic.hold_max = is_heavy ? 50ms : 2 * world_.swarm.ttl_low;
 
-  // With the shortest TTL, a burst of more than 256 locks may take two round trips.
   const auto requests =
       is_heavy ? dice_.between(30, traffic.kind == Kind::pairs ? 100 : 200) : dice_.between(2, 20);
   const Micros gap =

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "lock/core/acquire/deadline.h"
+#include "lock/core/queue/heartbeats.h"
 #include "tests/support/verify/history.h"
 
 namespace redlock::sim {
@@ -59,6 +60,25 @@ class RoutineChecker {
     return 2ms + 100us * (last - first);
   }
 
+  // Whether the client's requests that may be unanswered, up to this call, exceed the initial limit of its
+  // send window. The nodes still get those of calls that have given up.
+  [[nodiscard]] bool exceeds_initial_limit(const RoutineCall& call, Micros reply_time) const {
+    std::int64_t requests = 0;
+    core::Millis shortest_ttl = call.request.options.ttl;
+    for (const RoutineCall& other : calls_) {
+      if (other.began > call.answered) break;
+      if (other.who != call.who) continue;
+      // A key that is handed over to a waiter has a shorter TTL.
+      const bool may_queue = by_name_.at(other.request.name.str()).size() > 1;
+      const core::Millis ttl =
+          std::min<core::Millis>(other.request.options.ttl, may_queue ? core::Heartbeats::kEntryTtl : 1h);
+      if (other.ended >= call.began - ttl) shortest_ttl = std::min(shortest_ttl, ttl);
+      const bool may_be_unanswered = other.answered >= call.began - (other.error ? reply_time : 0us);
+      if (other.began <= call.began && may_be_unanswered) requests += std::ssize(other.request.names());
+    }
+    return requests > std::max<std::int64_t>(32, shortest_ttl / 40ms);
+  }
+
   [[nodiscard]] Micros time_needed(const RoutineCall& call,
                                    const std::vector<const RoutineCall*>& other_shares) const {
     const core::LockRequest& request = call.request;
@@ -73,6 +93,7 @@ class RoutineChecker {
     std::int64_t trips = 1 + (waits_for_token ? std::ssize(request.names()) : 0);
     // A client asks for one share, and then for up to 64 at once. A call may just miss such a group.
     if (!other_shares.empty()) trips *= 4 + std::ssize(other_shares) / 64;
+    if (exceeds_initial_limit(call, trip + stalls)) trips = std::max<std::int64_t>(trips, 4);
     // A connection takes two round trips. The simulated client retries one that meets a stall, after a pause.
     const Period before{earlier - swarm_.reconnect_max, call.answered};
     const Micros pause = network_.stalls(before) > 0us ? swarm_.reconnect_max : 0us;
