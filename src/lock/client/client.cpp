@@ -20,18 +20,6 @@ ClientConfig with_guard_settings(ClientConfig config) {
   return config;
 }
 
-// Returns an error if the call needs something that a database with lock=session cannot do.
-std::optional<Error> refusal_of_session_locks(const core::LockRequest& request) {
-  const char* const why =
-      request.adopted ? "with lock=session, a lock cannot be transferred to another process"
-      : request.sharing != core::Sharing::exclusive ? "lock=session does not support shared locks or permits"
-      : request.options.min_hold > core::Millis{0}
-          ? "lock=session releases locks when this process exits, so it cannot honor min_hold"
-          : nullptr;
-  if (why == nullptr) return std::nullopt;
-  return core::error(ErrorCode::invalid, std::string(why) + "; use lock=table");
-}
-
 // The guard does not check the replies to removals, nor to some of the guest's requests.
 bool is_for_vote(RequestTag tag) {
   return tag.machine != Machine::release && (tag.machine != Machine::guest || tag.round != Guest::kNoVote);
@@ -63,29 +51,7 @@ bool Client::allows(core::Millis ttl) const {
 expected<CallId, Error> Client::acquire(const core::LockRequest& request, AcquireCallback done,
                                         LeaseEvents events) {
   REDLOCK_ASSERT(allows(request.options.ttl));
-  if (config_.session_locks)
-    if (auto why = refusal_of_session_locks(request)) return unexpected<Error>(std::move(*why));
-  if (request.adopted)
-    scheduler_.begin_later([this, token = request.adopted->token] { extensions_.stop_restoring(token); });
-  // If there is an observer or a log, the callbacks report to them first.
-  ObservedCalls::RecordId record;
-  if (observed_) {
-    record = observed_->begin(request.names(), request.options);
-    done = observed_->watch(record, std::move(done));
-    events = observed_->watch(record, std::move(events));
-  }
-  const KeySpec keys{.token_prefix = request.token_prefix};
-  auto call = request.adopted       ? adoptions_.adopt(request, std::move(done), std::move(events))
-              : request.all.empty() ? admission_.acquire(request, std::move(done), std::move(events), keys)
-                                    : multi_.acquire(request, std::move(done), std::move(events));
-  if (observed_ && !call) observed_->refused(record, call.error());
-  return call;
-}
-
-void Client::cancel(CallId call) {
-  if (MultiCalls::is_multi(call)) return multi_.cancel(call);
-  if (adoptions_.has(call)) return adoptions_.cancel(call);
-  admission_.cancel(call);
+  return entrance_.acquire(request, std::move(done), std::move(events));
 }
 
 expected<void, Error> Client::extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done) {
@@ -155,6 +121,7 @@ void Client::release_by_token(LockName name, Token token, ReleaseCallback done) 
 
 void Client::close() {
   if (observed_) observed_->close();
+  entrance_.close();
   scheduler_.begin_later([this] { releases_.close(); });
   sessions_.close();
   admission_.close();
@@ -167,8 +134,8 @@ void Client::close() {
 }
 
 bool Client::quiet() const {
-  return multi_.empty() && admission_.empty() && sessions_.empty() && releases_.empty() &&
-         extensions_.empty() && scheduler_.idle();
+  return entrance_.empty() && multi_.empty() && admission_.empty() && sessions_.empty() &&
+         releases_.empty() && extensions_.empty() && scheduler_.idle();
 }
 
 void Client::stay_in_use(core::Millis time) {
@@ -182,9 +149,20 @@ void Client::on_iteration_end() {
   scheduler_.begin_calls();
   // This comes after begin_calls(), which may release locks. So a node gets a release and the next request in
   // one write.
-  sessions_.start_together([this] { admission_.review_queues(); });
+  sessions_.start_together([this] {
+    admission_.review_queues();
+    context_.backlog.serve([this](const Backlog::Item& item) { resume(item); });
+  });
   guard_.end_rest();
   scheduler_.finish_event();
+}
+
+void Client::resume(const Backlog::Item& item) {
+  using Kind = Backlog::Item::Kind;
+  if (item.kind == Kind::session) return sessions_.resume(item.slot);
+  if (item.kind == Kind::release) return releases_.on_timer(item.slot);
+  item.kind == Kind::ticket ? entrance_.resume(item.slot) : admission_.on_left_backlog(item.slot);
+  admission_.review_queues();
 }
 
 void Client::on_wake() {
@@ -198,6 +176,13 @@ void Client::on_wake() {
         break;
       case Machine::cohort:
         admission_.on_cohort_timeout(key.slot);
+        break;
+      case Machine::backlog:
+        context_.backlog.on_timer(now, [this, &now](const Backlog::Item& item) {
+          if (item.kind == Backlog::Item::Kind::queue) return admission_.on_left_backlog(item.slot);
+          if (entrance_.expire(item.slot)) sessions_.log().overload(now);
+        });
+        scheduler_.run_callbacks();  // while the tickets are still in the cache
         break;
       case Machine::release:
         releases_.on_timer(key.slot);
@@ -231,10 +216,6 @@ std::optional<core::Reply> Client::withheld(core::Node node, const core::Request
 }
 
 void Client::on_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text) {
-  if (SendWindow::counts(tag)) {
-    context_.window.on_reply(node, reply);
-    admission_.on_room();
-  }
   judge_and_deliver(node, tag, reply, text, unproven_.needs_proof(node));
 }
 
@@ -272,6 +253,11 @@ void Client::deliver_proven_votes() {
 }
 
 void Client::deliver(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text) {
+  // Only now, so that the send window also limits the votes that wait for a replica.
+  if (std::exchange(tag.takes_room, false)) {
+    context_.window.on_reply(node, reply);
+    context_.backlog.on_room();
+  }
   context_.silent.on_reply(node, reply);
   // Hold the vote back until a majority of the nodes is verified and has reported the list of voting nodes.
   // That costs no time, since the client cannot win a lock earlier anyway. The vote was checked before it
@@ -331,10 +317,10 @@ void Client::on_node_up(core::Node node) {
   context_.states.on_up(node);
   context_.silent.on_node_up(node);
   context_.window.on_node_up(node);
-  admission_.on_room();
+  context_.backlog.on_room();
   if (nodes_) nodes_->on_up(node);
+  sessions_.on_node_up(node);  // extensions must not wait behind the removals
   releases_.on_node_up(node);
-  sessions_.on_node_up(node);
   scheduler_.finish_event();
 }
 

@@ -18,6 +18,7 @@
 #include "lock/client/by_token/token_extensions.h"
 #include "lock/client/calls/admission.h"
 #include "lock/client/calls/adoptions.h"
+#include "lock/client/calls/entrance.h"
 #include "lock/client/calls/holder_notes.h"
 #include "lock/client/calls/sessions.h"
 #include "lock/client/interface/guest.h"
@@ -45,9 +46,12 @@ class Client {
   // lease already has the lock. Its callback may get these errors: lost, denied, too_slow, no_quorum,
   // cancelled.
   expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events);
+  // The same for a caller that prepares its lease only when the call starts, which is cheaper under overload.
+  // The client takes the ticket, unless it returns an error.
+  expected<CallId, Error> submit(std::unique_ptr<Ticket>& ticket) { return entrance_.submit(ticket); }
   // Ends a call that has not got its lock yet: it fails with `cancelled`. Has no effect on a lease or an
   // invalid id.
-  void cancel(CallId call);
+  void cancel(CallId call) { entrance_.cancel(call); }
   expected<void, Error> extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done);
   // Ends the lease. `done` may be empty. Its result is already_gone if the lease was lost before. If min_hold
   // is not over yet, the lock stays taken until it is. With `at_once`, the lock becomes free now. If the
@@ -150,6 +154,7 @@ class Client {
 
  private:
   [[nodiscard]] bool allows(core::Millis ttl) const;
+  void resume(const Backlog::Item& item);
   void detach_one(CallId lease);
   void record_verdict(core::Node node, const core::NodeVerdict& verdict, const core::Reading& reading);
   void run_guard_commands();
@@ -174,13 +179,14 @@ class Client {
   HolderNotes notes_{context_};           // tells other people who holds a lock
   Sessions sessions_{context_, releases_, notes_, admission_};  // drives requests and leases
   Admission admission_{context_, sessions_};                    // manages calls until they are answered
-  Adoptions adoptions_{context_, sessions_, admission_};        // manages adopted leases
+  Adoptions adoptions_{context_, sessions_, admission_, extensions_};  // manages adopted leases
   MultiCalls multi_{context_, sessions_,
                     admission_};           // manages calls for several locks, one session for each
   std::optional<ObservedCalls> observed_;  // reports calls and leases to the user's observer and log
-  std::optional<ObservedNodes> nodes_;     // reports the state of the nodes to the user's observer
-  core::Instant in_use_until_{};           // the client counts as in use until then
-  std::vector<HeldVote> early_votes_;      // held back until the list of voting nodes is known
+  Entrance entrance_{context_, admission_, adoptions_, multi_, observed_};  // accepts calls, and starts them
+  std::optional<ObservedNodes> nodes_;  // reports the state of the nodes to the user's observer
+  core::Instant in_use_until_{};        // the client counts as in use until then
+  std::vector<HeldVote> early_votes_;   // held back until the list of voting nodes is known
   Guest* guest_ = nullptr;
 };
 

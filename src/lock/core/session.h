@@ -92,6 +92,9 @@ class Session {
   // True while the session waits in the queue. That includes the moment between giving up one token and
   // getting the next.
   [[nodiscard]] bool waits_in_queue() const;
+  [[nodiscard]] bool awaits_token() const {
+    return acquisition() && acquisition()->state() == Acquisition::State::awaiting_token;
+  }
   // True if the session joined the queue and got the lock at once, because nobody else waited.
   [[nodiscard]] bool queue_was_empty() const { return claim().wait && claim().wait->won_at_once(); }
   // T0 of a heartbeat, which is the request that renews our entry in the wait queue. None if the heartbeat is

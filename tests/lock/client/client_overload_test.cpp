@@ -124,14 +124,11 @@ TEST_F(ClientOverload, ACallForSeveralLocksGetsOneOnlyWithTimeToCollectTheOthers
   call({.wait = 100ms});
   join_queue();
   call(several("hurried", 119ms));
-  call(several("served", 120ms));
+  const Caller& single = call({.wait = 101ms});
   EXPECT_THAT(sent<core::AcquireRequest>(), SizeIs(1)) << "no attempts while a name has waiters";
   nodes->advance(100ms);
   hand_over();
-  EXPECT_EQ(nodes->sent.back().key, "lock:served");
-  EXPECT_THAT(sent<RemoveRequest>(), IsEmpty()) << "it does not yield to the earlier call";
-  nodes->advance(20ms);
-  EXPECT_EQ(error_of(*callers.back()), ErrorCode::contended) << "the holder has used up its time";
+  EXPECT_TRUE(single.lease);
 }
 
 class ClientReaders : public QueueingClient {

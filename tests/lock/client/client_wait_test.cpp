@@ -217,7 +217,11 @@ TEST_F(ClientWaitTest, AnOutageIsLoggedWhileCallsWaitOnTheNodes) {
   nodes->advance(10s);
   ASSERT_EQ(nodes->errors.size(), 1U);
   EXPECT_TRUE(mentions(nodes->errors[0], {"calls", "waiting"}));
-  nodes->advance(60s);
+  for (int second = 0; second < 60; ++second) {
+    while (nodes->answer(node_at(2), kHeld)) nodes->finish_iteration();
+    for (const int down : {0, 1}) nodes->break_connection(node_at(down));
+    nodes->advance(1s);
+  }
   EXPECT_EQ(nodes->errors.size(), 2U) << "once a minute, however many wait";
 }
 

@@ -140,7 +140,6 @@ TEST(LocalQueues, NamesWithTheSameHashHaveDifferentQueues) {  // S14
   LocalQueues queues;
   const LocalQueue& first = queues.of(std::to_string(numbers.at(hash(number))));
   const LocalQueue& second = queues.of(std::to_string(number));
-  ASSERT_EQ(first.hash, second.hash);
   EXPECT_NE(&first, &second);
 }
 

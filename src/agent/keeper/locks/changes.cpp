@@ -47,19 +47,27 @@ void Locks::make(const Change& change, Made done) {
   take(change, ended);
 }
 
-// The commands for a lock run in order. So if the agent knows it, its holder could be waiting for this take.
+// The commands for a lock run in order. So if the agent knows it, its holder could be waiting for this take,
+// which is therefore not throttled. Behind another command for its lock, it adds nothing to the load.
 void Locks::take(const Change& change, Made done) {
   const Token kept = polling_.take(change.name);
-  if (kept != Token{} || locks_.contains(change.name))
+  const auto known = locks_.find(change.name);
+  if (known != locks_.end() && known->second->is_busy())
     return start<AcquireJob>(change.name, change, kept, std::move(done));
 
-  Made ended = [this, done = std::move(done)](expected<Outcome, std::string> outcome) {
-    takes_.on_ended(!outcome);
-    done(std::move(outcome));
+  const auto begin = [this, change, kept, done = std::move(done)](const std::optional<std::string>& error) {
+    if (error) return done(unexpected<std::string>(*error));
+    start<AcquireJob>(change.name, change, kept, [this, done](expected<Outcome, std::string> outcome) {
+      takes_.on_ended(outcome ? std::nullopt : std::optional(outcome.error()));
+      done(std::move(outcome));
+    });
   };
-  if (takes_.admit()) return start<AcquireJob>(change.name, change, kept, std::move(ended));
-  takes_.wait(
-      [this, change, ended = std::move(ended)] { start<AcquireJob>(change.name, change, Token{}, ended); });
+  if (kept != Token{} || known != locks_.end()) {
+    takes_.count();
+  } else if (!takes_.admit()) {
+    return takes_.wait(begin);
+  }
+  begin(std::nullopt);
 }
 
 void Locks::add_change(const Change& change, bool is_lease, Made done) {

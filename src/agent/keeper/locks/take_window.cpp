@@ -3,9 +3,8 @@
 namespace redlock::keeper {
 namespace {
 
-// A round may take a second. Takes queue on the nodes for a fraction of that, as if they were such calls.
+// A round may take a second. Takes queue on the nodes for a fraction of that, as if leases had this TTL.
 constexpr Millis kTtl{1280};
-constexpr Millis kWait{400};
 constexpr Node kMajority{0};
 
 }  // namespace
@@ -16,18 +15,26 @@ bool TakeWindow::admit() {
 
 bool TakeWindow::take_room() {
   if (!window_.has_room()) return false;
-  window_.expect(kWait);
-  window_.protect(kTtl, {});  // it is the only TTL, so it need not expire
-  window_.on_sent(NodeSet::of(kMajority));
+  count();
   return true;
 }
 
-// After a failure the window is open, so that during an outage the waiting takes fail together.
-void TakeWindow::on_ended(bool has_failed) {
-  window_.on_reply(kMajority, has_failed ? core::Reply{core::ReplyKind::unknown, Cause::disconnected}
-                                         : core::Reply{core::ReplyKind::granted});
-  while (!waiting_.empty() && take_room()) {
-    nodes_.later(std::move(waiting_.front()));
+void TakeWindow::count() {
+  window_.expect(std::nullopt);
+  window_.protect(kTtl, {});  // it is the only TTL, so it need not expire
+  window_.on_sent(NodeSet::of(kMajority), nodes_.host().now());
+}
+
+// Once a whole window of takes has failed, the waiting ones fail with them, without being sent.
+void TakeWindow::on_ended(const std::optional<std::string>& error) {
+  window_.on_reply(kMajority, error ? core::Reply{core::ReplyKind::unknown, Cause::disconnected}
+                                    : core::Reply{core::ReplyKind::granted});
+  failures_ = error ? failures_ + 1 : 0;
+  const bool is_outage = failures_ >= window_.limit();
+  if (is_outage) failures_ = 0;
+  while (!waiting_.empty() && (is_outage || take_room())) {
+    nodes_.later(
+        [start = std::move(waiting_.front()), why = is_outage ? error : std::nullopt] { start(why); });
     waiting_.pop_front();
   }
 }

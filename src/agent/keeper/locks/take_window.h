@@ -4,6 +4,8 @@
 
 #include <deque>
 #include <functional>
+#include <optional>
+#include <string>
 #include <utility>
 
 #include "agent/keeper/nodes/nodes.h"
@@ -13,20 +15,26 @@ namespace redlock::keeper {
 
 class TakeWindow {
  public:
-  // A take that waits does not fail, so the initial limit needs no minimum.
-  explicit TakeWindow(Nodes& nodes) : nodes_(nodes), window_(nodes.host(), 1, 1) {}
+  explicit TakeWindow(Nodes& nodes) : nodes_(nodes), window_(nodes.host(), 1, kInitialLimit) {}
 
   // Returns true if a take may start now. Otherwise, pass it to wait(). Either way, report its end.
   [[nodiscard]] bool admit();
-  void wait(std::function<void()> start) { waiting_.push_back(std::move(start)); }
-  void on_ended(bool has_failed);
+  // For a take that must not wait, but adds to the load. Report its end too.
+  void count();
+  // `start` gets an error if the take must fail instead. Do not report the end of such a take.
+  using Start = std::function<void(const std::optional<std::string>& error)>;
+  void wait(Start start) { waiting_.push_back(std::move(start)); }
+  void on_ended(const std::optional<std::string>& error);
 
  private:
+  static constexpr int kInitialLimit = 256;
+
   [[nodiscard]] bool take_room();
 
   Nodes& nodes_;
   client::SendWindow window_;  // a take ends with its majority, so all nodes count as one
-  std::deque<std::function<void()>> waiting_;
+  std::deque<Start> waiting_;
+  int failures_ = 0;  // in a row
 };
 
 }  // namespace redlock::keeper

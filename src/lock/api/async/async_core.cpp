@@ -20,12 +20,23 @@ unexpected<Error> client_closed() {
 }  // namespace
 
 // A call that will return a lease, and is not answered yet.
-struct AsyncCore::Waiting {
-  Waiting(std::shared_ptr<AsyncLeaseState> lease, AsyncClient::AcquireCallback done)
-      : lease(std::move(lease)), done(std::move(done)) {}
-  std::shared_ptr<AsyncLeaseState> lease;
+struct AsyncCore::Waiting final : client::Ticket {
+  Waiting(core::LockRequest&& request, AsyncCore& core, AsyncClient::AcquireCallback done)
+      : Ticket(std::move(request)), core(core), done(std::move(done)) {}
+
+  client::LeaseEvents start(const core::LockRequest& request) override {
+    lease = std::make_shared<AsyncLeaseState>(core.shared_from_this(), request.name);
+    return core.leases_.events_for(lease, [](const auto& lost) { lost->tell_holder(); });
+  }
+  void answer(std::unique_ptr<Ticket> /*self*/, expected<client::Granted, Error>&& result) override {
+    if (!result) return done(unexpected<Error>(std::move(result.error())));
+    core.leases_.add(*lease, std::move(*result));
+    done(make_lease(std::move(lease)));
+  }
+
+  AsyncCore& core;
   AsyncClient::AcquireCallback done;
-  std::optional<std::stop_callback<std::function<void()>>> on_stop;
+  std::shared_ptr<AsyncLeaseState> lease;
 };
 
 AsyncCore::AsyncCore(uv_loop_t* loop, ClientOptions options, net::Configuration configuration)
@@ -48,7 +59,7 @@ expected<AsyncCall, Error> AsyncCore::acquire(std::string_view name, AcquireOpti
   if (closing()) return client_closed();
   auto request = core::make_request(name, std::move(options), mode, options_);
   if (!request) return unexpected<Error>(std::move(request.error()));
-  return begin(*request, std::move(done));
+  return begin(std::move(*request), std::move(done));
 }
 
 expected<AsyncCall, Error> AsyncCore::acquire_all(const std::vector<std::string>& names,
@@ -57,32 +68,23 @@ expected<AsyncCall, Error> AsyncCore::acquire_all(const std::vector<std::string>
   if (closing()) return client_closed();
   auto request = core::make_request(names, std::move(options), {}, options_);
   if (!request) return unexpected<Error>(std::move(request.error()));
-  return begin(*request, [held = names_of(*request),
-                          done = std::move(done)](expected<AsyncLease, Error> lease) mutable {
-    if (!lease) return done(unexpected<Error>(std::move(lease.error())));
-    auto tokens = tokens_of(*lease->state_);
-    done(AsyncMultiLease(std::move(*lease), std::move(held), std::move(tokens)));
-  });
+  std::vector<std::string> held = names_of(*request);
+  return begin(std::move(*request),
+               [held = std::move(held), done = std::move(done)](expected<AsyncLease, Error> lease) mutable {
+                 if (!lease) return done(unexpected<Error>(std::move(lease.error())));
+                 auto tokens = tokens_of(*lease->state_);
+                 done(AsyncMultiLease(std::move(*lease), std::move(held), std::move(tokens)));
+               });
 }
 
-expected<AsyncCall, Error> AsyncCore::begin(const core::LockRequest& request,
-                                            AsyncClient::AcquireCallback done) {
-  auto lease = std::make_shared<AsyncLeaseState>(shared_from_this(), request.name);
-  auto events = leases_.events_for(lease, [](const auto& lost) { lost->tell_holder(); });
-  const auto waiting = std::make_shared<Waiting>(std::move(lease), std::move(done));
-  auto answer = [this, waiting](expected<client::Granted, Error> result) {
-    waiting->on_stop.reset();
-    const auto done = std::exchange(waiting->done, nullptr);
-    auto lease = std::exchange(waiting->lease, nullptr);
-    if (!result) return done(unexpected<Error>(std::move(result.error())));
-    leases_.add(*lease, std::move(*result));
-    done(AsyncLease(std::move(lease)));
-  };
-  auto call = host_.client().acquire(request, std::move(answer), std::move(events));
+expected<AsyncCall, Error> AsyncCore::begin(core::LockRequest&& request, AsyncClient::AcquireCallback done) {
+  std::unique_ptr<client::Ticket> owned =
+      std::make_unique<Waiting>(std::move(request), *this, std::move(done));
+  client::Ticket& ticket = *owned;
+  auto call = host_.client().submit(owned);
   if (!call) return unexpected<Error>(std::move(call.error()));
   const AsyncCall id{call->slot, call->generation};
-  if (request.options.stop.stop_possible())
-    waiting->on_stop.emplace(request.options.stop, [this, id] { cancel(id); });
+  ticket.on_stop([this, id] { cancel(id); });
   return id;
 }
 

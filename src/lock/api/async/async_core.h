@@ -53,7 +53,10 @@ class AsyncCore : public std::enable_shared_from_this<AsyncCore> {
  private:
   struct Waiting;
 
-  expected<AsyncCall, Error> begin(const core::LockRequest& request, AsyncClient::AcquireCallback done);
+  static AsyncLease make_lease(std::shared_ptr<AsyncLeaseState> state) {
+    return AsyncLease(std::move(state));
+  }
+  expected<AsyncCall, Error> begin(core::LockRequest&& request, AsyncClient::AcquireCallback done);
   // Returns a callback that passes its result on to `done`, unless the client ends before.
   client::ReleaseCallback until_released(AsyncLease::ReleaseCallback done);
 

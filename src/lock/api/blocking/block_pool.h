@@ -9,6 +9,7 @@
 #include <new>
 #include <utility>
 
+#include "lock/core/base/prefetch.h"
 #include "lock/os/system.h"
 
 #if defined(__has_feature)
@@ -28,6 +29,7 @@ class BlockPool {
       if (first_ == nullptr) return;
       block = std::exchange(first_, first_->next);
       --blocks_;
+      core::prefetch(first_, 0, static_cast<std::ptrdiff_t>(size));
     });
     return block != nullptr ? block : ::operator new(size);
   }

@@ -7,6 +7,7 @@
 #include <memory>
 #include <utility>
 
+#include "lock/core/base/prefetch.h"
 #include "lock/os/system.h"
 
 namespace redlock::detail {
@@ -18,6 +19,8 @@ struct Command {
   enum class Kind : std::uint8_t {
     acquire,    // uses `call`
     cancel,     // uses `lease`, which the acquire to be cancelled would get
+    submit,     // it is a QueuedAcquire
+    withdraw,   // it is a Withdrawal
     extend,     // uses `call` and `lease`
     release,    // uses `lease`, and `call` if a thread waits for the result
     detach,     // likewise
@@ -65,6 +68,7 @@ class CommandStack {
     if (newest == &closed_mark_) return nullptr;
     Command* oldest = nullptr;
     while (newest != nullptr) {
+      core::prefetch(newest, -256, 128);  // the record of which the command is a part
       Command* const older = std::exchange(newest->next, oldest);
       oldest = std::exchange(newest, older);
     }

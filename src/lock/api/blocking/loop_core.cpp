@@ -6,6 +6,7 @@
 #include <functional>
 #include <string>
 #include <system_error>
+#include <tuple>
 #include <utility>
 
 #include "lock/api/blocking/loop_side.h"
@@ -146,6 +147,25 @@ bool LoopCore::push(Command& command) noexcept {
   if (pushed == CommandStack::Pushed::first) has_commands_.signal();
   turns_.recall_if_idle();
   return true;
+}
+
+// If the loop is behind, the calls that wait for it must not each be started once it has room again.
+bool LoopCore::submit(std::unique_ptr<QueuedAcquire> call) {
+  const std::size_t earlier = submitted_++;
+  const auto is_excess = [&](std::size_t answered) {
+    return answered <= earlier && earlier - answered >= options().max_pending_calls;
+  };
+  call->is_excess = is_excess(known_answered_) && is_excess(known_answered_ = answered_.load());
+  if (call->is_excess) --submitted_;
+  call->called_at = os::read_clocks();
+  if (!push(*call)) return false;
+  std::ignore = call.release();  // the loop owns it
+  return true;
+}
+
+void LoopCore::withdraw(client::CallId call) noexcept {
+  std::unique_ptr<Withdrawal> command(new Withdrawal{{Command::Kind::withdraw}, call});
+  if (push(*command)) std::ignore = command.release();
 }
 
 // The command is a part of the lease, because the loop may execute it after the acquire has returned.

@@ -3,6 +3,7 @@
 // the nodes.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <optional>
 #include <stop_token>
@@ -18,8 +19,6 @@
 
 namespace redlock::detail {
 
-class LoopSide;
-
 class LoopCore final : public ManagerCore {
  public:
   // Checks the options and starts the loop thread.
@@ -31,21 +30,31 @@ class LoopCore final : public ManagerCore {
   [[nodiscard]] core::Millis valid_for(const LeaseState& lease) const override;
   std::optional<Error> ask(ThreadCall& call, const std::stop_token& stop) override;
   bool post(Command& command) noexcept override;
-  bool submit(const std::shared_ptr<ThreadCall>& call) override { return push(call->command); }
-  void cancel(const std::shared_ptr<LeaseState>& lease) noexcept override;
+  bool submit(std::unique_ptr<QueuedAcquire> call) override;
+  bool submit_release(const std::shared_ptr<ThreadCall>& call) override { return push(call->command); }
   void shut_down() override;
 
  private:
   friend class LoopSide;
+  friend struct QueuedAcquire;
 
   // Like post(), but never runs the loop on the calling thread.
   bool push(Command& command) noexcept;
+  // Cancels the acquire that would get this lease. Call it after that was pushed, since the loop keeps the
+  // order.
+  void cancel(const std::shared_ptr<LeaseState>& lease) noexcept;
+  void withdraw(client::CallId call) noexcept;
   // Returns true if this thread has taken the loop and executed the command. Signals are then blocked by
   // `signals`, which the caller must keep until the loop is given back.
   [[nodiscard]] bool start_here(Command& command, std::optional<os::SignalsBlocked>& signals) noexcept;
 
   const os::ProcessId process_;
   CommandStack commands_;
+  // The non-blocking acquisitions, except for the excess. Callers read the loop's count only if their copy of
+  // it leaves no room, since that costs a cache miss.
+  std::atomic<std::size_t> submitted_ = 0;
+  std::atomic<std::size_t> known_answered_ = 0;
+  alignas(64) std::atomic<std::size_t> answered_ = 0;
   os::LoopSignal has_commands_;  // wakes the loop
   Wakeups wakeups_;
   LoopTurns turns_{commands_};

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "lock/api/blocking/block_pool.h"
 #include "lock/os/clocks.h"
 #include "redlock/node_url.h"
 
@@ -18,12 +19,10 @@ constexpr int kQuickCalls = 4;
 
 // A deadline counts from the call, but a short one must not pass while the loop thread merely starts or wakes
 // up. The call would fail without having asked a node.
-void allow_for_wakeup(core::LockRequest& request) {
+void allow_for_wakeup(std::optional<core::Instant>& called_at, std::optional<core::Millis> timeout) {
   constexpr core::Millis kSlowWakeup{100};
-  const AcquireOptions& options = request.options;
-  const auto timeout = options.wait == core::Millis{0} ? options.try_timeout : options.wait;
-  if (!request.called_at || !timeout || *timeout >= kSlowWakeup) return;
-  request.called_at = core::within_both(*request.called_at + (kSlowWakeup - *timeout), os::read_clocks());
+  if (!called_at || !timeout || *timeout >= kSlowWakeup) return;
+  called_at = core::within_both(*called_at + (kSlowWakeup - *timeout), os::read_clocks());
 }
 
 // Whether threads of the program may ever run the loop. They may not in these cases:
@@ -63,7 +62,13 @@ int LoopSide::watch_commands() {
 void LoopSide::on_commands() {
   if (closing() || only_sends_) return;
   manager_.has_commands_.clear();
-  execute(manager_.commands_.take());
+  // The loop polls between batches of commands, so that replies do not wait behind a flood of calls.
+  constexpr int kMaxCommands = 4096;
+  const bool is_behind = unread_ != nullptr;
+  if (!is_behind) unread_ = manager_.commands_.take();
+  for (int executed = 0; unread_ != nullptr && (executed < kMaxCommands || closing()); ++executed)
+    execute_one(*std::exchange(unread_, unread_->next));
+  if (!closing() && (is_behind || unread_ != nullptr)) manager_.has_commands_.signal();
 }
 
 void LoopSide::run() {
@@ -86,14 +91,14 @@ void LoopSide::run() {
 // A thread of the program may run the loop only if no other thread waits for an answer or holds a lease.
 // Otherwise the other threads would depend on how much CPU time this one gets.
 bool LoopSide::is_alone() const {
-  return waiting_.has_only(here_) && leases_.list().has_only(here_lease_);
+  return !has_non_blocking_work() && waiting_.has_only(here_) && leases_.list().has_only(here_lease_);
 }
 
 // A single lease does not prevent lending: its holder will probably make the next call, to release it. A
 // disconnected node does. The loop thread must reconnect, since a thread of the program may have fewer
 // permissions, or another network namespace.
 bool LoopSide::may_lend() const {
-  return lends_ && quick_calls_ >= kQuickCalls && waiting_.first() == nullptr &&
+  return lends_ && quick_calls_ >= kQuickCalls && !has_non_blocking_work() && waiting_.first() == nullptr &&
          leases_.list().has_only(leases_.list().first()) && engine_->host().connected();
 }
 
@@ -149,6 +154,9 @@ void LoopSide::execute(Command* oldest) {
 }
 
 void LoopSide::execute_one(Command& command) {
+  if (command.kind == Command::Kind::submit) return submit(static_cast<QueuedAcquire&>(command));
+  if (command.kind == Command::Kind::withdraw)
+    return client_.cancel(std::unique_ptr<Withdrawal>(static_cast<Withdrawal*>(&command))->id);
   // The command may be a part of the lease. So keep the lease until this function has executed the command.
   const std::shared_ptr<LeaseState> lease =
       command.kind == Command::Kind::acquire ? command.lease : std::move(command.lease);
@@ -181,6 +189,9 @@ void LoopSide::execute_one(Command& command) {
     case Command::Kind::shut_down:
       shut_down();
       break;
+    case Command::Kind::submit:
+    case Command::Kind::withdraw:
+      break;
   }
 }
 
@@ -190,17 +201,48 @@ void LoopSide::acquire(ThreadCall& call, const std::shared_ptr<LeaseState>& leas
     leases_.add(*call.command.lease, std::move(*result));
     answer(call);
   };
-  const auto on_lost = [this](const std::shared_ptr<LeaseState>& lost) {
-    wakeups_.wake();  // a waiting thread may have locked what the callbacks need
-    turns_.run_on_own_thread([lost] { lost->tell_holder(); });
-  };
-  allow_for_wakeup(*call.request);
-  auto started = client_.acquire(*call.request, done, leases_.events_for(lease, on_lost));
+  const AcquireOptions& options = call.request->options;
+  allow_for_wakeup(call.request->called_at,
+                   options.wait == core::Millis{0} ? options.try_timeout : options.wait);
+  auto started = client_.acquire(*call.request, done, events_for(lease));
   if (!started) return fail(call, std::move(started.error()));
   lease->call = *started;
-  if (!call.own_request) return;
-  call.request = nullptr;
-  call.own_request.reset();
+}
+
+client::LeaseEvents LoopSide::events_for(const std::shared_ptr<LeaseState>& lease) {
+  return leases_.events_for(lease, [this](const std::shared_ptr<LeaseState>& lost) {
+    wakeups_.wake();  // a waiting thread may have locked what the callbacks need
+    turns_.run_on_own_thread([lost] { lost->tell_holder(); });
+  });
+}
+
+void LoopSide::submit(QueuedAcquire& call) {
+  std::unique_ptr<client::Ticket> owned(&call);
+  call.side = this;
+  ++tickets_;
+  if (closing()) return call.answer(std::move(owned), unexpected<Error>(closed_error()));
+  allow_for_wakeup(call.called_at, call.timeout());
+  auto id = client_.submit(owned);
+  if (!id) return call.answer(std::move(owned), unexpected<Error>(std::move(id.error())));
+  if (call.is_stopped()) return client_.cancel(*id);
+  call.on_stop([&manager = manager_, id = *id] { manager.withdraw(id); });
+}
+
+client::LeaseEvents QueuedAcquire::start(const core::LockRequest& request) {
+  lease = make_pooled<LeaseState>(side->manager_.shared_from_this(), request.name);
+  return side->events_for(lease);
+}
+
+void QueuedAcquire::answer(std::unique_ptr<Ticket> self, expected<client::Granted, Error>&& result) {
+  --side->tickets_;
+  std::atomic<std::size_t>& answered = side->manager_.answered_;
+  if (!is_excess) answered.store(answered.load(std::memory_order_relaxed) + 1, std::memory_order_release);
+  if (result) side->leases_.add(*lease, std::move(*result));
+  auto error = result ? std::nullopt : std::optional(std::move(result.error()));
+  side->before_callback();
+  if (side->turns_.on_own_thread()) return finish(std::move(error));
+  side->turns_.run_on_own_thread(
+      [this, kept = std::shared_ptr<Ticket>(std::move(self)), error]() mutable { finish(std::move(error)); });
 }
 
 void LoopSide::extend(ThreadCall& call, const std::shared_ptr<LeaseState>& lease) {
@@ -241,8 +283,7 @@ void LoopSide::shut_down() {
 void LoopSide::answer(ThreadCall& call) {
   waiting_.remove(call);
   if (call.on_answer != nullptr) {
-    quick_calls_ = 0;  // this caller will not run the loop
-    wakeups_.wake();   // a waiting thread may have locked what the callback needs
+    before_callback();
     return turns_.run_on_own_thread([&call] { call.on_answer(call); });
   }
   const std::uint64_t now = uv_now(engine_->loop());
@@ -255,6 +296,11 @@ void LoopSide::answer(ThreadCall& call) {
   }
   wakeups_.note(call.answered);
   if (closing()) wakeups_.wake();  // run() no longer wakes threads once the manager is closing
+}
+
+void LoopSide::before_callback() {
+  quick_calls_ = 0;  // this caller will not run the loop
+  wakeups_.wake();   // a waiting thread may have locked what the callback needs
 }
 
 void LoopSide::fail(ThreadCall& call, Error error) {

@@ -36,7 +36,10 @@ class LoopSide {
   void send_here() noexcept;
 
  private:
+  friend struct QueuedAcquire;
+
   [[nodiscard]] bool closing() const { return leases_.is_closed(); }
+  [[nodiscard]] bool has_non_blocking_work() const { return tickets_ > 0 || unread_ != nullptr; }
   [[nodiscard]] bool may_lend() const;
   [[nodiscard]] bool is_alone() const;
   void give_back();
@@ -44,11 +47,14 @@ class LoopSide {
   void execute(Command* oldest);
   void execute_one(Command& command);
   void acquire(ThreadCall& call, const std::shared_ptr<LeaseState>& lease);
+  void submit(QueuedAcquire& call);
+  [[nodiscard]] client::LeaseEvents events_for(const std::shared_ptr<LeaseState>& lease);
   void extend(ThreadCall& call, const std::shared_ptr<LeaseState>& lease);
   void release(ThreadCall* call, LeaseState& lease);
   void shut_down();
 
   void answer(ThreadCall& call);
+  void before_callback();
   void fail(ThreadCall& call, Error error);
 
   std::unique_ptr<net::Engine> engine_;
@@ -59,6 +65,8 @@ class LoopSide {
   const bool lends_;
   const std::vector<std::string> warnings_;
   LinkedList<ThreadCall> waiting_;  // calls that are not answered yet
+  std::size_t tickets_ = 0;         // the same for non-blocking acquisitions
+  Command* unread_ = nullptr;       // commands that were taken, but not executed yet
   HeldLeases leases_;
   // Calls in a row that overlapped no other, and came within kPause; at most kQuickCalls.
   int quick_calls_ = 0;

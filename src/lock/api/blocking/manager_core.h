@@ -11,10 +11,12 @@
 #include "lock/api/blocking/command.h"
 #include "lock/api/blocking/wakeups.h"
 #include "lock/api/leases.h"
+#include "lock/client/interface/ticket.h"
 #include "lock/core/base/failure.h"
 
 namespace redlock::detail {
 
+class LoopSide;
 class ManagerCore;
 struct SimulatedLease;
 
@@ -54,10 +56,8 @@ struct ThreadCall : ListItem<ThreadCall> {
   Command command;
   core::LockRequest* request = nullptr;  // for an acquire
   std::optional<core::Millis> ttl;       // for an extend
-  // For a non-blocking call, which is on the heap: runs on the loop thread instead of waking a caller.
+  // For a non-blocking release, which is on the heap: runs on the loop thread instead of waking a caller.
   void (*on_answer)(ThreadCall&) noexcept = nullptr;
-  // Owns `request` for such a call. An overloaded client has thousands of them, so the loop frees it early.
-  std::shared_ptr<core::LockRequest> own_request;
 
   // ---- set by the loop, before it answers
   std::optional<Error> error;
@@ -66,7 +66,25 @@ struct ThreadCall : ListItem<ThreadCall> {
   Answered answered;
 };
 
-class ManagerCore {
+// A non-blocking acquisition. The loop sets `lease` when the call starts.
+struct QueuedAcquire : client::Ticket, Command {
+  explicit QueuedAcquire(core::LockRequest&& request) : Ticket(std::move(request)), Command{Kind::submit} {}
+
+  // Runs the user's callback.
+  virtual void finish(std::optional<Error>&& error) noexcept = 0;
+  client::LeaseEvents start(const core::LockRequest& request) override;
+  void answer(std::unique_ptr<Ticket> self, expected<client::Granted, Error>&& result) override;
+
+  LoopSide* side = nullptr;
+};
+
+// Cancels a QueuedAcquire. The loop deletes it.
+struct Withdrawal : Command {
+  client::CallId id;
+};
+
+// Aligned, so that callers do not read the cache line in which leases count their references.
+class alignas(64) ManagerCore : public std::enable_shared_from_this<ManagerCore> {
  public:
   explicit ManagerCore(ClientOptions options) : options_(std::move(options)) {}
   virtual ~ManagerCore() = default;
@@ -84,11 +102,9 @@ class ManagerCore {
   // Has the loop execute a command for which nobody waits. Returns false, without effect, once the manager
   // has ended.
   virtual bool post(Command& command) noexcept = 0;
-  // Like post(), for a call that has `on_answer`.
-  virtual bool submit(const std::shared_ptr<ThreadCall>& call) = 0;
-  // Cancels the acquire that would get this lease. Call it after that was submitted, since the loop keeps the
-  // order.
-  virtual void cancel(const std::shared_ptr<LeaseState>& lease) noexcept = 0;
+  // Like post(), for the non-blocking calls.
+  virtual bool submit(std::unique_ptr<QueuedAcquire> call) = 0;
+  virtual bool submit_release(const std::shared_ptr<ThreadCall>& call) = 0;
   // Ends the loop and waits for its thread. If this runs on the loop thread itself, it returns at once, and
   // the loop ends later.
   virtual void shut_down() = 0;

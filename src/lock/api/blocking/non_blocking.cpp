@@ -13,61 +13,47 @@
 namespace redlock {
 namespace {
 
-// The submitting thread shares ownership, because it may still be registering `on_stop` when the answer
-// arrives.
-template <class Done>
-struct PendingCall : detail::ThreadCall {
-  PendingCall(detail::Command::Kind kind, Done&& callback) : ThreadCall(kind), done(std::move(callback)) {}
-  ~PendingCall() { os::happens_after(this); }
+// `make` turns the lease into what `done` gets.
+template <class Done, class Make>
+struct PendingAcquire final : detail::QueuedAcquire {
+  PendingAcquire(core::LockRequest&& request, Done&& callback, Make&& maker)
+      : QueuedAcquire(std::move(request)), done(std::move(callback)), make(std::move(maker)) {}
+
+  static void* operator new(std::size_t size) { return pool.allocate(size); }
+  static void operator delete(void* block) { pool.deallocate(block); }
+
+  void finish(std::optional<Error>&& error) noexcept override {
+    error ? done(unexpected<Error>(std::move(*error))) : done(make(lease));
+  }
+
+  static inline constinit detail::BlockPool pool;
+  Done done;
+  [[no_unique_address]] Make make;
+};
+
+template <class Done, class Make>
+expected<void, Error> submit_acquire(detail::ManagerCore& manager, core::LockRequest&& request, Done done,
+                                     Make make) {
+  const os::NotCancelled here;
+  auto call =
+      std::make_unique<PendingAcquire<Done, Make>>(std::move(request), std::move(done), std::move(make));
+  if (manager.submit(std::move(call))) return {};
+  return unexpected<Error>(detail::closed_error());
+}
+
+struct PendingRelease : detail::ThreadCall {
+  PendingRelease() : ThreadCall(detail::Command::Kind::release) {}
+  ~PendingRelease() { os::happens_after(this); }
 
   static void complete(ThreadCall& answered) noexcept {
-    const auto call = std::move(static_cast<PendingCall&>(answered).self);
-    (*call->done)(*call);
-    call->done.reset();
+    const auto call = std::move(static_cast<PendingRelease&>(answered).self);
+    if (const auto done = std::exchange(call->done, nullptr)) done(call->released);
     os::happens_before(call.get());
   }
 
-  std::shared_ptr<PendingCall> self;  // until the call is answered
-  std::optional<Done> done;
-  std::optional<std::stop_callback<std::function<void()>>> on_stop;
+  std::shared_ptr<PendingRelease> self;  // until the call is answered
+  std::function<void(Released)> done;
 };
-
-// `request` is null for a release.
-template <class Done>
-expected<void, Error> submit(const std::shared_ptr<detail::LeaseState>& lease,
-                             std::shared_ptr<core::LockRequest> request, Done done) {
-  using Kind = detail::Command::Kind;
-  const os::NotCancelled here;
-  const auto call =
-      detail::make_pooled<PendingCall<Done>>(request ? Kind::acquire : Kind::release, std::move(done));
-  const std::stop_token stop = request ? request->options.stop : std::stop_token();
-  call->request = request.get();
-  call->own_request = std::move(request);
-  call->command.lease = lease;
-  call->on_answer = PendingCall<Done>::complete;
-  call->self = call;
-  if (!lease->core->submit(call)) {
-    call->self.reset();
-    return unexpected<Error>(detail::closed_error());
-  }
-  // Registered only now, so that the loop gets the acquire before its cancel.
-  if (stop.stop_possible())
-    call->on_stop.emplace(stop, [&lease = call->command.lease] { lease->core->cancel(lease); });
-  os::happens_before(call.get());
-  return {};
-}
-
-// `make` turns the lease into what `done` gets.
-template <class Done, class Make>
-expected<void, Error> submit_acquire(const std::shared_ptr<detail::ManagerCore>& manager,
-                                     core::LockRequest&& request, Done done, Make make) {
-  const auto lease = detail::make_pooled<detail::LeaseState>(manager, request.name);
-  return submit(lease, detail::make_pooled<core::LockRequest>(std::move(request)),
-                [done = std::move(done), make = std::move(make)](detail::ThreadCall& answered) mutable {
-                  if (answered.error) return done(unexpected<Error>(std::move(*answered.error)));
-                  done(make(answered.command.lease));
-                });
-}
 
 // `names` is one name or a list.
 template <class Names>
@@ -100,7 +86,7 @@ expected<void, Error> LockManager::start_acquire(std::string_view name, AcquireO
                                                  const detail::LockMode& mode, AcquireCallback done) {
   auto request = make_request(core_, name, std::move(options), mode, done != nullptr);
   if (!request) return unexpected<Error>(std::move(request.error()));
-  return submit_acquire(core_, std::move(*request), std::move(done),
+  return submit_acquire(*core_, std::move(*request), std::move(done),
                         [](const auto& lease) { return Lease(lease); });
 }
 
@@ -111,7 +97,7 @@ expected<void, Error> LockManager::acquire_all_async(const std::vector<std::stri
   auto make = [names = detail::names_of(*request)](const auto& lease) mutable {
     return MultiLease(Lease(lease), std::move(names), detail::tokens_of(*lease));
   };
-  return submit_acquire(core_, std::move(*request), std::move(done), std::move(make));
+  return submit_acquire(*core_, std::move(*request), std::move(done), std::move(make));
 }
 
 expected<void, Error> Lease::release_async(std::function<void(Released)> done) {
@@ -122,9 +108,16 @@ expected<void, Error> Lease::release_async(std::function<void(Released)> done) {
   }
   const auto state = std::exchange(state_, nullptr);
   state->give_up();
-  return submit(state, nullptr, [done = std::move(done)](const detail::ThreadCall& answered) {
-    if (done) done(answered.released);
-  });
+  const os::NotCancelled here;
+  const auto call = detail::make_pooled<PendingRelease>();
+  call->done = std::move(done);
+  call->command.lease = state;
+  call->on_answer = PendingRelease::complete;
+  call->self = call;
+  const bool is_submitted = state->core->submit_release(call);
+  if (!is_submitted) call->self.reset();
+  os::happens_before(call.get());
+  return is_submitted ? expected<void, Error>() : unexpected<Error>(detail::closed_error());
 }
 
 expected<void, Error> MultiLease::release_async(std::function<void(Released)> done) {

@@ -10,10 +10,7 @@
 namespace redlock::detail {
 namespace {
 
-void note_result(ThreadCall& call, std::optional<Error> error) {
-  call.error = std::move(error);
-  if (call.error) return;
-  LeaseState& lease = *call.command.lease;
+void note_grant(LeaseState& lease) {
   lease.grant.all = lease.simulated->tokens;
   lease.grant.token = lease.grant.all.front();
   lease.grant.fencing = client::to_fencing(lease.simulated->fencing_token);
@@ -36,9 +33,10 @@ class SimulatedCore final : public ManagerCore {
   std::optional<Error> ask(ThreadCall& call, const std::stop_token& stop) override {
     if (on_loop_thread()) return wrong_thread_error();
     if (call.command.kind == Command::Kind::acquire) {
-      SimulatedLease& prepared = prepare(call);
+      SimulatedLease& prepared = prepare(call.command.lease, *call.request);
       const std::stop_callback on_stop(stop, [&] { simulation_->cancel(prepared); });
-      note_result(call, simulation_->acquire(prepared));
+      call.error = simulation_->acquire(prepared);
+      if (!call.error) note_grant(*call.command.lease);
     } else if (call.command.kind == Command::Kind::extend) {
       call.error = simulation_->extend(*call.command.lease->simulated, call.ttl);
     } else {
@@ -48,12 +46,21 @@ class SimulatedCore final : public ManagerCore {
     return std::nullopt;
   }
 
-  bool submit(const std::shared_ptr<ThreadCall>& call) override {
-    if (call->command.kind == Command::Kind::acquire)
-      return simulation_->acquire_async(prepare(*call), [call](std::optional<Error> error) {
-        note_result(*call, std::move(error));
-        call->on_answer(*call);
-      });
+  bool submit(std::unique_ptr<QueuedAcquire> owned) override {
+    std::shared_ptr<QueuedAcquire> call = std::move(owned);
+    const core::LockRequest request = call->request();
+    call->lease = std::make_shared<LeaseState>(shared_from_this(), request.name);
+    SimulatedLease& prepared = prepare(call->lease, request);
+    call->on_stop([this, &prepared] { simulation_->cancel(prepared); });
+    return simulation_->acquire_async(prepared, [call](std::optional<Error> error) mutable {
+      const auto answered = std::exchange(call, nullptr);
+      answered->ignore_stop();
+      if (!error) note_grant(*answered->lease);
+      answered->finish(std::move(error));
+    });
+  }
+
+  bool submit_release(const std::shared_ptr<ThreadCall>& call) override {
     call->released = release(*call->command.lease);
     return simulation_->post(id_, [call] { call->on_answer(*call); });
   }
@@ -68,16 +75,12 @@ class SimulatedCore final : public ManagerCore {
     return true;
   }
 
-  void cancel(const std::shared_ptr<LeaseState>& lease) noexcept override {
-    simulation_->cancel(*lease->simulated);
-  }
   void shut_down() override { simulation_->close(id_); }
 
  private:
-  SimulatedLease& prepare(const ThreadCall& call) {
-    const auto& lease = call.command.lease;
+  SimulatedLease& prepare(const std::shared_ptr<LeaseState>& lease, const core::LockRequest& request) {
     lease->lost = std::stop_source();
-    lease->simulated = simulation_->prepare(id_, *call.request, [weak = std::weak_ptr(lease)] {
+    lease->simulated = simulation_->prepare(id_, request, [weak = std::weak_ptr(lease)] {
       if (const auto lost = weak.lock()) lost->tell_holder();
     });
     return *lease->simulated;

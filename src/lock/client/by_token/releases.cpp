@@ -63,19 +63,28 @@ void Releases::on_reply_to_origin(core::Node node, RequestTag tag, const core::R
   run(*entry, scheduler_.now());
 }
 
+// After a broken connection, these removals and the requests that they undo are a whole send window of work.
+// If they took no room in it, each new connection would add as much.
 void Releases::on_node_up(core::Node node) {
   slots_.each([&](Entry& entry) {
     const core::Instant now = scheduler_.now();
     entry.value.release.on_node_up(node, now, actions_);
-    run(entry, now);
+    run(entry, now, true);
   });
 }
 
+// The timer of a decided release repeats removals, in case a lost request has arrived late after all.
 void Releases::on_timer(std::uint32_t slot) {
   slots_.each_at(slot, [&](Entry& entry) {
+    Backlog::Item& item = entry.value.item;
+    if (item.is_throttled()) return;
+    if (entry.value.release.decided() && !context_.window.has_room()) {
+      item = {Backlog::Item::Kind::release, slot};
+      return context_.backlog.add(item);
+    }
     const core::Instant now = scheduler_.now();
     entry.value.release.on_wake(now, actions_);
-    run(entry, now);
+    run(entry, now, true);
   });
 }
 
@@ -84,11 +93,13 @@ void Releases::answer(Slot& slot, Released result) {
     scheduler_.answer(slot.done, result, context_.reporter.reports(slot.release.votes(), slot.messages));
 }
 
-void Releases::run(Entry& entry, core::Instant now) {
+void Releases::run(Entry& entry, core::Instant now, bool takes_room) {
   Slot& slot = entry.value;
   for (const core::Action& action : actions_) {
     if (action.kind == ActionKind::send) {
-      send(context_, action, slot.key, {entry.slot, entry.generation, {}, Machine::release}, slot.waiter);
+      if (takes_room) context_.window.on_sent(action.nodes, now);
+      const RequestTag tag{entry.slot, entry.generation, {}, Machine::release, takes_room};
+      send(context_, action, slot.key, tag, slot.waiter);
     } else if (action.kind == ActionKind::released) {
       answer(slot, action.result);
     }
@@ -100,6 +111,7 @@ void Releases::run(Entry& entry, core::Instant now) {
   const TimerKey timer{Machine::release, entry.slot};
   if (slot.release.done()) {
     scheduler_.clear_timer(timer);
+    context_.backlog.remove(slot.item);
     slots_.remove(entry);
   } else {
     scheduler_.set_timer(timer, slot.release.deadline(now));

@@ -54,6 +54,7 @@ class Releases {
  private:
   struct Slot {
     core::Release release;
+    Backlog::Item item;
     Origin origin;
     std::string key;
     ReleaseCallback done;
@@ -78,7 +79,7 @@ class Releases {
     std::uint32_t generation = 0;
   };
 
-  void run(Entry& entry, core::Instant now);
+  void run(Entry& entry, core::Instant now, bool takes_room = false);
   void answer(Slot& slot, Released result);
 
   Context& context_;

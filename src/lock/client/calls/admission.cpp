@@ -17,12 +17,25 @@ using QueueState = LocalQueue::State;
 
 // ---- calls -----------------------------------------------------------------------------------------------
 
-std::optional<Error> Admission::refusal(const LockName& name) const {
-  if (core::is_own_key(context_.config.prefix, name.str()))
+std::optional<Error> Admission::refusal(const core::LockRequest& request) const {
+  for (const LockName& name : request.names())
+    if (auto why = refusal(name.str(), request.is_excess)) return why;
+  return std::nullopt;
+}
+
+std::optional<Error> Admission::refusal(std::string_view name, bool is_excess) const {
+  if (core::is_own_key(context_.config.prefix, name))
     return core::error(ErrorCode::invalid, std::string(core::kOwnKeyRefusal));
   if (sessions_.is_closed()) return core::error(ErrorCode::closed);
-  if (calls_.size() < context_.config.max_pending_calls) return std::nullopt;
+  if (calls_.size() + context_.unstarted_calls < context_.config.max_pending_calls && !is_excess)
+    return std::nullopt;
   return core::error(ErrorCode::overloaded, "too many calls are pending (max_pending_calls)");
+}
+
+// The queues that are about to be reviewed will take room too, and each costs this loop iteration time.
+bool Admission::has_room() const {
+  constexpr int kMaxStarts = 256;
+  return context_.backlog.empty() && changed_.size() < std::min(context_.window.room(), kMaxStarts);
 }
 
 Call* Admission::find(CallId id) {
@@ -58,8 +71,8 @@ Call& Admission::add(const AcquireOptions& options, const CallSpec& spec, Acquir
 }
 
 expected<CallId, Error> Admission::acquire(const core::LockRequest& request, AcquireCallback done,
-                                           LeaseEvents events, KeySpec keys) {
-  if (auto why = refusal(request.name)) return unexpected<Error>(std::move(*why));
+                                           LeaseEvents events, CallSpec spec) {
+  if (auto why = refusal(request)) return unexpected<Error>(std::move(*why));
   const AcquireOptions& options = request.options;
   const bool tries = options.wait == core::Millis{0};
   LocalQueue& queue = queues_.of(request.name.str());
@@ -69,10 +82,8 @@ expected<CallId, Error> Admission::acquire(const core::LockRequest& request, Acq
     return core::failure(ErrorCode::overloaded,
                          "too many callers are waiting for this lock (max_waiters_per_name)");
 
-  CallSpec spec{.order = next_order(),
-                .mode = tries ? CallMode::try_lock : CallMode::wait,
-                .sharing = request.sharing,
-                .keys = keys};
+  spec.mode = tries ? CallMode::try_lock : CallMode::wait;
+  spec.sharing = request.sharing;
   const auto start = [&] { return request.called_at ? *request.called_at : scheduler_.now(); };
   if (options.wait && !tries) spec.deadline = {start(), *options.wait, request.patient};
   // Without the option, a try is limited by its request, which allows more time for split votes.
@@ -89,7 +100,7 @@ expected<CallId, Error> Admission::acquire(const core::LockRequest& request, Acq
 
 expected<CallId, Error> Admission::adopt(const core::LockRequest& request, AcquireCallback done,
                                          LeaseEvents events) {
-  if (auto why = refusal(request.name)) return unexpected<Error>(std::move(*why));
+  if (auto why = refusal(request)) return unexpected<Error>(std::move(*why));
   Call& call = add(request.options, {.order = next_order()}, std::move(done), std::move(events));
   scheduler_.begin_later([this, id = id_of(call), lease = *request.adopted] {
     if (const Call* call = find(id))
@@ -101,6 +112,7 @@ expected<CallId, Error> Admission::adopt(const core::LockRequest& request, Acqui
 }
 
 Call& Admission::enqueue(LocalQueue& queue, Call& call) {
+  if (queue.empty()) queue.has_turn = context_.backlog.lets_pass();
   call.queue = &queue;
   queue.list_of(call).insert(call);
   schedule(queue);
@@ -152,11 +164,6 @@ void Admission::give_up(CallId lease) {
   });
 }
 
-bool Admission::has_waiters(const LockName& name) const {
-  const LocalQueue* const queue = queues_.find(name.str());
-  return queue != nullptr && !queue->waiting.empty();
-}
-
 bool Admission::earlier_waits(CallId lease) {
   const SessionSlot* const held = sessions_.held(lease);
   const Call* const next =
@@ -179,21 +186,13 @@ void Admission::schedule(LocalQueue& queue) {
   scheduler_.wake_at_iteration_end();
 }
 
-// A large window is filled over several loop iterations, so that the nodes work while the client does.
 void Admission::review_queues() {
-  constexpr int kMaxStarts = 256;
-  for (int starts = 0;; ++starts) {
-    while (!changed_.empty()) changed_.work_off([this](LocalQueue* queue) { review(*queue); });
-    if (starts == kMaxStarts) on_room();
-    LocalQueue* const next = starts < kMaxStarts ? throttled_.next() : nullptr;
-    if (next == nullptr) return;
-    next->is_scheduled = true;
-    review(*next);
-  }
+  while (!changed_.empty()) changed_.work_off([this](LocalQueue* queue) { review(*queue); });
 }
 
 void Admission::review(LocalQueue& queue) {
-  if (queue.is(QueueState::throttled)) throttled_.remove(queue);
+  if (queue.is(QueueState::throttled)) queue.unthrottle();
+  context_.backlog.remove(queue.item);
   if (queue.is(QueueState::held_for_guest) && !queue.waiting.empty() &&
       !queue.waiting.first()->spec.joins_cohort)
     resume(queue.name, false);
@@ -205,7 +204,7 @@ void Admission::review(LocalQueue& queue) {
     start_request(queue);
     admit_tries(queue);
   }
-  queue.is_scheduled = false;
+  queue.is_scheduled = queue.has_turn = false;
   if (queue.empty()) erase(queue);
 }
 
@@ -261,7 +260,7 @@ void Admission::start_request(LocalQueue& queue) {
     } else if (auto why = may_be_futile ? context_.silent.refusal(call->try_timeout, scheduler_.now())
                                         : std::nullopt) {
       fail(*call, std::move(*why));
-    } else if (throttled_.admit(queue, *call)) {
+    } else if (admit(queue, *call)) {
       const core::Arrival kept = queue.history.withdrawn.value_or(core::kNoArrival);
       const bool is_contended = !contended_.empty() && contended_.has(queue.name, scheduler_.now());
       begin(queue, *call,
@@ -272,6 +271,27 @@ void Admission::start_request(LocalQueue& queue) {
                         ((call->spec.is_held && !queue.history.was_held) || kept != core::kNoArrival)});
     }
   }
+}
+
+// Returns true if the idle queue may ask the nodes for `call` now. Otherwise, throttles it.
+bool Admission::admit(LocalQueue& queue, Call& call) {
+  if (call.spec.is_urgent || call.spec.order == admitted_) return true;
+  const bool tries = call.setup.mode == CallMode::try_lock;
+  if ((queue.has_turn || context_.backlog.lets_pass()) && context_.window.has_room()) {
+    admitted_ = call.spec.has_siblings ? call.spec.order : 0;
+    const core::Micros wait = tries ? call.try_timeout : call.deadline.timeout();
+    context_.window.expect(tries || call.deadline.at() ? std::optional(wait / call.spec.rounds)
+                                                       : std::nullopt);
+    return true;
+  }
+  if (tries) limit_try(call, scheduler_.now());
+  // A request passes from one call to the next. By its oldest call, a lock that keeps being requested would
+  // never be the latest in its lane.
+  const Call& newest = *queue.list_of(call).last();
+  const Call& ranked = context_.backlog.is_stale(call.deadline) && newest.deadline.at() ? newest : call;
+  queue.throttle();
+  context_.backlog.add(queue.item, ranked.deadline, ranked.spec.order);
+  return false;
 }
 
 void Admission::begin(LocalQueue& queue, Call& call, const core::Event& event) {

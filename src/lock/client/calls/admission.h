@@ -16,7 +16,6 @@
 #include "lock/client/calls/next_call.h"
 #include "lock/client/calls/sessions.h"
 #include "lock/client/calls/share_groups.h"
-#include "lock/client/calls/throttled_queues.h"
 #include "lock/client/loop/slots.h"
 #include "lock/client/loop/work_list.h"
 #include "lock/client/nodes/context.h"
@@ -30,8 +29,9 @@ class Admission final : public Sessions::Listener {
   // ---- calls; client.h describes them. This bit is set in their slots, so their ids never equal those of
   // leases.
   static constexpr std::uint32_t kCall = std::uint32_t{1} << 30U;
+  // Of `spec`, the caller sets the order and the keys.
   expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events,
-                                  KeySpec keys);
+                                  CallSpec spec);
   // For request.adopted. The lease already has the lock, so the call enters no queue.
   expected<CallId, Error> adopt(const core::LockRequest& request, AcquireCallback done, LeaseEvents events);
   // Works like acquire(), but `spec` replaces options.wait, and the limits on waiting calls do not apply.
@@ -41,14 +41,17 @@ class Admission final : public Sessions::Listener {
   }
   void cancel(CallId id);
   void close();
-  // Returns the error if a call for this name cannot begin now, otherwise nothing.
-  [[nodiscard]] std::optional<Error> refusal(const LockName& name) const;
+  // Returns the error if the call cannot begin now, otherwise nothing.
+  [[nodiscard]] std::optional<Error> refusal(const core::LockRequest& request) const;
+  [[nodiscard]] std::optional<Error> refusal(std::string_view name, bool is_excess) const;
+  // Whether a call for a new name would be sent in this loop iteration.
+  [[nodiscard]] bool has_room() const;
+  [[nodiscard]] bool has_queue(HashedName name) const { return queues_.find(name) != nullptr; }
   [[nodiscard]] std::uint64_t next_order() { return ++orders_; }
 
   // ---- for callers that hold one lock while they wait for another
   // Releases the lease at once.
   void give_up(CallId lease);
-  [[nodiscard]] bool has_waiters(const LockName& name) const;
   // True if another call of this client waits for the lock of this lease, and began before the lease's own
   // call.
   [[nodiscard]] bool earlier_waits(CallId lease);
@@ -63,10 +66,7 @@ class Admission final : public Sessions::Listener {
   // ---- events
   // Starts requests for the queues that have changed in this loop iteration.
   void review_queues();
-  // Call this when the send window may have grown.
-  void on_room() {
-    if (!throttled_.empty()) scheduler_.wake_at_iteration_end();
-  }
+  void on_left_backlog(std::uint32_t slot) { schedule(queues_.at(slot)); }
   void on_deadline(std::uint32_t slot) { expire(calls_.at(slot).value); }
   void on_cohort_timeout(std::uint32_t slot) { resume(queues_.at(slot).name, false); }
 
@@ -89,6 +89,7 @@ class Admission final : public Sessions::Listener {
   void admit_behind(LocalQueue& queue, Call& call);
 
   void start_request(LocalQueue& queue);
+  [[nodiscard]] bool admit(LocalQueue& queue, Call& call);
   void begin(LocalQueue& queue, Call& call, const core::Event& event);
   void reassign(LocalQueue& queue);
   void leave(SessionSlot& slot);
@@ -112,11 +113,11 @@ class Admission final : public Sessions::Listener {
   const ReadTiming timing_ = [this] { return Timing{scheduler_.now(), sessions_.round_trip()}; };
   Slots<Call> calls_;
   LocalQueues queues_;
-  ThrottledQueues throttled_{context_};
   ShareGroups shares_{context_, sessions_, queues_};
   WorkList<LocalQueue*> changed_;
   Contended contended_;
   std::uint64_t orders_ = 0;
+  std::uint64_t admitted_ = 0;  // the order of the latest call that entered the window, if it has siblings
 };
 
 }  // namespace redlock::client

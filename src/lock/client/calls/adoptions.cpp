@@ -50,7 +50,7 @@ void Adoptions::allow_removal(CallId session, std::optional<core::Instant> until
 
 expected<CallId, Error> Adoptions::adopt(const core::LockRequest& request, AcquireCallback done,
                                          LeaseEvents events) {
-  if (auto refusal = admission_.refusal(request.name)) return unexpected<Error>(std::move(*refusal));
+  scheduler_.begin_later([this, token = request.adopted->token] { extensions_.stop_restoring(token); });
   auto& entry = adoptions_.add();
   const CallId id{entry.slot | kAdoption, entry.generation};
   Adoption& adoption = entry.value;
@@ -75,7 +75,7 @@ expected<void, Error> Adoptions::ask_for_lock(CallId id, core::Millis wait) {
   const KeySpec keys{.is_own = true, .extra_ttl = core::max_key_lifetime(context_.config.max_ttl)};
   auto call = admission_.acquire(
       request, [this, id](expected<Granted, Error> result) { on_lock(id, std::move(result)); },
-      events_for(id), keys);
+      events_for(id), {.order = admission_.next_order(), .keys = keys});
   if (!call) return unexpected<Error>(std::move(call.error()));
   adoption.lock = *call;
   return {};

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "lock/client/by_token/token_extensions.h"
 #include "lock/client/calls/admission.h"
 #include "lock/client/calls/sessions.h"
 #include "lock/client/loop/slots.h"
@@ -20,8 +21,8 @@ namespace redlock::client {
 
 class Adoptions {
  public:
-  Adoptions(Context& context, Sessions& sessions, Admission& admission)
-      : context_(context), sessions_(sessions), admission_(admission) {}
+  Adoptions(Context& context, Sessions& sessions, Admission& admission, TokenExtensions& extensions)
+      : context_(context), sessions_(sessions), admission_(admission), extensions_(extensions) {}
 
   // ---- calls; client.h describes them. This bit is set in their slots, so their ids never equal those of
   // other calls.
@@ -73,6 +74,7 @@ class Adoptions {
   Scheduler& scheduler_ = context_.scheduler;
   Sessions& sessions_;
   Admission& admission_;
+  TokenExtensions& extensions_;
   Slots<Adoption> adoptions_;
 };
 

@@ -69,7 +69,7 @@ void LocalQueue::check_invariants() const {
   REDLOCK_ASSERT(guest_cohort_ || state_ != State::held_for_guest);
   // Otherwise nothing would ever start a request for its calls, or erase it.
   REDLOCK_ASSERT(is_scheduled || state_ != State::idle);
-  REDLOCK_ASSERT(is_scheduled || state_ != State::throttled || !empty());
+  REDLOCK_ASSERT(is_scheduled || state_ != State::throttled || (!empty() && item.is_throttled()));
   if (session_ != nullptr) {
     const SessionSlot& slot = session_->value;
     REDLOCK_ASSERT(session_->used && slot.queue == this);

@@ -24,6 +24,7 @@
 #include "lock/client/calls/call.h"
 #include "lock/client/calls/session_slot.h"
 #include "lock/client/calls/wait_cause.h"
+#include "lock/client/loop/name_index.h"
 #include "lock/core/lease/cohort.h"
 
 namespace redlock::client {
@@ -108,18 +109,22 @@ class LocalQueue {
   [[nodiscard]] CallList& list_of(const Call& call) { return call.waits() ? waiting : tries; }
   [[nodiscard]] bool empty() const { return session_ == nullptr && waiting.empty() && tries.empty(); }
 
+  [[nodiscard]] HashedName lock_name() const { return {name, hash}; }
+
   void recycle();
   void check_invariants() const;
 
   CallId id;
   std::string name;
   std::uint32_t hash = 0;  // of the name
+  Backlog::Item item;
   CallList waiting;
   CallList tries;  // the calls that do not wait for other holders
   History history;
   WaitCause cause;
   Group group;
   bool is_scheduled = false;  // for Admission::review()
+  bool has_turn = false;      // until then: it was created while the backlog let calls pass
 
  private:
   State state_ = State::idle;

@@ -10,6 +10,7 @@
 #include "lock/client/calls/call.h"
 #include "lock/client/interface/reports.h"
 #include "lock/client/interface/types.h"
+#include "lock/client/nodes/backlog.h"
 #include "lock/core/base/node.h"
 #include "lock/core/base/time.h"
 #include "lock/core/guard/guard_facts.h"
@@ -26,6 +27,7 @@ struct SessionSlot {
   Messages messages;
   bool awaits_hand_over = false;  // the request waits in the nodes' queues
   KeySpec keys;
+  Backlog::Item item;           // throttled if its next attempt or heartbeat waits for the send window
   Call* call = nullptr;         // whom the request serves; null once it has been answered
   LocalQueue* queue = nullptr;  // set while no other session of this client may ask for the lock
 

@@ -19,6 +19,7 @@ SessionEntry& Sessions::open(std::string_view name, Call& call, std::optional<co
   core::Session::Setup setup = call.setup;
   setup.mode = mode.value_or(setup.mode);
   slot.session = core::Session(setup);
+  slot.item.slot = entry.slot;
   slot.keys = call.spec.keys;
   slot.key.assign(slot.prefix(context_.config)).append(name);
   slot.tag_generation = entry.generation;
@@ -165,8 +166,30 @@ core::Instant Sessions::join(CallId lease, const core::CommonLease& common, std:
 // ---- the host's events ------------------------------------------------------------------------------------
 
 void Sessions::on_timer(std::uint32_t slot, core::Instant now) {
-  const core::NodeSet absent = context_.states.absent(now);
-  slots_.each_at(slot, [&](Entry& entry) { step(entry, {.nodes = absent}); });
+  slots_.each_at(slot, [&](Entry& entry) {
+    // The timer of a request mostly asks the nodes again. But a waiter may have to give its votes up in time.
+    const core::Session& session = entry.value.session;
+    const bool may_wait = entry.value.call != nullptr && !session.adopted() &&
+                          (!entry.value.awaits_hand_over || session.votes().alike().nodes.empty());
+    if (!may_wait || !throttle(entry.value)) step(entry, {.nodes = context_.states.absent(now)});
+  });
+}
+
+// Returns true if the session's next request must wait for room in the send window. A try without a deadline
+// needs its timer to end.
+bool Sessions::throttle(SessionSlot& slot) {
+  if (context_.window.has_room()) return false;
+  if (slot.session.setup().mode == core::CallMode::try_lock &&
+      (slot.call == nullptr || !slot.call->deadline.at()))
+    return false;
+  if (!slot.item.is_throttled()) context_.backlog.add(slot.item);
+  return true;
+}
+
+void Sessions::resume(std::uint32_t slot) {
+  Entry& entry = slots_.at(slot);
+  if (entry.value.session.awaits_token()) return attempt(entry);
+  step(entry, {.nodes = context_.states.absent(scheduler_.now())});
 }
 
 const std::string* Sessions::key_of(RequestTag tag) {
@@ -300,7 +323,7 @@ void Sessions::run(Entry& entry, core::Instant now) {
     // may also end the session, so do not use `entry` afterwards.
     if (action.kind == ActionKind::want_attempt) {
       if (entry.value.call != nullptr) listener_.on_round(entry, now);
-      return attempt(entry);
+      if (entry.value.session.round() == core::Round{} || !throttle(entry.value)) return attempt(entry);
     }
     run(entry, action, now);
   }
@@ -371,9 +394,13 @@ void Sessions::send_request(Entry& entry, const core::Action& action, core::Inst
     slot.messages.clear();
   if (std::holds_alternative<core::AcquireRequest>(action.request)) notes_.on_attempt(slot, now);
 
-  const RequestTag tag{entry.slot, slot.tag_generation, action.round, Machine::session};
-  if (SendWindow::counts(tag)) context_.window.on_sent(action.nodes);
+  const bool takes_room = action.round == core::Round{1} ||
+                          std::holds_alternative<core::AcquireRequest>(action.request) ||
+                          std::holds_alternative<core::JoinRequest>(action.request) ||
+                          std::holds_alternative<core::EnterRequest>(action.request);
+  const RequestTag tag{entry.slot, slot.tag_generation, action.round, Machine::session, takes_room};
   context_.window.protect(action.ttl, now);
+  if (takes_room) context_.window.on_sent(action.nodes, now);
   send(context_, action, slot.key, tag, context_.subscriptions.waiter());
 }
 
@@ -425,6 +452,7 @@ void Sessions::remove_keys(Entry& entry, const core::Action& action) {
 // node after those that remove the keys of this session.
 void Sessions::drop(Entry& entry) {
   scheduler_.clear_timer({Machine::session, entry.slot});
+  context_.backlog.remove(entry.value.item);
   SessionSlot::Holder& holder = entry.value.holder;
   if (holder.extended) scheduler_.answer(holder.extended, core::failure(ErrorCode::lost));
   // remove_keys() has taken this callback unless the lease was already lost.

@@ -94,6 +94,7 @@ class Sessions {
 
   // ---- events
   void on_timer(std::uint32_t slot, core::Instant now);
+  void resume(std::uint32_t slot);  // its turn in the backlog has come
   // `reply` must come from NodeGuard::check_vote(), or else it does not count.
   void on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text);
   // The key that the request was about. Null if the session that sent it has ended, or its key must not be
@@ -134,6 +135,7 @@ class Sessions {
     return entry != nullptr && entry->value.tag_generation == tag.generation ? entry : nullptr;
   }
 
+  [[nodiscard]] bool throttle(SessionSlot& slot);
   void attempt(Entry& entry);
   [[nodiscard]] core::Micros wall_for_attempt();
   // Carry out what the session's last step decided: either all of actions_, or the single `action`. `now` is

@@ -8,12 +8,6 @@ Error held_locally() {
                      "another caller in this process holds the lock or is waiting for it");
 }
 
-Error never_sent() {
-  return core::error(
-      ErrorCode::too_slow,
-      "the request was not sent, because the nodes are behind with this client's earlier ones");
-}
-
 // A broken connection or an unchecked hand-over does not show that a node is unavailable. The waiter's next
 // heartbeat does (L10).
 bool asks_again(const core::Session& waiter) {
@@ -23,6 +17,12 @@ bool asks_again(const core::Session& waiter) {
 }
 
 }  // namespace
+
+Error never_sent() {
+  return core::error(
+      ErrorCode::too_slow,
+      "the request was not sent, because the nodes are behind with this client's earlier ones");
+}
 
 // Whatever keeps the queue's request from its lock also keeps the calls behind it waiting. Until that request
 // knows better, they have waited for what kept the one before it.

@@ -7,6 +7,7 @@
 
 namespace redlock::client {
 
+[[nodiscard]] Error never_sent();
 [[nodiscard]] Error why_waiting(const Call& call, const Sessions& sessions, const Scheduler& scheduler);
 
 // Whether the queue's tries are behind a holder, or behind a request that is known to be getting nowhere.

@@ -55,8 +55,8 @@ struct HolderNote;
 
 namespace redlock::client {
 
-enum class Machine : std::uint8_t { session, release, extension, guard, multi, guest, call, cohort };
-inline constexpr int kMachines = 8;
+enum class Machine : std::uint8_t { session, release, extension, guard, multi, guest, call, cohort, backlog };
+inline constexpr int kMachines = 9;
 
 // Names the sender of a request: a state machine of the client, and its round (one request to each node). The
 // host returns the tag with the reply, so that the client knows which request was answered.
@@ -65,6 +65,7 @@ struct RequestTag {
   std::uint32_t generation = 0;
   core::Round round{};
   Machine machine = Machine::session;
+  bool takes_room = false;  // in the send window
 };
 
 struct Random {

@@ -10,13 +10,10 @@ void Scheduler::arm() {
   host_.wake_at(first);
 }
 
-void Scheduler::finish_event() {
-  if (!running_callbacks_) {
-    running_callbacks_ = true;
-    while (!callbacks_.empty()) callbacks_.work_off([](CallbackTask& callback) { callback(); });
-    running_callbacks_ = false;
-  }
-  arm();
+void Scheduler::run_callbacks() {
+  if (std::exchange(running_callbacks_, true)) return;
+  while (!callbacks_.empty()) callbacks_.work_off([](CallbackTask& callback) { callback(); });
+  running_callbacks_ = false;
 }
 
 }  // namespace redlock::client

@@ -62,23 +62,29 @@ class Scheduler {
   void begin_calls() {
     calls_.work_off([](CallTask& call) { call(); });
   }
-  // Clears each timer that is due, and then calls `fire(key, now)` for it.
+  // Clears timers that are due, and calls `fire(key, now)` for each. If many are, the host polls in between.
   template <class Fn>
   void fire_timers(Fn&& fire) {
     armed_.reset();
     const core::Instant now = host_.now();
-    while (const auto due = timers_.due(now)) {
-      const TimerKey key = *due;
-      timers_.clear(key);
-      fire(key, now);
+    for (int fired = 0; fired < kMaxTimersPerWake; ++fired) {
+      const auto due = timers_.due(now);
+      if (!due) return;
+      timers_.clear(*due);
+      fire(*due, now);
     }
   }
   // Call this at the end of each event. It runs the callbacks, and then sets the next wake-up.
-  void finish_event();
+  void finish_event() {
+    run_callbacks();
+    arm();
+  }
+  void run_callbacks();
   // True if no call and no callback is waiting to run.
   [[nodiscard]] bool idle() const { return calls_.empty() && callbacks_.empty(); }
 
  private:
+  static constexpr int kMaxTimersPerWake = 1024;
   // What each task can store, in bytes. Callbacks need more, because they contain the nodes' answers.
   // The standard libraries differ in the size of a std::function, and in its alignment.
   static constexpr std::size_t kLarger = sizeof(std::function<void()>) > 32 ? 48 : 0;

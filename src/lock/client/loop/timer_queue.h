@@ -58,7 +58,6 @@ class TimerHeap {
   }
 
   [[nodiscard]] bool empty() const { return heap_.empty(); }
-  [[nodiscard]] std::size_t size() const { return heap_.size(); }
   [[nodiscard]] core::Micros first_at() const { return heap_.front().at; }
   [[nodiscard]] TimerKey first_key() const { return heap_.front().key; }
   [[nodiscard]] bool due(core::Instant now) const {
@@ -109,83 +108,32 @@ class TimerHeap {
   std::vector<std::size_t> positions_[kMachines];  // indexed by machine type and slot
 };
 
-// The deadlines of calls that were set in ascending order, as those with equal waits are. An overloaded
-// client has tens of thousands, which nearly all fire, and a heap would reorder itself for each.
-class AscendingTimers {
- public:
-  [[nodiscard]] bool takes(core::Instant at) const {
-    const core::Instant& last = links_[links_[0].previous].at;
-    return empty() || (last.boot <= at.boot && last.raw <= at.raw);
-  }
-  void append(std::uint32_t slot, core::Instant at) {
-    const std::uint32_t index = slot + 1;
-    if (index >= links_.size()) links_.resize(index + 1);
-    links_[index] = {at, std::exchange(links_[0].previous, index), 0, true};
-    links_[links_[index].previous].next = index;
-  }
-  // Returns whether the timer was here.
-  bool clear(std::uint32_t slot) {
-    if (slot + 1 >= links_.size() || !std::exchange(links_[slot + 1].is_set, false)) return false;
-    const Link& link = links_[slot + 1];
-    links_[link.previous].next = link.next;
-    links_[link.next].previous = link.previous;
-    return true;
-  }
-
-  [[nodiscard]] bool empty() const { return links_[0].next == 0; }
-  [[nodiscard]] core::Instant first_at() const { return links_[links_[0].next].at; }
-  [[nodiscard]] TimerKey first_key() const { return {Machine::call, links_[0].next - 1}; }
-
- private:
-  struct Link {
-    core::Instant at;
-    std::uint32_t previous = 0;
-    std::uint32_t next = 0;
-    bool is_set = false;
-  };
-  std::vector<Link> links_ = std::vector<Link>(1);  // a ring: its head, and then one for each slot
-};
-
 class TimerQueue {
  public:
   using Key = TimerKey;
 
   void set(Key key, core::Instant at) {
-    if (key.machine == Machine::call) {
-      clear(key);
-      if (boot_.size() >= kSmallHeap && calls_.takes(at)) return calls_.append(key.slot, at);
-    }
     boot_.set(key, at.boot);
     raw_.set(key, at.raw);
   }
   void clear(Key key) {
-    if (key.machine == Machine::call && calls_.clear(key.slot)) return;
     boot_.clear(key);
     raw_.clear(key);
   }
 
-  [[nodiscard]] bool empty() const { return boot_.empty() && calls_.empty(); }
+  [[nodiscard]] bool empty() const { return boot_.empty(); }
   // The earliest deadline on each clock. The two may belong to different timers. The queue must not be empty.
-  [[nodiscard]] core::Instant first_at() const {
-    if (boot_.empty()) return calls_.first_at();
-    const core::Instant first{boot_.first_at(), raw_.first_at()};
-    return calls_.empty() ? first : core::within_both(first, calls_.first_at());
-  }
+  [[nodiscard]] core::Instant first_at() const { return {boot_.first_at(), raw_.first_at()}; }
   // Returns a timer whose deadline has passed, if there is one.
   [[nodiscard]] std::optional<Key> due(core::Instant now) const {
     if (boot_.due(now)) return boot_.first_key();
     if (raw_.due(now)) return raw_.first_key();
-    if (!calls_.empty() && core::passed(calls_.first_at(), now)) return calls_.first_key();
     return std::nullopt;
   }
 
  private:
-  // One call with a long wait would keep all others out of `calls_`, so it is used only under load.
-  static constexpr std::size_t kSmallHeap = 256;
-
   TimerHeap<&core::Instant::boot> boot_;
   TimerHeap<&core::Instant::raw> raw_;
-  AscendingTimers calls_;
 };
 
 }  // namespace redlock::client

@@ -17,6 +17,7 @@ class WorkList {
   }
   // True if no work waits. Work that work_off() is processing does not count.
   [[nodiscard]] bool empty() const { return waiting_.empty(); }
+  [[nodiscard]] int size() const { return static_cast<int>(waiting_.size()); }
 
   template <class Fn>
   void work_off(Fn&& fn) {

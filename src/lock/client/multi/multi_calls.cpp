@@ -10,23 +10,13 @@
 #include <utility>
 
 #include "lock/core/api/lock_request.h"
-#include "lock/core/api/timeout_cause.h"
 #include "lock/core/vote/validity.h"
 
 namespace redlock::client {
-namespace {
-
-std::optional<int> gate_among(const std::vector<int>& busy) {
-  return busy.size() > 1 ? std::optional(busy.front()) : std::nullopt;
-}
-
-}  // namespace
 
 expected<CallId, Error> MultiCalls::acquire(const core::LockRequest& request, AcquireCallback done,
-                                            LeaseEvents events) {
+                                            LeaseEvents events, std::uint64_t order) {
   const AcquireOptions& options = request.options;
-  for (const LockName& name : request.all)
-    if (auto why = admission_.refusal(name)) return unexpected<Error>(std::move(*why));
   CallEntry& entry = calls_.add();
   MultiCall& call = entry.value;
   call.parts.resize(request.all.size());
@@ -36,51 +26,48 @@ expected<CallId, Error> MultiCalls::acquire(const core::LockRequest& request, Ac
   call.done = std::move(done);
   call.events = std::move(events);
   call.began = scheduler_.now();
-  call.order = admission_.next_order();
-  core::MultiAcquisition::Setup setup;
-  setup.names = static_cast<int>(call.names.size());
+  call.order = order;
   const bool is_try = options.wait == core::Millis{0};
-  if (is_try) setup.mode = core::CallMode::try_lock;
   if (options.wait)
     call.deadline = {request.called_at.value_or(call.began),
                      is_try ? core::try_timeout(options) : *options.wait};
-  setup.give_up_at = call.deadline.at();
-  setup.has_queue = context_.config.waiter != core::kNobody;
-  setup.jitter = context_.host.random().jitter;
-  const std::vector<int> busy = is_try ? std::vector<int>() : busy_names(call);
-  if (!busy.empty()) setup.round_trip = sessions_.round_trip();
-  call.machine = core::MultiAcquisition(setup);
-  call.machine.set_gate(gate_among(busy));
-  call.machine.begin(call.began, actions_);
-  // Attempts for the other locks would only get in the way of the calls that are ahead.
-  if (!busy.empty()) {
-    const int name = busy.front();
-    call.error.code = ErrorCode::contended;
-    name_lock(call.error, call, name);
-    actions_.clear();
-    call.machine.on_refused(name, ErrorCode::contended, call.began, actions_);
+  call.member = {entry.slot, call.deadline};
+  if (is_try || lobby_.enter(call.member, call.names, call.began)) {
+    const auto busy = std::ranges::find_if(
+        call.names, [&](const auto& one) { return admission_.has_queue(HashedName(one.str())); });
+    begin(entry,
+          is_try || busy == call.names.end() ? std::nullopt : std::optional<int>(busy - call.names.begin()));
   }
-  run(entry);
   return CallId{entry.slot | kMulti, entry.generation};
 }
 
-// Returns the names that other calls of this client wait for, or will need. All clients put the same one
-// first, unless its holder would keep the other locks idle for long.
-std::vector<int> MultiCalls::busy_names(const MultiCall& call) const {
-  const int own = call.is_wanted ? 1 : 0;
-  std::vector<int> busy;
-  for (std::size_t name = 0; name < call.names.size(); ++name)
-    if (wanted_.calls_for(call.names[name]) > own || admission_.has_waiters(call.names[name]))
-      busy.push_back(static_cast<int>(name));
-  std::ranges::sort(busy, {}, [&](int index) {
-    const LockName& name = call.names[static_cast<std::size_t>(index)];
-    return std::pair(!wanted_.is_slow(name), std::string_view(name.str()));
-  });
-  return busy;
+// The first step only starts parts, so the call cannot end before acquire() has returned its id. If the call
+// is known to have rivals, attempts would only get in their way, and its position counts from now.
+void MultiCalls::begin(CallEntry& entry, std::optional<int> waits_for) {
+  MultiCall& call = entry.value;
+  core::MultiAcquisition::Setup setup;
+  setup.names = static_cast<int>(call.names.size());
+  if (call.options.wait == core::Millis{0}) setup.mode = core::CallMode::try_lock;
+  setup.give_up_at = call.deadline.at();
+  setup.has_queue = context_.config.waiter != core::kNobody;
+  setup.jitter = context_.host.random().jitter;
+  if (waits_for) {
+    setup.round_trip = sessions_.round_trip();
+    call.began = scheduler_.now();
+    call.order = admission_.next_order();
+    call.has_waited = true;
+    call.error = core::error(ErrorCode::contended);
+    name_lock(call.error, call, *waits_for);
+  }
+  call.machine = core::MultiAcquisition(setup);
+  call.machine.begin(call.began, actions_, waits_for);
+  run(entry);
 }
 
-void MultiCalls::leave_gate(MultiCall& call) {
-  if (std::exchange(call.is_wanted, false)) wanted_.remove(call.names);
+void MultiCalls::remove(CallEntry& entry) {
+  lobby_.leave(entry.value.member);
+  scheduler_.clear_timer({Machine::multi, entry.slot});
+  calls_.remove(entry);
 }
 
 void MultiCalls::cancel(CallId id) {
@@ -136,9 +123,7 @@ void MultiCalls::run(CallEntry& entry) {
 }
 
 CallSpec MultiCalls::spec_of(const MultiCall& call, PartId part, const core::MultiAction& action) {
-  // The time to collect the other locks. If others want them too, it covers the turns of several cohorts.
-  constexpr core::Millis kTimeToCollect{20};
-  constexpr core::Millis kTimeAtGate{200};
+  constexpr core::Millis kTimeToCollect{20};  // the other locks
   const bool is_try = call.machine.is_try();
   const core::CallMode without_waiting = is_try ? core::CallMode::try_lock : core::CallMode::attempt;
   const core::CallMode mode =
@@ -149,7 +134,7 @@ CallSpec MultiCalls::spec_of(const MultiCall& call, PartId part, const core::Mul
           .deadline = is_limited_by_request ? core::Deadline() : call.deadline,
           .arrival = call.arrival,
           .is_held = action.contended,
-          .time_needed = call.machine.has_gate() ? kTimeAtGate : kTimeToCollect,
+          .time_needed = kTimeToCollect,
           .is_urgent = call.machine.state() == core::MultiAcquisition::State::collecting,
           .has_siblings = true,
           .rounds = call.options.fencing ? 2 : 1,  // the locks must agree on their fencing token
@@ -185,8 +170,8 @@ void MultiCalls::start(CallEntry& entry, const core::MultiAction& action) {
                         [this, id](expected<Granted, Error> result) { on_answer(id, std::move(result)); },
                         {[this, id](core::Instant end) { on_extended(id, end); },
                          [this, id](Error why) { on_lost(id, std::move(why)); }, call.events.watchdog});
+  lobby_.set_in_use(call.member, action.name, true);
   if (attempts) return;
-  if (!std::exchange(call.is_wanted, true)) wanted_.add(call.names);
   // Our call now waits for this lock. Another call of this client may hold it, and wait for further locks. If
   // that call began later than ours, tell it to give the lock up. Otherwise both could wait for ever. It
   // cannot find our call on the nodes, because ours waits only in the local queue.
@@ -205,6 +190,7 @@ void MultiCalls::give_up(MultiCall& call, int name) {
 
 void MultiCalls::drop_part(PartEntry& part) {
   call_of(part).value.parts[static_cast<std::size_t>(part.value.name)] = {};
+  lobby_.set_in_use(call_of(part).value.member, part.value.name, false);
   parts_.remove(part);
 }
 
@@ -220,21 +206,17 @@ void MultiCalls::name_lock(Error& error, const MultiCall& call, int name) {
 void MultiCalls::fail(CallEntry& entry, ErrorCode why) {
   MultiCall& call = entry.value;
   end_parts(call);
-  leave_gate(call);
   call.error.code = why;
   scheduler_.answer(call.done, unexpected<Error>(std::move(call.error)));
-  scheduler_.clear_timer({Machine::multi, entry.slot});
-  calls_.remove(entry);
+  remove(entry);
 }
 
 // ---- events ----------------------------------------------------------------------------------------------
 
 // Whether a part has failed only because the call had spent its time waiting for the holder of another lock.
-bool MultiCalls::is_cut_short(const MultiCall& call, const Error& why, core::Instant now) {
-  // A refusal by the local queue shows no holder.
-  const bool has_waited =
-      call.error.code == ErrorCode::contended && (!call.error.nodes.empty() || call.had_part);
-  return has_waited && call.deadline.has_passed(now) && core::is_cut_short(why);
+bool MultiCalls::is_cut_short(const MultiCall& call, const Error& why, core::Instant now) const {
+  return why.code == ErrorCode::too_slow && call.has_waited && call.deadline.has_passed(now) &&
+         holders_.cause(core::Sharing::exclusive, call.deadline.timeout(), now) == ErrorCode::contended;
 }
 
 void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {
@@ -244,24 +226,24 @@ void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {
   MultiCall& call = entry.value;
   const core::Instant now = scheduler_.now();
   const int name = part->value.name;
+  if (result || result.error().code == ErrorCode::contended) holders_.on_holder(now);
   if (!result) {
     drop_part(*part);
     if (!is_cut_short(call, result.error(), now)) {
       call.error = std::move(result.error());
       name_lock(call.error, call, name);
+      call.has_waited = call.error.code == ErrorCode::contended;
     }
     call.machine.on_refused(name, call.error.code, now, actions_);
     return run(entry);
   }
   if (name == 0) call.nodes = std::move(result->nodes);
   part->value.session = result->call;
-  part->value.held = call.had_part = true;
+  part->value.held = true;
   part->value.token = result->token;
   part->value.valid_until = result->valid_until;
   part->value.fencing = result->fencing;
-  wanted_.set_slow(call.names[static_cast<std::size_t>(name)], false);
   if (call.machine.state() == core::MultiAcquisition::State::waiting) {
-    call.machine.set_gate(gate_among(busy_names(call)));
     // The local queue may have made the request for an earlier call. With its own later position, this call
     // would yield to the clients that the nodes have just put behind it.
     if (const SessionSlot* held = sessions_.held(result->call))
@@ -274,11 +256,8 @@ void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {
 
 void MultiCalls::on_timer(std::uint32_t slot) {
   calls_.each_at(slot, [&](CallEntry& entry) {
-    core::MultiAcquisition& machine = entry.value.machine;
-    const bool was_collecting = machine.state() == core::MultiAcquisition::State::collecting;
-    machine.on_wake(scheduler_.now(), actions_);
-    if (was_collecting && machine.state() == core::MultiAcquisition::State::waiting)
-      wanted_.set_slow(entry.value.names[static_cast<std::size_t>(machine.waits_for())], true);
+    if (entry.value.member.place) return lobby_.on_timer(entry.value.member, scheduler_.now());
+    entry.value.machine.on_wake(scheduler_.now(), actions_);
     run(entry);
   });
 }
@@ -287,6 +266,8 @@ void MultiCalls::on_timer(std::uint32_t slot) {
 // for one of them, this call may have to give its locks up. Otherwise both could wait for ever, each for a
 // lock that the other one holds.
 void MultiCalls::look(MultiCall& call) {
+  if (!context_.window.has_room())
+    return;  // it would add to the overload; the idle timeout also ends a deadlock
   each_part(call, [&](PartEntry& part) {
     const SessionSlot* held = part.value.held ? sessions_.held(part.value.session) : nullptr;
     if (held == nullptr) return;
@@ -425,7 +406,6 @@ void MultiCalls::grant(CallEntry& entry) {
   granted.token = granted.all.front();
   granted.valid_until = call.valid_until;
   call.held = true;
-  leave_gate(call);
   scheduler_.clear_timer({Machine::multi, entry.slot});
   scheduler_.answer(call.done, std::move(granted));
 }
@@ -471,7 +451,7 @@ void MultiCalls::on_lost(PartId id, Error why) {
   name_lock(why, call, name);
   end_parts(call);
   scheduler_.answer(call.events.lost, std::move(why));
-  calls_.remove(entry);
+  remove(entry);
 }
 
 // ---- extending and releasing the common lease ------------------------------------------------------------
@@ -567,7 +547,7 @@ std::vector<CallId> MultiCalls::split(CallId lease) {
   if (entry == nullptr || !entry->value.held) return {};
   std::vector<CallId> sessions = sessions_of(lease);
   each_part(entry->value, [&](PartEntry& part) { parts_.remove(part); });
-  calls_.remove(*entry);
+  remove(*entry);
   return sessions;
 }
 
@@ -577,8 +557,7 @@ void MultiCalls::close() {
       MultiCall& call = entry.value;
       each_part(call, [&](PartEntry& part) { parts_.remove(part); });
       scheduler_.answer(call.done, core::failure(ErrorCode::closed));
-      scheduler_.clear_timer({Machine::multi, entry.slot});
-      calls_.remove(entry);
+      remove(entry);
     });
   });
 }

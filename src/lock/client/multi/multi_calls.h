@@ -3,8 +3,9 @@
 // has an ordinary session, the state machine of a call for one lock. So nodes and other clients see only
 // calls for single locks.
 //
-// A call first attempts all its locks in the same loop iteration. These requests travel in one write, with
-// one guard check per node. If a lock is refused, the call begins new parts later, to wait for what it lacks.
+// A call that the lobby (lobby.h) does not delay first attempts all its locks in the same loop iteration.
+// These requests travel in one write, with one guard check per node. If a lock is refused, the call begins
+// new parts later, to wait for what it lacks.
 //
 // When the call gives up a lock, it forgets this part at once. The session of the part ends a little later.
 // The call ignores what that session still reports.
@@ -18,7 +19,7 @@
 #include "lock/client/calls/admission.h"
 #include "lock/client/calls/sessions.h"
 #include "lock/client/loop/slots.h"
-#include "lock/client/multi/wanted_names.h"
+#include "lock/client/multi/lobby.h"
 #include "lock/client/nodes/context.h"
 #include "lock/core/acquire/multi_acquisition.h"
 #include "lock/core/vote/counter_raise.h"
@@ -34,7 +35,8 @@ class MultiCalls {
   // calls for one lock.
   static constexpr std::uint32_t kMulti = std::uint32_t{1} << 31U;
   [[nodiscard]] static bool is_multi(CallId call) { return (call.slot & kMulti) != 0; }
-  expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events);
+  expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events,
+                                  std::uint64_t order);
   void cancel(CallId call);
   expected<void, Error> extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done);
   void release(CallId lease, ReleaseCallback done, bool at_once);
@@ -73,8 +75,8 @@ class MultiCalls {
     AcquireCallback done;
     LeaseEvents events;
     core::Deadline deadline;
-    bool had_part = false;   // one of its locks has been granted
-    bool is_wanted = false;  // `wanted_` counts its names
+    Lobby::Member member;
+    bool has_waited = false;  // in the lobby, or for a holder
     core::Instant began;
     std::uint64_t order = 0;
     core::Arrival arrival = core::kNoArrival;
@@ -104,8 +106,8 @@ class MultiCalls {
   }
 
   // ---- getting the locks
-  [[nodiscard]] std::vector<int> busy_names(const MultiCall& call) const;
-  void leave_gate(MultiCall& call);
+  void begin(CallEntry& entry, std::optional<int> waits_for);
+  void remove(CallEntry& entry);
   void run(CallEntry& entry);
   [[nodiscard]] static CallSpec spec_of(const MultiCall& call, PartId part, const core::MultiAction& action);
   void start(CallEntry& entry, const core::MultiAction& action);
@@ -115,7 +117,7 @@ class MultiCalls {
   static void name_lock(Error& error, const MultiCall& call, int name);
   void look(MultiCall& call);
   void fail(CallEntry& entry, ErrorCode why);
-  [[nodiscard]] static bool is_cut_short(const MultiCall& call, const Error& why, core::Instant now);
+  [[nodiscard]] bool is_cut_short(const MultiCall& call, const Error& why, core::Instant now) const;
   void on_answer(PartId id, expected<Granted, Error> result);
   void make_way(CallEntry& entry);
 
@@ -136,7 +138,8 @@ class MultiCalls {
   Admission& admission_;
   Slots<MultiCall> calls_;
   Slots<Part> parts_;
-  WantedNames wanted_;
+  WaitCause holders_;  // of any of these calls' locks, including the calls themselves
+  Lobby lobby_{context_, [this](std::uint32_t slot, int name) { begin(calls_.at(slot), name); }};
   core::MultiActions actions_;  // the actions of the current step
   core::Actions sends_;
 };

@@ -6,6 +6,7 @@
 #include "lock/client/interface/host.h"
 #include "lock/client/interface/types.h"
 #include "lock/client/loop/scheduler.h"
+#include "lock/client/nodes/backlog.h"
 #include "lock/client/nodes/node_states.h"
 #include "lock/client/nodes/quarantine_wait.h"
 #include "lock/client/nodes/reporter.h"
@@ -27,6 +28,8 @@ struct Context {
   const Reporter reporter{host, config, states};
   SilentNodes silent{scheduler, states};
   SendWindow window{host, nodes};
+  Backlog backlog{scheduler, window};
+  std::size_t unstarted_calls = 0;  // tickets and calls in the lobby; they count for max_pending_calls
 };
 
 // The nodes that must not get this request, because it would set an attempt's key while they settle.

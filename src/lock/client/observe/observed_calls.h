@@ -27,11 +27,7 @@ class ObservedCalls {
   ObservedCalls(const ObservedCalls&) = delete;
   ObservedCalls& operator=(const ObservedCalls&) = delete;
 
-  // Identifies the record of a call.
-  struct RecordId {
-    std::uint32_t slot = 0;
-    std::uint32_t generation = 0;
-  };
+  using RecordId = CallId;  // identifies the record of a call
 
   // Call begin() first, then pass the callbacks of the call through watch(). If the client refuses the call
   // at once, call refused().

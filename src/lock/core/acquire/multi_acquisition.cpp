@@ -14,9 +14,9 @@ namespace {
 using Kind = MultiAction::Kind;
 
 // The idle timeout lasts at least this long, and at least four round trips. That is enough to collect locks
-// that are free. The time until the first answer counts as the round trip, but only up to kSlowRoundTrip,
-// because a node that is down delays the answer.
-constexpr Micros kMinIdleTimeout{20000};
+// that are free, or that a cohort is about to release. The time until the first answer counts as the round
+// trip, but only up to kSlowRoundTrip, because a node that is down delays the answer.
+constexpr Micros kMinIdleTimeout{40000};
 constexpr Micros kSlowRoundTrip{125000};
 // Without the wait queue, only the end of their idle timeout separates two calls that each have what the
 // other needs.
@@ -33,10 +33,12 @@ bool is_hopeless(ErrorCode why) {
 
 }  // namespace
 
-void MultiAcquisition::begin(Instant now, MultiActions& out) {
+void MultiAcquisition::begin(Instant now, MultiActions& out, std::optional<int> waits_for) {
   REDLOCK_ASSERT(state_ == State::idle && !locks_.empty());
   state_ = State::trying;
   began_ = now;
+  if (waits_for) last_error_ = ErrorCode::contended;
+  if (waits_for) return wait_for(*waits_for, false, out);
   for (int name = 0; name < setup_.names; ++name) attempt(name, out);
 }
 
@@ -70,7 +72,7 @@ void MultiAcquisition::on_lost(int name, Instant now, MultiActions& out) {
 }
 
 void MultiAcquisition::on_earlier_waiter(Instant /*now*/, MultiActions& out) {
-  if (state_ == State::collecting) retreat(gate_.value_or(next_missing()), true, out);
+  if (state_ == State::collecting) retreat(next_missing(), true, out);
 }
 
 void MultiAcquisition::on_finished(MultiActions& out) {
@@ -150,7 +152,8 @@ void MultiAcquisition::retreat(int name, bool contended, MultiActions& out) {
 // missing.
 void MultiAcquisition::collect(Instant now, MultiActions& out) {
   state_ = State::collecting;
-  const Micros waited = elapsed(began_, now);
+  if (!collecting_since_) collecting_since_ = now;
+  const Micros waited = elapsed(*collecting_since_, now);
   const Micros earned = setup_.has_queue ? waited / 3 : std::min(waited / 3, kMaxIdleTimeoutWithoutQueue);
   const Micros round_trip = *setup_.round_trip;
   const Micros idle_timeout = std::max({kMinIdleTimeout, std::min(round_trip, kSlowRoundTrip) * 4, earned});
@@ -162,12 +165,8 @@ void MultiAcquisition::collect(Instant now, MultiActions& out) {
   look_at_ = now + look_every_;
   for (int name = 0; name < setup_.names; ++name) {
     if (at(name) != Lock::none) continue;
-    if (gate_ == name) {
-      attempt(name, out);
-    } else {
-      at(name) = Lock::awaited;
-      out.push_back({.kind = Kind::wait, .name = name});
-    }
+    at(name) = Lock::awaited;
+    out.push_back({.kind = Kind::wait, .name = name});
   }
 }
 

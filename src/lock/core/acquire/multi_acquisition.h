@@ -7,11 +7,10 @@
 //
 //   state      | event                                  | next state | what it does
 //   idle       | begin                                  | trying     | attempts all locks at the same time
+//   idle       | begin, with a lock to wait for         | waiting    |
 //   trying     | one is refused                         | waiting    | gives up the rest, waits for this one
 //   waiting    | the lock is granted                    | collecting | waits for all others, and keeps it
-//   collecting | the attempt for its gate is refused    | waiting    | gives up all, waits for the gate
-//   collecting | an earlier client waits for our lock   | waiting    | gives up all, waits for its gate,
-//              |                                        |            | or else for a missing one
+//   collecting | an earlier client waits for our lock   | waiting    | gives up all, waits for a missing one
 //   collecting | the idle timeout is over               | waiting    | gives up all, waits for a missing one
 //   any        | all are granted                        | finishing  | prepares the common lease
 //   finishing  | that worked                            | won        |
@@ -26,13 +25,9 @@
 // long as somebody else has the last one.
 //
 // With this machine, the client that came first is first in every queue. So it gets each lock at the next
-// release. It gives its locks up only when its idle timeout ends. That is about a third of the time that the
-// client has waited so far. So it grows, and at last it is longer than others hold their locks.
-//
-// That takes time, which an overloaded call lacks: it gets its first lock just before its deadline. So calls
-// that compete for several of their names all wait for the same one first, their *gate*, and return to it
-// when they yield. A call that gets another lock first only attempts its gate. So such calls never wait for
-// each other, and whoever passes the gate finds the other locks free (L12).
+// release. It gives its locks up only when its idle timeout ends. That is about a third of the time since it
+// began to collect. So it grows, and at last it is longer than others hold their locks. The time before must
+// not count: in a backlog, all calls would keep their locks idle for long, and so sustain the backlog (L12).
 #pragma once
 
 #include <cstdint>
@@ -80,8 +75,7 @@ class MultiAcquisition {
   explicit MultiAcquisition(const Setup& setup)
       : setup_(setup), locks_(static_cast<std::size_t>(setup.names), Lock::none) {}
 
-  void begin(Instant now, MultiActions& out);
-  void set_gate(std::optional<int> name) { gate_ = name; }
+  void begin(Instant now, MultiActions& out, std::optional<int> waits_for = std::nullopt);
   void on_granted(int name, Instant now, MultiActions& out);
   // The attempt or the wait for the lock `name` has failed. After a failed attempt, the call waits for this
   // lock, if it may wait and that can help. Otherwise the call fails.
@@ -103,9 +97,6 @@ class MultiAcquisition {
   // True if the call had to wait. Its locks were then granted at different times, so some are valid for less
   // time than others.
   [[nodiscard]] bool waited() const { return waited_; }
-  [[nodiscard]] bool has_gate() const { return gate_.has_value(); }
-  // In state `waiting`: the index of that lock.
-  [[nodiscard]] int waits_for() const { return waits_for_; }
 
  private:
   enum class Lock : std::uint8_t { none, attempted, awaited, held };
@@ -127,11 +118,11 @@ class MultiAcquisition {
   State state_ = State::idle;
   std::vector<Lock> locks_;
   int waits_for_ = 0;  // the index of the lock, in state `waiting`
-  std::optional<int> gate_;
   bool waited_ = false;
   Instant began_;
-  Instant idle_until_;  // in state `collecting`: when the call gives up its locks
-  Instant look_at_;     // in state `collecting`: when to ask again whether an earlier client waits
+  std::optional<Instant> collecting_since_;  // the first time
+  Instant idle_until_;                       // in state `collecting`: when the call gives up its locks
+  Instant look_at_;  // in state `collecting`: when to ask again whether an earlier client waits
   Micros look_every_{0};
   Instant retry_at_;  // in state `pausing`: when the pause ends
   Backoff backoff_;

@@ -55,6 +55,7 @@ struct LockRequest {
   std::vector<LockName> all{};  // for several locks, their distinct names; one lock needs no allocation
   std::optional<Instant> called_at{};  // if the call has waited for the event loop; deadlines count from then
   bool may_be_reentrant = false;       // its thread has acquired this lock, and has not released it itself
+  bool is_excess = false;  // max_pending_calls were pending when it began to wait for the event loop
   // Only for one lock. Unless it is 0, it replaces the first 32 bits of the call's tokens.
   std::uint32_t token_prefix = 0;
 

@@ -46,6 +46,10 @@ void WakeTimer::on_timer() {
   if (!core::passed(*at_, os::read_clocks())) return arm();
   at_.reset();
   wake_();
+  // Before 1.45, libuv runs a timer that is due again at once, so passing deadlines would keep it from
+  // polling.
+  if (uv_is_active(reinterpret_cast<uv_handle_t*>(&timer_)) != 0 && uv_timer_get_due_in(&timer_) == 0)
+    uv_timer_start(&timer_, timer_.timer_cb, 1, 0);
 }
 
 void WakeTimer::close() {

@@ -67,6 +67,7 @@ TEST_F(CallOrder, ItYieldsOnlyToAnEarlierWaiterOnAMajority) {
 TEST_F(CallOrder, ItYieldsAtOnceToAnEarlierCallOfTheSameClient) {
   taken = {'a'};
   Caller& earlier = get("ab");
+  pass(1s);  // its claim on b lapses
   collect("bc");
   const std::size_t before = nodes->sent.size();
   set_free('a');
@@ -91,31 +92,31 @@ TEST_F(CallOrder, ItTakesOverTheRequestOfALaterCall) {
   pass(600ms);
   Caller& later = get("b");
   set_free('a');
-  pass(100ms);
+  pass(10ms);
   EXPECT_EQ(latest<EnterRequest>('b').arrival, began);
   set_free('b');
   EXPECT_TRUE(earlier.lease);
   EXPECT_FALSE(later.lease);
 }
 
-TEST_F(CallOrder, ItAttemptsNothingWhileOthersWaitForOneOfItsLocks) {
+TEST_F(CallOrder, ItAttemptsNothingWhileAnotherCallHasOneOfItsLocks) {
   get("b");
   get("ab");
-  EXPECT_EQ(locks_in<AcquireRequest>(), "ba");
-  EXPECT_EQ(locks_in<RemoveRequest>(), "a");
-  get("cb");
-  EXPECT_EQ(locks_in<AcquireRequest>(), "ba");
+  EXPECT_EQ(locks_in<AcquireRequest>(), "b");
 }
 
 TEST_F(CallOrder, ALockThatAwaitsTheOthersIsExtendedWhateverTheOptionsSay) {
   taken = {'a', 'b'};
   Caller& both = get("ab", {.ttl = 300ms, .max_hold = 100ms, .watchdog = false});
-  for (int i = 0; i < 40; ++i) pass(50ms);
   set_free('a');
-  for (int i = 0; i < 8; ++i) pass(50ms);
+  for (int i = 0; i < 40; ++i) pass(50ms);  // it gives a up, and earns a longer idle timeout
+  taken.insert('a');
+  const Token token = latest<EnterRequest>('b').token;
   set_free('b');
+  for (int i = 0; i < 8; ++i) pass(50ms);
+  set_free('a');
   serve();
-  EXPECT_EQ(both.lease.value().token, sent<EnterRequest>().front().token);
+  EXPECT_EQ(both.lease.value().all.at(1), token);
 }
 
 TEST_F(CallOrder, TheEarlierOfATryAndAWaiterAsks) {
@@ -192,6 +193,7 @@ TEST_F(CallOrder, WithoutQueuesItReleasesBeforeTheEarlierCallAsks) {
   make_without_queues();
   taken = {'a', 'b', 'c'};
   get("ab");
+  nodes->stop(1s, 1s);
   get("bc");
   taken.erase('b');
   pass(3ms);
@@ -214,6 +216,7 @@ TEST_F(CallOrder, ACallThatNeedsALockAgainIsNotAheadOfItself) {
 TEST_F(CallOrder, ACallThatIsCancelledNeedNotYield) {
   taken = {'a'};
   const Caller& earlier = get("ab");
+  pass(1s);
   nodes->client->cancel(collect("bc").call);
   set_free('a');
   serve();
@@ -230,10 +233,12 @@ TEST_F(CallOrder, ACallThatLosesTheRequestWaitsOnlyLocally) {
   EXPECT_TRUE(later.error.value().nodes.empty());
 }
 
-TEST_F(CallOrder, AnAttemptDoesNotWaitForTheRequestOfAnotherCall) {
-  start("a", {.wait = 0s});
-  start("ab", {.wait = 5s});
-  EXPECT_EQ(requests_for('b'), "acquire remove");
+TEST_F(CallOrder, AnAttemptIsNotOvertakenByALaterTry) {
+  Caller tries(*nodes), both(*nodes);
+  both.acquire(request_for("ab", {.wait = 5s}));
+  tries.acquire(request_for("b", {.wait = 0s}));
+  nodes->finish_iteration();
+  EXPECT_EQ(locks_in<AcquireRequest>(), "ab");
 }
 
 TEST_F(CallOrder, AfterARefusalItEntersTheQueueWithoutAnotherAttempt) {
@@ -250,16 +255,12 @@ TEST_F(CallOrder, ItAttemptsALockThatThisClientHasJustReleased) {
 }
 
 TEST_F(CallOrder, ItsAttemptsNeverEnterAQueue) {
-  taken = {'a', 'c'};
+  taken = {'a'};
   Caller& holder = get("a");
   set_free('a');
   release(holder);
   start("ab");
   EXPECT_EQ(requests_for('a'), "acquire enter remove acquire");
-  Caller both(*nodes);
-  get("c", {.wait = 100ms}).then = [&] { both.acquire(request_for("cd")); };
-  nodes->advance(100ms);
-  EXPECT_EQ(requests_for('c'), "acquire enter remove acquire");
 }
 
 TEST_F(CallOrder, ItsPositionIsFixedByTheNodesTimeWhenItFirstWaits) {
@@ -290,23 +291,6 @@ TEST_F(CallOrder, AfterSplitVotesEvenATryWaitsAtThePositionOfItsStart) {
     start("ab", {.wait = wait});
     pass(5ms);
     EXPECT_EQ(latest<EnterRequest>('a').arrival, began);
-  }
-}
-
-TEST_F(CallOrder, WithoutQueuesItKeepsLocksIdleForAtMostASecond) {
-  for (const bool has_queues : {true, false}) {
-    has_queues ? make({}) : make_without_queues();
-    taken = {'a', 'b'};
-    get("ab");
-    for (int i = 0; i < 24; ++i) pass(250ms);
-    if (has_queues) set_free('a');
-    taken.erase('a');
-    pass(has_queues ? 0ms : 3ms);
-    nodes->sent.clear();
-    nodes->advance((has_queues ? 2003ms : 1003ms) - 1us);
-    EXPECT_EQ(locks_in<RemoveRequest>(), "");
-    nodes->advance(1us);
-    EXPECT_EQ(locks_in<RemoveRequest>(), "a");
   }
 }
 

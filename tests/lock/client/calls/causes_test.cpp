@@ -124,15 +124,15 @@ TEST_F(Causes, AnExtensionKeepsItsMessagesWhenItAsksOneNodeAgain) {
 
 // ---- calls for several locks
 
-TEST_F(Causes, ARefusedCallBlamesTheHolderUnlessAMajorityIsLate) {
-  for (const int late : {1, 2}) {
+TEST_F(Causes, ARefusedCallBlamesTheHolderOnlyIfItWasSeenRecently) {
+  for (const auto refused_after : {40ms, 60ms}) {
     make({});
     taken = {'a'};
     const Caller& both = start("ab", {.wait = 100ms});
+    nodes->advance(refused_after);
     answer_round();
-    hang(late);
-    nodes->advance(50ms);
-    EXPECT_EQ(error_of(both), late == 1 ? ErrorCode::contended : ErrorCode::too_slow);
+    nodes->advance(100ms - refused_after);
+    EXPECT_EQ(error_of(both), refused_after == 60ms ? ErrorCode::contended : ErrorCode::too_slow);
   }
 }
 
@@ -154,9 +154,10 @@ TEST_F(Causes, ACallThatIsCutShortNamesTheLockThatItHasWaitedFor) {
   const Caller& waiter = start("a");
   const Caller& both = start("ab", {.wait = 10ms});
   cancel(waiter);
+  nodes->advance(9ms);
   release(holder);
   answer_round();
-  nodes->advance(10ms);
+  nodes->advance(1ms);
   EXPECT_EQ(error_of(both), ErrorCode::contended);
   EXPECT_TRUE(mentions(both.error.value().detail, {"'a'"}));
 }

@@ -41,8 +41,8 @@ class ClientParts : public testing::Test {
     const LeaseEvents events{[this](core::Instant) { ++extensions; },
                              [this](const Error& why) { loss = why; }};
     event([&] {
-      EXPECT_TRUE(request.all.empty() ? calls.admission.acquire(request, done, events, {})
-                                      : calls.multi.acquire(request, done, events));
+      EXPECT_TRUE(request.all.empty() ? calls.admission.acquire(request, done, events, {.order = 1})
+                                      : calls.multi.acquire(request, done, events, 1));
     });
     return host.sent.at(0);
   }

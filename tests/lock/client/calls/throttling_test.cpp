@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <tuple>
 
 #include "tests/lock/client/calls/answering_nodes.h"
 
@@ -18,8 +19,8 @@ class Throttling : public AnsweringNodes {
     }
     nodes->finish_iteration();
   }
-  // With this TTL, the initial limit is 512.
-  void fill_window() { burst(512, {.ttl = 1280ms}); }
+  // With this TTL, the initial limit is 32.
+  void fill_window() { burst(32, {.ttl = 1280ms}); }
   [[nodiscard]] std::size_t in_flight() const { return nodes->outstanding(core::node_at(0)); }
   // The locks that have been requested since the window was filled.
   [[nodiscard]] std::string asked() const {
@@ -163,19 +164,19 @@ TEST_F(Throttling, ADeadlineCountsFromTheCall) {
 TEST_F(Throttling, OnlyAcquisitionsTakeAndMakeRoom) {
   get("a").extend();
   fill_window();
-  EXPECT_EQ(in_flight(), 513U);
+  EXPECT_EQ(in_flight(), 33U);
   start("b");
   each(kGranted);
   EXPECT_EQ(requests_for('b'), "");
 }
 
 TEST_F(Throttling, ALargeWindowFillsOverSeveralIterations) {
-  burst(856, {.ttl = 1280ms});
-  for (int i = 0; i < 3 * 512; ++i) nodes->answer(core::node_at(i % 3), kGranted);
+  burst(400);
+  for (int i = 0; i < 3 * 250; ++i) nodes->answer(core::node_at(i % 3), kGranted);
   nodes->one_iteration_end();
-  EXPECT_EQ(in_flight(), 256U);
+  EXPECT_EQ(in_flight(), 128U);
   nodes->finish_iteration();
-  EXPECT_EQ(in_flight(), 344U);
+  EXPECT_EQ(in_flight(), 150U);
 }
 
 TEST_F(Throttling, CallsWithAnyWaitShareTheLimit) {
@@ -201,13 +202,98 @@ TEST_F(Throttling, ANodeThatReturnsMakesRoom) {
 TEST_F(Throttling, ACallThatIsOverdueAtItsTurnSendsNothing) {
   fill_window();
   const Caller& late = start("a", {.wait = 100ms});
-  for (int i = 0; i < 3 * 512; ++i) nodes->answer(core::node_at(i % 3), kGranted);
+  for (int i = 0; i < 3 * 32; ++i) nodes->answer(core::node_at(i % 3), kGranted);
   nodes->stop(100ms, 100ms);
   nodes->finish_iteration();
   EXPECT_EQ(error_of(late), ErrorCode::too_slow);
   start("b");
   start("c");
   EXPECT_EQ(asked(), "bc");
+}
+
+TEST_F(Throttling, RetriesAfterAnOutageWaitForRoom) {
+  alter = [](const Sent& /*one*/, core::Reply& reply) { reply = kNotConnected; };
+  burst(100, {.ttl = 1280ms});
+  serve();
+  alter = nullptr;
+  nodes->advance(1s);
+  EXPECT_EQ(in_flight(), 32U);
+  serve();
+  for (const auto& caller : callers) EXPECT_TRUE(caller->lease);
+}
+
+TEST_F(Throttling, HeartbeatsWaitForRoom) {
+  taken = {'-'};
+  burst(100, {.ttl = 1280ms});
+  serve();
+  nodes->sent.clear();
+  nodes->advance(1s);
+  EXPECT_EQ(in_flight(), 32U);
+  serve();
+  EXPECT_EQ(sent<core::EnterRequest>().size(), 100U);
+}
+
+TEST_F(Throttling, AThrottledCallKeepsAllOfItsOptions) {
+  core::LockRequest request =
+      request_for("ab", {1s, 2s, 3ms, 4s, false, true, true, {}, 5ms, "n", "va", "req", 6ms});
+  request.sharing = core::permits(3);
+  request.patient = request.is_excess = true;
+  request.adopted = {kForeignToken, 7};
+  request.called_at = nodes->time;
+  request.token_prefix = 8;
+  struct Bare : Ticket {
+    using Ticket::Ticket;
+    LeaseEvents start(const core::LockRequest& /*request*/) override { return {}; }
+    void answer(std::unique_ptr<Ticket> /*self*/, expected<Granted, Error>&& /*result*/) override {}
+  };
+  const auto fields = [](const core::LockRequest& one) {
+    const auto& [name, options, sharing, patient, adopted, all, called_at, reentrant, excess, prefix] = one;
+    const auto& [ttl, wait, least, most, watchdog, time_left, fencing, stop, hold, note, value, id, tries] =
+        options;
+    return std::tuple(name, sharing, patient, adopted->token, adopted->fencing, all, called_at, excess,
+                      prefix, +ttl, wait, least, most, watchdog, time_left, fencing, hold, note, value, id,
+                      tries);
+  };
+  EXPECT_TRUE(fields(Bare(core::LockRequest(request)).request()) == fields(request));
+}
+
+TEST_F(Throttling, ThrottledCallsCountAsPendingAndAreObservedAtOnce) {
+  struct Events : Observer {
+    void on_lock(const LockEvent& event) override {
+      if (event.name == "a") kinds.push_back(event.kind);
+    }
+    std::vector<LockEventKind> kinds;
+  };
+  const auto events = std::make_shared<Events>();
+  make([&](ClientConfig& config) {
+    config.observer = events;
+    config.max_pending_calls = 33;
+  });
+  fill_window();
+  start("a", {.wait = 10ms});
+  EXPECT_EQ(events->kinds, std::vector{LockEventKind::requested});
+  EXPECT_EQ(start("b").refused.value().code, ErrorCode::overloaded);
+  nodes->advance(10ms);
+  EXPECT_EQ(events->kinds, (std::vector{LockEventKind::requested, LockEventKind::refused}));
+}
+
+TEST_F(Throttling, ACallCanBeCancelledAfterItHasLeftTheBacklog) {
+  fill_window();
+  taken = {'a'};
+  const Caller& waiter = get("a");
+  cancel(waiter);
+  EXPECT_EQ(error_of(waiter), ErrorCode::cancelled);
+}
+
+TEST_F(Throttling, APatientCallGivesUpAtItsSecondDeadline) {
+  fill_window();
+  core::LockRequest request = request_for("a", {.wait = 100ms});
+  request.patient = true;
+  const Caller& patient = call(request);
+  nodes->advance(199ms);
+  EXPECT_EQ(patient.answers, 0);
+  nodes->advance(1ms);
+  EXPECT_EQ(error_of(patient), ErrorCode::too_slow);
 }
 
 TEST_F(Throttling, ACallForSeveralLocksWithoutADeadlineKeepsItsPlace) {

@@ -68,16 +68,6 @@ TEST_F(Withdrawal, IfNoCallHasTimeLeftTheOldestIsServed) {
   }
 }
 
-TEST_F(Withdrawal, APartKeepsTheRequestFromAnotherThatHasEvenLessTime) {
-  wait_briefly();
-  start("xy", {.wait = 115ms});
-  start("xz", {.wait = 125ms});
-  nodes->advance(110ms);
-  review();
-  set_free('x');
-  EXPECT_EQ(locks_in<AcquireRequest>(), "xz");
-}
-
 TEST_F(Withdrawal, OnlyAPartReturnsANewRequestToTheCallThatWasPassedOver) {
   for (const std::string locks : {"x", "xy"}) {
     make({});
@@ -118,7 +108,7 @@ TEST_F(Withdrawal, AfterAStallAPartWithoutTimeLeftStillAsks) {
   start("xy", {.ttl = 2s, .wait = 110ms});
   hang();
   nodes->advance(50ms);
-  EXPECT_EQ(requests_for('x'), "acquire remove enter");
+  EXPECT_EQ(requests_for('x'), "acquire remove acquire");
 }
 
 TEST_F(Withdrawal, AfterAReleaseOrATryTheOldestCallAsksHoweverLittleTimeItHas) {

@@ -1,29 +1,31 @@
-// How many acquisitions may be in flight (rule L14). The simulator's floods and routine operation test the
-// whole; these tests show each rule of the window alone.
+// How many requests may be in flight (rule L14). The simulator's floods and routine operation test the whole;
+// these tests show each rule of the window alone.
 #include "lock/client/nodes/send_window.h"
 
 #include <gtest/gtest.h>
+
+#include <algorithm>
+#include <deque>
 
 #include "tests/lock/client/caller.h"
 
 namespace redlock::client::test {
 namespace {
 
-// The TTL is 1.6 s, so the first evidence is a rise by 100 ms with work for 400 ms in flight. Calls wait for
-// 600 ms, of which a sixth is the same.
+// Calls wait for 600 ms, so the target is 200 ms.
 class SendWindowTest : public testing::Test {
  protected:
   static constexpr core::NodeSet kAll = core::NodeSet::first(3);
   static constexpr core::Reply kDown{core::ReplyKind::unknown, Cause::not_connected};
-  static constexpr int kInitial = 320;
+  static constexpr int kInitial = 250;
 
-  SendWindowTest() { window.protect(1600ms, host.time); }
+  SendWindowTest() { window.protect(ttl, host.time); }
 
-  void send(int requests, core::Millis ttl = 1600ms) {
+  void send(int requests) {
     for (int i = 0; i < requests; ++i) {
-      window.expect(600ms);
+      window.expect(wait);
       window.protect(ttl, host.time);
-      window.on_sent(kAll);
+      window.on_sent(kAll, host.time);
     }
   }
   void reply(int node, int requests, const core::Reply& reply = kGranted) {
@@ -36,24 +38,41 @@ class SendWindowTest : public testing::Test {
       for (int node = 0; node < 3; ++node) reply(node, 1);
     }
   }
-  // A burst shows nodes that need 4 ms for each request.
+  [[nodiscard]] int in_flight() const { return window.limit() - window.room(); }
+  // A burst shows nodes that need 4 ms for each request. The window stays full.
   void overload() {
-    send(255);
-    serve(255, 4ms);
-    ASSERT_LT(window.limit(), 30);
+    for (int i = 0; i < 2 * kInitial; ++i) {
+      send(window.room());
+      serve(1, 4ms);
+    }
   }
   // Keeps the window full for so many round trips.
   void fill(int rounds, core::Micros round_trip) {
     for (int round = 0; round < rounds; ++round) {
-      const int requests = window.limit();
+      const int requests = window.room();
       send(requests);
       host.advance(round_trip);
       serve(requests);
     }
   }
+  // Calls arrive at 1,000 per second, while the round trip rises from 20 ms within 2 s. Returns how many of
+  // them found no room.
+  int stream(core::Micros final_round_trip) {
+    std::deque<core::Instant> replies;
+    int throttled = 0;
+    for (int ms = 0; ms < 4000; ++ms, host.advance(1ms)) {
+      for (; !replies.empty() && core::passed(replies.front(), host.time); replies.pop_front()) serve(1);
+      if (!window.has_room() && ++throttled > 0) continue;
+      send(1);
+      replies.push_back(host.time + (20ms + (final_round_trip - 20ms) * std::min(ms, 2000) / 2000));
+    }
+    return throttled;
+  }
 
+  core::Millis ttl = 10s;
+  core::Millis wait = 600ms;
   FakeHost host{3};
-  SendWindow window{host, 3, 256};
+  SendWindow window{host, 3};
 };
 
 TEST_F(SendWindowTest, OnlyFinalRepliesOfAMajorityMakeRoom) {
@@ -78,140 +97,104 @@ TEST_F(SendWindowTest, ANodeThatIsDownMakesNoRoomAndAnOutageFloodsNoRemainingNod
   EXPECT_TRUE(window.has_room());
 }
 
-TEST_F(SendWindowTest, AnOutageOfAllNodesHoldsNothingBack) {
-  send(kInitial);
-  for (int node = 0; node < 3; ++node) reply(node, 1, kDown);
-  send(kInitial);
-  EXPECT_TRUE(window.has_room());
-}
-
-TEST_F(SendWindowTest, TheInitialLimitFollowsTheShortestTtl) {
-  host.advance(2s);
-  send(1, 10s);
-  EXPECT_EQ(window.limit(), 2000);
-  send(1, 4s);
-  EXPECT_EQ(window.limit(), 800);
-  send(1, 100ms);
-  EXPECT_EQ(window.limit(), 256);
-}
-
-TEST_F(SendWindowTest, WithALongTtlARiseByTheCallsWaitIsEvidence) {
-  host.advance(2s);
-  send(200, 30s);
-  serve(150, 4ms);
-  EXPECT_EQ(window.limit(), 6000);
-  serve(50, 4ms);
-  EXPECT_LT(window.limit(), 30);
-}
-
-TEST_F(SendWindowTest, ALimitThatHasGrownStaysWhileTheLoadNeedsIt) {
-  fill(2, 10ms);
-  send(2 * kInitial);
-  host.advance(2s);
-  send(1);
-  EXPECT_EQ(window.limit(), 4 * kInitial);
-}
-
-TEST_F(SendWindowTest, AQueueThatBuildsUpLowersTheLimitToWhatTheNodesAnswerInASixthOfTheWait) {
-  send(255);
-  serve(25, 4ms);
-  EXPECT_EQ(window.limit(), kInitial);
-  serve(230, 4ms);
-  EXPECT_NEAR(window.limit(), 25, 1);
-}
-
-TEST_F(SendWindowTest, ARiseIsNoEvidenceWhileTheRequestsInFlightEndangerNoLease) {
-  send(200);
-  serve(200, 2ms);
-  EXPECT_EQ(window.limit(), kInitial);
-}
-
-TEST_F(SendWindowTest, AStallIsNoEvidence) {
-  send(255);
-  serve(20, 10us);
-  host.advance(5s);
-  serve(235, 10us);
-  EXPECT_EQ(window.limit(), kInitial);
-}
-
-TEST_F(SendWindowTest, ANearNodeThatHangsIsNoEvidence) {
-  send(255);
-  for (const int node : {0, 1}) reply(node, 100);
-  reply(1, 155);
-  host.advance(500ms);
-  reply(2, 255);
-  EXPECT_EQ(window.limit(), kInitial);
-}
-
-TEST_F(SendWindowTest, APastStallHidesNoLaterQueue) {
-  send(20);
-  serve(10);
-  host.advance(1s);
-  for (int i = 0; i < 500; ++i) {
-    send(1);
-    serve(1, 10ms);
+TEST_F(SendWindowTest, AnOutageOfAllNodesKeepsTheLimitAtItsSmallestInitialValue) {
+  overload();
+  const int limit = SendWindow::kMinInitial;
+  for (int node = 0, open = in_flight(); node < 3; ++node) reply(node, open, kDown);
+  for (int round = 0; round < 10; ++round, host.advance(500ms)) {
+    send(limit);
+    EXPECT_FALSE(window.has_room());
+    for (int node = 0; node < 3; ++node) reply(node, limit, kDown);
   }
-  send(245);
-  serve(255, 4ms);
-  EXPECT_LT(window.limit(), kInitial);
-}
-
-TEST_F(SendWindowTest, RequestsFromBeforeAReductionDoNotLowerTheLimitAgain) {
-  send(255);
-  serve(60, 4ms);
-  const int limit = window.limit();
-  serve(195, 20ms);
   EXPECT_EQ(window.limit(), limit);
 }
 
-TEST_F(SendWindowTest, AFullWindowDoublesUntilThereIsEvidence) {
+TEST_F(SendWindowTest, TheInitialLimitFollowsTheShortestTtl) {
+  EXPECT_EQ(window.limit(), kInitial);
+  window.protect(4s, host.time);
+  EXPECT_EQ(window.limit(), 100);
+  window.protect(100ms, host.time);
+  EXPECT_EQ(window.limit(), 32);
+}
+
+TEST_F(SendWindowTest, AnOverdueRequestLowersTheLimitOnlyBeforeAnyWasAnswered) {
+  send(40);
+  reply(0, 1, kTimedOut);
+  EXPECT_EQ(window.limit(), 40);
+  serve(40);
+  EXPECT_EQ(window.limit(), 80);
+  host.advance(1s);
+  send(40);
+  reply(0, 1, kTimedOut);
+  EXPECT_EQ(window.limit(), kInitial);
+}
+
+TEST_F(SendWindowTest, AnOverdueRequestWithoutAFloodLowersTheLimitOnlyUntilTheFirstAnswer) {
+  send(2);
+  reply(0, 1, kTimedOut);
+  EXPECT_EQ(window.limit(), 32);
+  serve(1);
+  EXPECT_EQ(window.limit(), kInitial);
+}
+
+TEST_F(SendWindowTest, AFullWindowDoublesWhileTheNodesKeepUp) {
   fill(2, 10ms);
   EXPECT_EQ(window.limit(), 4 * kInitial);
   fill(10, 10ms);
   EXPECT_EQ(window.limit(), SendWindow::kMax);
 }
 
-TEST_F(SendWindowTest, ALoweredLimitGrowsSlowlyAtFirstButRecoversOnASlowerNetwork) {
+TEST_F(SendWindowTest, TheLimitFallsToWhatTheNodesAnswerInAThirdOfTheWait) {
   overload();
-  fill(3, 400ms);
-  EXPECT_LT(window.limit(), 40);
-  fill(10, 400ms);
-  EXPECT_GT(window.limit(), 1000);
+  EXPECT_NEAR(window.limit(), 50, 1);
 }
 
-TEST_F(SendWindowTest, ALimitIsForgottenASecondAfterItWasLastReached) {
-  overload();
-  fill(1, 1ms);
-  host.advance(998ms);
-  send(1);
-  EXPECT_LT(window.limit(), 30);
-  host.advance(2ms);
-  send(1);
-  EXPECT_EQ(window.limit(), kInitial);
+TEST_F(SendWindowTest, AShortTtlLowersTheTarget) {
+  ttl = 600ms;
+  send(32);
+  serve(22, 10ms);
+  EXPECT_NEAR(window.limit(), 10, 1);
 }
 
-TEST_F(SendWindowTest, ALimitOutlastsAnOutageOnlyIfCallsKeepArriving) {
-  const auto limit_after_outage = [&](core::Micros between_calls) {
-    for (int call = 0; call < 10; ++call) {
-      send(1);
-      for (int node = 0; node < 3; ++node) reply(node, 1, kDown);
-      host.advance(between_calls);
-    }
-    for (int node = 0; node < 3; ++node) window.on_node_up(core::node_at(node));
+TEST_F(SendWindowTest, IdlenessRestoresTheInitialLimit) {
+  for (const bool has_grown : {true, false}) {
+    has_grown ? fill(2, 10ms) : overload();
+    serve(in_flight());
+    host.advance(1s);
     send(1);
-    return window.limit();
-  };
-  overload();
-  EXPECT_LT(limit_after_outage(500ms), 30);
-  serve(1);
-  EXPECT_EQ(limit_after_outage(2s), kInitial);
+    EXPECT_EQ(window.limit(), kInitial);
+    serve(1);
+  }
 }
 
-TEST_F(SendWindowTest, ALimitIsNotForgottenWhileTheQueueDrains) {
-  send(255);
-  serve(255, 20ms);
-  send(1);
-  EXPECT_LT(window.limit(), 10);
+TEST_F(SendWindowTest, AStallIsNoQueue) {
+  send(200);
+  serve(20, 10us);
+  host.advance(1500ms);
+  serve(180, 10us);
+  EXPECT_GE(window.limit(), kInitial);
+}
+
+TEST_F(SendWindowTest, ARoundTripBeyondTheTargetLetsTheLimitGrow) {
+  fill(3, 500ms);
+  EXPECT_GT(window.limit(), 3 * kInitial);
+}
+
+TEST_F(SendWindowTest, AGradualRiseOfTheRoundTripThrottlesNoCall) {
+  wait = 3s;
+  EXPECT_EQ(stream(600ms), 0);
+}
+
+TEST_F(SendWindowTest, AReductionThatDoesNotLowerTheLatencyIsUndone) {
+  wait = 3s;
+  fill(1, 20ms);
+  int lowest = window.limit();
+  for (int round = 0; round < 16; ++round) {
+    fill(1, 500ms);
+    lowest = std::min(lowest, window.limit());
+  }
+  EXPECT_LT(lowest, kInitial);
+  EXPECT_GT(window.limit(), 4 * kInitial);
 }
 
 }  // namespace

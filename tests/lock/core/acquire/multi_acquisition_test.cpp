@@ -47,10 +47,12 @@ class MultiAcquisitionTest : public testing::Test {
     actions.clear();
     return lines;
   }
-  // Waits for lock 0 of three from 0 s on, and gets it at `then`.
+  // Gets one lock of three at 0 s, gives it up for an earlier client, and gets another at `then`.
   void collect_at(Micros then, std::uint64_t jitter = 0) {
     begin({.names = 3, .jitter = jitter});
-    call.on_refused(0, ErrorCode::contended, at(1ms), actions);
+    call.on_refused(2, ErrorCode::contended, at(0ms), actions);
+    call.on_granted(2, at(0ms), actions);
+    call.on_earlier_waiter(at(0ms), actions);
     call.on_granted(0, at(then), actions);
     actions.clear();
   }
@@ -119,39 +121,26 @@ TEST_F(MultiAcquisitionTest, ItGivesWayToAnEarlierClientOnlyWhileLocksAreMissing
   EXPECT_EQ(take(), Lines{"finish"});
 }
 
-TEST_F(MultiAcquisitionTest, ACallThatGivesWayReturnsToItsGate) {  // L12
-  begin({.names = 2});
-  call.set_gate(0);
-  call.on_refused(0, ErrorCode::contended, at(1ms), actions);
-  call.on_granted(0, at(10ms), actions);
-  actions.clear();
-  call.on_earlier_waiter(at(12ms), actions);
-  EXPECT_EQ(take(), (Lines{"give up 0", "give up 1", "wait 0 contended"}));
-}
-
-TEST_F(MultiAcquisitionTest, ACallHoldsNoLockWhileItWaitsForItsGate) {  // L12
-  begin({.names = 3});
-  call.on_refused(1, ErrorCode::contended, at(1ms), actions);
-  actions.clear();
-  call.set_gate(0);
-  call.on_granted(1, at(10ms), actions);
-  EXPECT_EQ(take(), (Lines{"attempt 0", "wait 2"}));
-  call.on_refused(0, ErrorCode::contended, at(11ms), actions);
-  EXPECT_EQ(take(), (Lines{"give up 1", "give up 2", "wait 0 contended"}));
-}
-
 TEST_F(MultiAcquisitionTest, AWaitInTheLocalQueueIsNoRoundTrip) {  // L6
   begin({.names = 2, .round_trip = 0ms});
   call.on_refused(0, ErrorCode::contended, at(0ms), actions);
   call.on_granted(0, at(30ms), actions);
-  call.on_wake(at(50ms), actions);
+  call.on_wake(at(70ms), actions);
   EXPECT_EQ(call.state(), MultiAcquisition::State::waiting);
 }
 
-TEST_F(MultiAcquisitionTest, TheTimeoutGrowsWithTheTimeThatItHasWaited) {  // L6
+TEST_F(MultiAcquisitionTest, TheWaitForTheFirstLockEarnsNoIdleTime) {  // L12
+  begin({.names = 2});
+  call.on_refused(0, ErrorCode::contended, at(1ms), actions);
+  call.on_granted(0, at(3s), actions);
+  call.on_wake(at(3040ms), actions);
+  EXPECT_EQ(call.state(), MultiAcquisition::State::waiting);
+}
+
+TEST_F(MultiAcquisitionTest, TheTimeoutGrowsWithTheTimeSinceItsFirstLock) {  // L6
   EXPECT_EQ(timeout_at(3s), 1s);
   EXPECT_EQ(timeout_at(300s), 100s);
-  EXPECT_EQ(timeout_at(10ms), 20ms) << "a few round trips at least";
+  EXPECT_EQ(timeout_at(10ms), 40ms) << "a few round trips at least";
   // Two callers that time out at the same time would only swap their locks. So the timeout has a random
   // part.
   EXPECT_GT(timeout_at(3s, 200'000), 1s);

@@ -147,6 +147,7 @@ void MultiWorkload::on_granted(std::size_t who, const client::Granted& grant, Mi
   for (std::size_t i = 0; i < actor.names.size(); ++i)
     observer_.granted(process_, actor.names[i],
                       {grant.call, grant.all.at(i), grant.valid_until, grant.fencing, {}}, min_validity);
+  actor.call = grant.call;
   observer_.crossings().granted(actor.waits, process_.truth());
   ++actor.turn;
   if (s.ring_sections > 0)
