@@ -11,9 +11,10 @@ using core::Micros;
 namespace {
 
 constexpr Micros kFloodBegins = 1s;
-constexpr Micros kMeasuredFor = 3s;  // at the end of the flood
-constexpr int kMinPercent = 80;      // of the nodes' capacity that must become grants
-constexpr Micros kRecovery = 500ms;  // after the last call of the flood has timed out
+constexpr Micros kMeasuredFor = 3s;          // at the end of the flood
+constexpr int kMinPercent = 80;              // of the nodes' capacity that must become grants
+constexpr int kMinPercentWithNewcomer = 50;  // it takes the others' queue for the round trip at first
+constexpr Micros kRecovery = 500ms;          // after the last call of the flood has timed out
 
 }  // namespace
 
@@ -44,8 +45,19 @@ void Flood::plan() {
   const auto services = dice_.between(1, dice_.chance(200000) ? 20 : 4);
   // Twenty processes send seconds of work before a reply shows each of them the overload.
   ends_ = services <= 4 ? 8s : 12s;
-  const auto load = dice_.between(2, 4);
-  const core::Millis leader_ttl = services == 1 ? 1s : services <= 4 ? 4s : 10s;
+  load_ = dice_.between(2, 4);
+  leader_ttl_ = services == 1 ? 1s : services <= 4 ? 4s : 10s;
+  Dice twists = world_.dice_for(World::Luck::fault, 0, 7);
+  const Twist all[] = {Twist::none, Twist::none, Twist::batch, Twist::outage, Twist::newcomer};
+  twist_ = twists.pick(all);
+  // The initial limits of many clients add up to more than a TTL, once their calls no longer time out.
+  if (is_batch() && services > 4) twist_ = Twist::none;
+  // After an outage, the nodes also execute the lost requests and their removals.
+  if (twist_ == Twist::outage && services > 2) twist_ = Twist::batch;
+  if (twist_ == Twist::newcomer) ends_ += 2s;
+  if (services == 1 && twists.coin()) leader_ttl_ = twists.coin() ? 4s : 10s;
+  if (twist_ == Twist::outage) leader_ttl_ = std::max<core::Millis>(leader_ttl_, 4s);
+  if (is_batch() && kind_ == Kind::tries) kind_ = Kind::exclusive;
   const bool has_slow_node = dice_.chance(300000);
   mixes_waits_ = dice_.chance(300000);
   if (dice_.chance(250000))
@@ -53,8 +65,9 @@ void Flood::plan() {
       const Micros distance = dice_.between(1ms, 30ms);
       world_.routes.push_back({distance / 2, distance});
     }
-  world_.trace(world_.queue.now(), "flood of kind", kind_, "services", services, "load", load, "wait ms",
-               wait_.count(), "leader ttl ms", leader_ttl.count(), "slow node", has_slow_node);
+  world_.trace(world_.queue.now(), "flood of kind", kind_, "services", services, "load", load_, "wait ms",
+               wait_.count(), "leader ttl ms", leader_ttl_.count(), "slow node", has_slow_node, "twist",
+               twist_);
 
   for (const auto& server : servers_) server->service_time = world_.swarm.service_time;
   if (has_slow_node) {
@@ -62,15 +75,40 @@ void Flood::plan() {
     world_.queue.at(ends_, [this] { servers_.front()->service_time /= 20; });
   }
 
-  const Micros gap_at_capacity = time_per_order() * services;
-  for (int service = 0; service < services; ++service) {
+  gap_at_capacity_ = time_per_order() * services;
+  for (int service = 0; service < services; ++service) plan_service(add_process_(), kFloodBegins);
+  if (twist_ != Twist::newcomer) return;
+  world_.queue.at(2500ms, [this] {
     Process& process = add_process_();
-    process.post(kFloodBegins / 2, [this, &process, leader_ttl] {
-      call(process, {new_name(), {.ttl = leader_ttl}}, ends_ + wait_);
-    });
-    plan_orders(process, kFloodBegins, ends_, gap_at_capacity / load);
-    plan_orders(process, ends_, ends_ + wait_ + 2 * kRecovery, gap_at_capacity * 3);
+    newcomer_ = &process;
+    plan_service(process, world_.queue.now());
+  });
+}
+
+void Flood::plan_service(Process& process, Micros from) {
+  process.post(std::max(world_.queue.now(), from / 2), [this, &process] {
+    for (const core::Millis ttl : {leader_ttl_, 2 * leader_ttl_, core::Millis{30s}})
+      call(process, {new_name(), {.ttl = ttl}}, ends_ + wait_);
+  });
+  if (twist_ == Twist::outage) plan_outage(process);
+  if (!is_batch()) {
+    plan_orders(process, from, ends_, gap_at_capacity_ / load_);
+    if (&process == newcomer_) return;  // the others use a third of the capacity afterwards
+    return plan_orders(process, ends_, ends_ + wait_ + 2 * kRecovery, gap_at_capacity_ * 3);
   }
+  process.post(from, [this, &process] {
+    for (auto left = ends_ / gap_at_capacity_; left > 0; --left) call(process, draw_order(), 1ms);
+  });
+}
+
+void Flood::plan_outage(Process& process) {
+  static constexpr Micros kBegins = kFloodBegins + 300ms;
+  world_.queue.at(kBegins, [this, &process] {
+    for (int node = 0; node < world_.swarm.nodes; ++node)
+      process.partition(node, kBegins + 100ms, true, true);
+    for (const auto& server : servers_)
+      for (const auto& connection : std::vector(server->connections())) connection->sever(false);
+  });
 }
 
 // Each lock is acquired and released. A pair also raises one fencing counter to that of the other.
@@ -84,7 +122,7 @@ LockName Flood::new_name() {
 }
 
 core::LockRequest Flood::draw_order() {
-  const core::Millis wait = mixes_waits_ && dice_.coin() ? 400ms : wait_;
+  const core::Millis wait = is_batch() ? 60s : mixes_waits_ && dice_.coin() ? 400ms : wait_;
   core::LockRequest request{new_name(), {.wait = wait, .fencing = world_.swarm.fenced_per_million > 0}};
   if (kind_ == Kind::tries) request.options.try_timeout = std::exchange(request.options.wait, 0ms);
   if (kind_ == Kind::readers) request.sharing = core::Sharing::readers;
@@ -105,11 +143,14 @@ void Flood::call(Process& process, const core::LockRequest& request, Micros hold
     const Micros now = process.truth();
     if (!grant) {
       --busy_;
+      // A newcomer's connections wait behind the flood, so its first calls find the nodes unreachable.
+      if (&process == newcomer_ && now < ends_ - kMeasuredFor) return;
       return check_failure(grant.error().code,
                            request.options.try_timeout.value_or(request.options.wait.value_or(wait_)), began,
                            now);
     }
     if (now >= ends_ - kMeasuredFor && now < ends_) ++served_;
+    if (now >= ends_ - kMeasuredFor && now < ends_ && &process == newcomer_) ++newcomer_served_;
     tokens->assign(grant->tokens().begin(), grant->tokens().end());
     for (std::size_t i = 0; i < tokens->size(); ++i)
       observer_.granted(process, request.names()[i].str(),
@@ -139,15 +180,18 @@ void Flood::check_failure(ErrorCode why, Micros wait, Micros began, Micros now) 
   };
   if (why != ErrorCode::too_slow) report("L13");
   if (std::chrono::abs(now - began - wait) > 5ms) report("L2");
-  if (began > ends_ + wait_ + kRecovery) report("L14");
+  if (is_batch() || began > ends_ + wait_ + kRecovery) report("L14");
 }
 
 void Flood::check() {
   if (!world_.swarm.is_flood()) return;
   const auto percent = 100 * served_ * time_per_order() / kMeasuredFor;
   world_.trace(world_.queue.now(), "flood served percent", percent);
-  if (percent < kMinPercent)
+  // A batch must be served within its wait instead. Removals are repeated for a TTL after a broken
+  // connection.
+  if (percent < (newcomer_ != nullptr ? kMinPercentWithNewcomer : kMinPercent) && !is_batch())
     observer_.violation("L14: the grants used " + std::to_string(percent) + "% of the nodes' capacity");
+  if (newcomer_ != nullptr && newcomer_served_ == 0) observer_.violation("L14: the new process got no locks");
 }
 
 }  // namespace redlock::sim

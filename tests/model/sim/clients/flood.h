@@ -1,5 +1,6 @@
 // Runs in which each request locks new names, and the nodes cannot execute them all. No lock is contended, so
-// only the nodes' service rate limits the grants. Each process also holds one lease throughout (rule L14).
+// only the nodes' service rate limits the grants. Each process also holds leases of several TTLs throughout
+// (rule L14).
 #pragma once
 
 #include <functional>
@@ -25,7 +26,17 @@ class Flood {
 
  private:
   enum class Kind : std::uint8_t { exclusive, tries, readers, permits, pairs };
+  enum class Twist : std::uint8_t {
+    none,
+    batch,    // the calls are all made at once, and wait for as long as the nodes need
+    outage,   // the same, and all connections break shortly after
+    newcomer  // one process starts in the middle of the flood
+  };
 
+  void plan_service(Process& process, core::Micros from);
+  void plan_outage(Process& process);
+
+  [[nodiscard]] bool is_batch() const { return twist_ == Twist::batch || twist_ == Twist::outage; }
   [[nodiscard]] core::Micros time_per_order() const;
   [[nodiscard]] LockName new_name();
   [[nodiscard]] core::LockRequest draw_order();
@@ -39,12 +50,18 @@ class Flood {
   std::function<Process&()> add_process_;
   Dice dice_;
   Kind kind_ = Kind::exclusive;
+  Twist twist_ = Twist::none;
   core::Millis wait_{0};  // the longest
+  core::Millis leader_ttl_{0};
+  core::Micros gap_at_capacity_{0};  // between the calls of one process
+  std::int64_t load_ = 0;            // in multiples of the capacity
   bool mixes_waits_ = false;
   core::Micros ends_{0};
   int names_ = 0;
   int busy_ = 0;    // calls that wait for their locks or have them
   int served_ = 0;  // while the flood is measured
+  const Process* newcomer_ = nullptr;
+  int newcomer_served_ = 0;  // likewise
 };
 
 }  // namespace redlock::sim

@@ -1,5 +1,6 @@
 #include "tests/model/sim/clients/overload.h"
 
+#include <set>
 #include <string>
 #include <utility>
 
@@ -15,7 +16,8 @@ Swarm Swarm::draw_overload(std::uint64_t seed) {
   s.nodes = dice.chance(700000) ? 3 : 5;
   s.processes = 1;
   s.calls_per_actor = 0;
-  s.faults_stop = 5s;
+  s.has_rush = seed % 8 == 0;
+  s.faults_stop = s.has_rush ? 25s : 5s;
   const Micros delays[] = {50us, 500us, 2ms};
   s.delay_min = dice.pick(delays);
   s.delay_max = s.delay_min + 500us;
@@ -49,6 +51,7 @@ void Overload::plan() {
   sale_.kind = dice_.pick(kinds);
   const Kind of_several[] = {Kind::pairs, Kind::transfers, Kind::bundles, Kind::mixed};
   if (sale_.kind == Kind::pairs) sale_.kind = world_.dice_for(World::Luck::fault, 0, 3).pick(of_several);
+  if (world_.swarm.has_rush) return plan_rush();
   sale_.fault = dice_.pick(faults);
   sale_.services = static_cast<int>(dice_.between(sale_.kind == Kind::readers ? 2 : 1, 4));
   sale_.round_trip = 2 * world_.swarm.delay_max;
@@ -65,9 +68,31 @@ void Overload::plan() {
   for (int service = 0; service < sale_.services; ++service) {
     services_.push_back(&add_process_());
     const bool is_light = service == 3 && dice_.coin();
-    plan_arrivals(service, is_light ? std::max<Micros>(gap, 40ms) : gap);
+    plan_arrivals(service, sale_.ends, is_light ? std::max<Micros>(gap, 40ms) : gap);
+    // After the sale, requests are so rare that each must be served.
+    for (int i = 0; i < 2; ++i)
+      arrive_at(service, sale_.ends + sale_.wait + 60ms * (i * sale_.services + service));
   }
   plan_faults();
+}
+
+// A backlog must not sustain itself (L12).
+void Overload::plan_rush() {
+  constexpr int kCalls = 300;
+  const bool has_baskets = dice_.coin();
+  if (has_baskets) sale_.kind = Sale::Kind::baskets;
+  sale_.is_rush = true;
+  sale_.wait = core::Millis{dice_.between(2000, 5000)};
+  sale_.work = has_baskets ? 25ms : Sale::kWork;
+  sale_.services = static_cast<int>(dice_.between(2, 4));
+  world_.trace(world_.queue.now(), "rush of kind", sale_.kind, "services", sale_.services, "wait ms",
+               sale_.wait.count());
+  const Micros light_gap = (has_baskets ? 20ms : 100ms) * sale_.services;
+  for (int service = 0; service < sale_.services; ++service) {
+    services_.push_back(&add_process_());
+    plan_arrivals(service, sale_.ends, (sale_.ends - Sale::kBegins) * sale_.services / kCalls);
+    plan_arrivals(service, sale_.ends + 3 * sale_.wait, light_gap);
+  }
 }
 
 void Overload::plan_faults() {
@@ -81,25 +106,23 @@ void Overload::plan_faults() {
   if (sale_.fault == Sale::Fault::slow_node) servers_.front()->slow_down(world_.swarm.faults_stop, 400ms);
 }
 
-// After the sale, requests are so rare that each must be served.
-void Overload::plan_arrivals(int service, Micros mean_gap) {
-  const auto arrive_at = [&](Micros at) {
-    services_[static_cast<std::size_t>(service)]->post(at, [this, service] { arrive(service); });
-  };
-  for (Micros at = Sale::kBegins + dice_.between(0us, mean_gap); at < sale_.ends;
+void Overload::arrive_at(int service, Micros at) {
+  services_[static_cast<std::size_t>(service)]->post(at, [this, service] { arrive(service); });
+}
+
+void Overload::plan_arrivals(int service, Micros until, Micros mean_gap) {
+  for (Micros at = Sale::kBegins + dice_.between(0us, mean_gap); at < until;
        at += dice_.between(1us, 2 * mean_gap))
-    arrive_at(at);
-  for (int i = 0; i < 2; ++i) arrive_at(sale_.ends + Sale::kWait + 60ms * (i * sale_.services + service));
+    arrive_at(service, at);
 }
 
 core::LockRequest Overload::draw_request(int service) {
-  core::LockRequest request{*LockName::make("hot"), {.wait = Sale::kWait}};
+  core::LockRequest request{*LockName::make("hot"), {.wait = sale_.wait}};
   AcquireOptions& options = request.options;
   options.fencing = world_.swarm.fenced_per_million > 0;
   switch (sale_.kind) {
     case Sale::Kind::alike:
-      if (dice_.chance(50000))
-        options = {.wait = 0ms, .fencing = options.fencing, .try_timeout = Sale::kWait};
+      if (dice_.chance(50000)) options = {.wait = 0ms, .fencing = options.fencing, .try_timeout = sale_.wait};
       if (dice_.chance(100000)) options.max_hold = 1s;
       break;
     case Sale::Kind::different:
@@ -123,6 +146,7 @@ core::LockRequest Overload::draw_request(int service) {
     case Sale::Kind::transfers:
     case Sale::Kind::carts:
     case Sale::Kind::bundles:
+    case Sale::Kind::baskets:
       for (const std::string& name : draw_names()) request.all.push_back(*LockName::make(name));
       request.name = request.all.front();
       break;
@@ -131,6 +155,10 @@ core::LockRequest Overload::draw_request(int service) {
 }
 
 std::vector<std::string> Overload::draw_names() {
+  std::set<std::string> basket;
+  while (sale_.kind == Sale::Kind::baskets && basket.size() < 3)
+    basket.insert("item" + std::to_string(dice_.below(20)));
+  if (!basket.empty()) return {basket.begin(), basket.end()};
   const std::string own = "cart" + std::to_string(purchases_.size());
   if (sale_.kind == Sale::Kind::carts) return {"hot", own};
   if (sale_.kind == Sale::Kind::bundles) return {"hot", own, "also"};
@@ -176,7 +204,7 @@ void Overload::on_granted(Purchase& purchase, const client::Granted& grant) {
   const bool is_slow = sale_.fault == Sale::Fault::slow_holder && !sale_.had_slow_holder &&
                        process.truth() > Sale::kFaultAt && request.sharing != core::Sharing::readers;
   sale_.had_slow_holder = sale_.had_slow_holder || is_slow;
-  purchase.released = process.truth() + (is_slow ? Sale::kSlowWork : Sale::kWork);
+  purchase.released = process.truth() + (is_slow ? Sale::kSlowWork : sale_.work);
   process.post(purchase.released, [this, &purchase, &process, lease = grant.call] {
     for (const Token token : purchase.tokens) observer_.release_called(process, token);
     observer_.cohorts().releases(purchase.tokens.front(), client::TokenIs::secret, false,

@@ -30,7 +30,9 @@ class Overload {
 
  private:
   void plan_faults();
-  void plan_arrivals(int service, core::Micros mean_gap);
+  void plan_rush();
+  void arrive_at(int service, core::Micros at);
+  void plan_arrivals(int service, core::Micros until, core::Micros mean_gap);
   [[nodiscard]] core::LockRequest draw_request(int service);
   [[nodiscard]] std::vector<std::string> draw_names();
   void arrive(int service);

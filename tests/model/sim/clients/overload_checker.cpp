@@ -52,6 +52,7 @@ class SaleJudge {
   std::vector<std::string> violations() {
     for (const Purchase& purchase : purchases_)
       if (purchase.error) check_failure(purchase);
+    if (sale_.is_rush) return std::move(found_);
     check_idle_time();
     for (int service = 0; service < sale_.services; ++service) check_turns(service);
     if (sale_.kind == Sale::Kind::alike || sale_.kind == Sale::Kind::permits) check_order();
@@ -65,7 +66,7 @@ class SaleJudge {
   // While most nodes hang, and until the clients have noticed that they are back.
   [[nodiscard]] std::vector<Span> outage() const {
     if (sale_.fault != Sale::Fault::hung_majority) return {};
-    return {{Sale::kFaultAt, Sale::kFaultAt + Sale::kOutage + Sale::kWait}};
+    return {{Sale::kFaultAt, Sale::kFaultAt + Sale::kOutage + sale_.wait}};
   }
   void report(const std::string& rule, const Purchase& purchase, const std::string& what) {
     found_.push_back(rule + ": request " + std::to_string(purchase.number) + " of " +
@@ -74,9 +75,9 @@ class SaleJudge {
 
   void check_failure(const Purchase& purchase) {
     const std::string failed = "failed with " + std::string(to_string(*purchase.error));
-    const Micros late = purchase.answered - purchase.began - Sale::kWait;
+    const Micros late = purchase.answered - purchase.began - sale_.wait;
     if (late > 5ms || (late < -5ms && !tries(purchase))) report("L2", purchase, failed);
-    if (purchase.began >= sale_.ends + Sale::kWait && !tries(purchase))
+    if (purchase.began >= sale_.ends + sale_.wait && !tries(purchase))
       report("L12", purchase, failed + " after the sale");
     const auto touches = [&](const Span& span) {
       return purchase.answered >= span.first && purchase.began <= span.second;

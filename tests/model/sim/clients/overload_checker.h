@@ -25,12 +25,12 @@ struct Sale {
     transfers,  // any two of three locks, in any order
     carts,      // the hot lock, and one that no other request wants
     bundles,    // the same two locks, and one that no other request wants
+    baskets,    // any three of twenty locks
     mixed       // half of the services want pairs, and the others only the hot lock
   };
   enum class Fault : std::uint8_t { none, slow_holder, hung_node, slow_node, hung_majority };
 
   static constexpr core::Micros kWork{10000};
-  static constexpr core::Millis kWait{200};
   static constexpr core::Micros kSlowWork{300000};
   static constexpr core::Micros kBegins{1000000};
   static constexpr core::Micros kFaultAt{1300000};
@@ -38,6 +38,9 @@ struct Sale {
 
   Kind kind = Kind::alike;
   Fault fault = Fault::none;
+  bool is_rush = false;  // see Swarm::has_rush; only the failures are judged
+  core::Millis wait{200};
+  core::Micros work = kWork;
   int services = 1;
   core::Micros round_trip{0};  // at most, to a healthy node
   core::Micros ends{2000000};

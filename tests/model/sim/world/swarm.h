@@ -190,6 +190,7 @@ struct Swarm {
 
   // ---- requests that keep arriving: see overload.h
   bool overload = false;
+  bool has_rush = false;  // the load is light, except for one burst of calls with long waits
   bool strict_order = false;
   static Swarm draw_overload(std::uint64_t seed);
   core::Micros service_time{0};  // of a node, for each request; only in a flood (flood.h)
