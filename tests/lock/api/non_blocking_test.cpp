@@ -1,5 +1,9 @@
 // The non-blocking calls of LockManager, and the options that every call adapts.
+#include <atomic>
 #include <future>
+#include <map>
+#include <string>
+#include <vector>
 
 #include "tests/support/five_masters.h"
 
@@ -16,6 +20,28 @@ class NonBlockingTest : public FiveMasters {
                                     [promise](auto lease) { promise->set_value(std::move(lease)); }));
     return future;
   }
+  // Keeps the loop in a callback until the result is destroyed.
+  static std::promise<void> stall(LockManager& locks) {
+    std::promise<void> resume;
+    std::promise<void> stalled;
+    auto has_stalled = stalled.get_future();
+    EXPECT_TRUE(locks.acquire_async("stall", {}, [&stalled, until = resume.get_future().share()](auto) {
+      std::promise<void>(std::move(stalled)).set_value();
+      until.wait();
+    }));
+    has_stalled.wait();
+    return resume;
+  }
+  void flood(LockManager& locks, int calls, const AcquireOptions& how) {
+    for (int i = 0; i < calls; ++i)
+      EXPECT_TRUE(locks.acquire_async("order:" + std::to_string(i), how, [this](auto lease) {
+        if (!lease) ++errors[lease.error().code];
+        ++answers;
+      }));
+  }
+
+  std::map<ErrorCode, int> errors;
+  std::atomic<int> answers = 0;
 };
 
 TEST_F(NonBlockingTest, PendingCallsAreGrantedCancelledOrClosed) {
@@ -33,6 +59,42 @@ TEST_F(NonBlockingTest, PendingCallsAreGrantedCancelledOrClosed) {
   locks.reset();
   EXPECT_EQ(closed.get().error().code, ErrorCode::closed);
   EXPECT_EQ(next.release_async({}).error().code, ErrorCode::closed);
+}
+
+// The first calls time out before the loop reads the last ones, so only their number in the mailbox refuses
+// these.
+TEST_F(NonBlockingTest, AcquisitionsThatWaitForTheLoopArePendingButReleasesAreNot) {
+  ClientOptions client = options();
+  client.max_pending_calls = 9000;
+  auto locks = manager(client);
+  Lease lease = locks.acquire("a").value();
+  {
+    const auto stalled = stall(locks);
+    EXPECT_TRUE(lease.release_async({}));
+    flood(locks, 9100, {.wait = 100ms});
+    std::this_thread::sleep_for(100ms);
+  }
+  ASSERT_TRUE(eventually([&] { return answers == 9100; }));
+  EXPECT_EQ(errors, (std::map<ErrorCode, int>{{ErrorCode::overloaded, 100}, {ErrorCode::too_slow, 9000}}));
+  EXPECT_TRUE(start(locks, "a").get());
+}
+
+TEST_F(NonBlockingTest, ThrottledCallsAreCancelledOrClosed) {
+  for (const ErrorCode end : {ErrorCode::cancelled, ErrorCode::closed}) {
+    std::optional locks = manager();
+    std::stop_source stop;
+    errors.clear();
+    answers = 0;
+    {
+      const auto stalled = stall(*locks);
+      flood(*locks, 3000, {.stop = stop.get_token()});
+      if (end == ErrorCode::cancelled) stop.request_stop();
+    }
+    if (end == ErrorCode::closed) locks.reset();
+    ASSERT_TRUE(eventually([&] { return answers == 3000; }));
+    EXPECT_GE(errors[end], end == ErrorCode::cancelled ? 3000 : 0);  // the nodes may be faster than reset()
+    EXPECT_EQ(errors.size(), 1U);
+  }
 }
 
 TEST_F(NonBlockingTest, AnImmediateErrorRunsNoCallback) {

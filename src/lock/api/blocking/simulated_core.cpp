@@ -47,16 +47,14 @@ class SimulatedCore final : public ManagerCore {
   }
 
   bool submit(std::unique_ptr<QueuedAcquire> owned) override {
-    std::shared_ptr<QueuedAcquire> call = std::move(owned);
+    const std::shared_ptr<QueuedAcquire> call = std::move(owned);
     const core::LockRequest request = call->request();
     call->lease = std::make_shared<LeaseState>(shared_from_this(), request.name);
     SimulatedLease& prepared = prepare(call->lease, request);
-    call->on_stop([this, &prepared] { simulation_->cancel(prepared); });
-    return simulation_->acquire_async(prepared, [call](std::optional<Error> error) mutable {
-      const auto answered = std::exchange(call, nullptr);
-      answered->ignore_stop();
-      if (!error) note_grant(*answered->lease);
-      answered->finish(std::move(error));
+    call->on_stop([simulation = simulation_, kept = call->lease->simulated] { simulation->cancel(*kept); });
+    return simulation_->acquire_async(prepared, [call](std::optional<Error> error) {
+      if (!error) note_grant(*call->lease);
+      call->finish(std::move(error));
     });
   }
 

@@ -13,6 +13,7 @@ constexpr core::Millis kTtlPerRequest{40};
 constexpr core::Micros kLongWait{1000000};
 // A network may slow down by this much. Calls with shorter waits then fail, but not because of a queue.
 constexpr core::Micros kNetworkRise{300000};
+constexpr core::Micros kStartup{250000};
 
 }  // namespace
 
@@ -65,9 +66,7 @@ void SendWindow::on_sent(core::NodeSet nodes, core::Instant now) {
 }
 
 void SendWindow::on_reply(core::Node node, const core::Reply& reply) {
-  // By its first measurement, a new client in a flood could have sent seconds of work.
-  if (!reply.final() && !answered_at_) limit_ = std::min(limit(), std::max(in_flight(), kMinInitial));
-  if (!reply.final()) return;
+  if (!reply.final()) return on_overdue();
   --unanswered_[node];
   // A full backlog shows a node that is busy, not one that is down.
   set_failed(node, reply.kind == core::ReplyKind::unknown && reply.cause != Cause::backlog);
@@ -82,6 +81,20 @@ void SendWindow::on_reply(core::Node node, const core::Reply& reply) {
   if (!answered_at_ && !was_full) limit_.reset();  // an overdue request has shown no flood
   answered_at_ = now;
   adapt(request, now);
+}
+
+// By its first measurement, a client that starts in a flood could have sent seconds of work. One that has
+// been idle since it connected more likely meets a network that has slowed down.
+void SendWindow::on_overdue() {
+  if (answered_at_ || requests_.empty()) return;
+  const auto sent = requests_.front().sent;
+  const bool was_idle = sent && connected_at_ && core::passed(*connected_at_ + kStartup, *sent);
+  if (!was_idle) limit_ = std::min(limit(), std::max(in_flight(), kMinInitial));
+}
+
+void SendWindow::on_node_up(core::Node node) {
+  if (!connected_at_) connected_at_ = host_.now();
+  set_failed(node, false);
 }
 
 // Another majority has other requests in flight, and another latency.

@@ -37,7 +37,7 @@ class SendWindow {
   // nodes.
   void expect(std::optional<core::Micros> wait);
   void protect(core::Millis ttl, core::Instant now);
-  void on_node_up(core::Node node) { set_failed(node, false); }
+  void on_node_up(core::Node node);
 
   [[nodiscard]] int limit() const { return limit_ ? static_cast<int>(*limit_) : initial_limit(); }
   [[nodiscard]] int room() const { return limit() - in_flight(); }
@@ -63,6 +63,7 @@ class SendWindow {
   }
   [[nodiscard]] core::Micros target(bool is_limited) const;
   [[nodiscard]] bool majority_has_fewer_than(int requests) const;
+  void on_overdue();
   void set_failed(core::Node node, bool has_failed);
   void estimate_round_trip(const Request& request, core::Micros latency);
   void adapt(const Request& request, core::Instant now);
@@ -74,6 +75,7 @@ class SendWindow {
   core::NodeSet failed_;  // the latest request got no answer, so an empty queue says nothing about them
   std::deque<Request> requests_;  // in flight, the oldest first
   std::optional<double> limit_;   // empty: the initial limit. Its fraction lets many clients grow slowly.
+  std::optional<core::Instant> connected_at_;  // for the first time
   std::optional<core::Instant> answered_at_;
   core::Instant full_at_;  // when an answer last found the limit reached
   core::Micros latency_{0};

@@ -45,6 +45,12 @@ TEST_F(KeeperTakeWindow, ATakeOfAHeldLockDoesNotWait) {
   EXPECT_EQ(send([this] { start_take("other"); }), 0U);
 }
 
+TEST_F(KeeperTakeWindow, ATakeOfAHeldLockTakesRoom) {
+  ASSERT_TRUE(take(first, "a").made);
+  send([this] { start_take("n"); });
+  EXPECT_EQ(flood(), 255U);
+}
+
 TEST_F(KeeperTakeWindow, WaitingTakesFailDuringAnOutage) {
   first.unreachable = NodeSet::first(kNodes);
   flood();
@@ -52,13 +58,13 @@ TEST_F(KeeperTakeWindow, WaitingTakesFailDuringAnOutage) {
   EXPECT_EQ(failed, 600);
 }
 
-TEST_F(KeeperTakeWindow, OneFailureOpensTheWindow) {
+TEST_F(KeeperTakeWindow, OneFailureDoesNotOpenTheWindow) {
   flood();
   for (const int node : {0, 1})
     first.host.answer(core::node_at(node), {core::ReplyKind::failed, Cause::permission});
   const std::size_t started = send([] {});
   EXPECT_EQ(failed, 1);
-  EXPECT_GE(started, 344U);
+  EXPECT_LE(started, 3U) << "one take, and the removal of the failed one";
 }
 
 TEST_F(KeeperTakeWindow, ALockThatIsKeptForAPollerDoesNotWait) {

@@ -137,6 +137,14 @@ TEST_F(SendWindowTest, AnOverdueRequestWithoutAFloodLowersTheLimitOnlyUntilTheFi
   EXPECT_EQ(window.limit(), kInitial);
 }
 
+TEST_F(SendWindowTest, AnOverdueRequestLowersNothingIfTheClientHasBeenIdleSinceItConnected) {
+  window.on_node_up(core::node_at(0));
+  host.advance(1s);
+  send(40);
+  reply(0, 1, kTimedOut);
+  EXPECT_EQ(window.limit(), kInitial);
+}
+
 TEST_F(SendWindowTest, AFullWindowDoublesWhileTheNodesKeepUp) {
   fill(2, 10ms);
   EXPECT_EQ(window.limit(), 4 * kInitial);
