@@ -9,7 +9,6 @@
 #include <new>
 #include <utility>
 
-#include "lock/core/base/prefetch.h"
 #include "lock/os/system.h"
 
 #if defined(__has_feature)
@@ -29,7 +28,7 @@ class BlockPool {
       if (first_ == nullptr) return;
       block = std::exchange(first_, first_->next);
       --blocks_;
-      core::prefetch(first_, 0, static_cast<std::ptrdiff_t>(size));
+      os::prefetch(first_, 0, static_cast<std::ptrdiff_t>(size));
     });
     return block != nullptr ? block : ::operator new(size);
   }

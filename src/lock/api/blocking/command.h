@@ -7,7 +7,6 @@
 #include <memory>
 #include <utility>
 
-#include "lock/core/base/prefetch.h"
 #include "lock/os/system.h"
 
 namespace redlock::detail {
@@ -68,7 +67,7 @@ class CommandStack {
     if (newest == &closed_mark_) return nullptr;
     Command* oldest = nullptr;
     while (newest != nullptr) {
-      core::prefetch(newest, -256, 128);  // the record of which the command is a part
+      os::prefetch(newest, -256, 128);  // the record of which the command is a part
       Command* const older = std::exchange(newest->next, oldest);
       oldest = std::exchange(newest, older);
     }

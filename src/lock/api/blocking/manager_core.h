@@ -11,7 +11,7 @@
 #include "lock/api/blocking/command.h"
 #include "lock/api/blocking/wakeups.h"
 #include "lock/api/leases.h"
-#include "lock/client/interface/ticket.h"
+#include "lock/client/calls/ticket.h"
 #include "lock/core/base/failure.h"
 
 namespace redlock::detail {

@@ -5,8 +5,6 @@
 #include <iterator>
 #include <utility>
 
-#include "lock/core/base/prefetch.h"
-
 namespace redlock::client {
 
 // Each lane has waits that are twice as long as those of the one before.
@@ -87,7 +85,6 @@ void Backlog::on_timer(core::Instant now, const Handler& expire) {
     Rings& rings = lanes_[lane].rings;
     while (Item* const item = end_of(rings, false)) {
       if (core::Millis{rings.begin()->first} > now.boot || ++expiries > kMaxExpiries) break;
-      core::prefetch(item->next->next, -64, 256);  // its ticket
       remove(*item);
       expire(*item);
     }

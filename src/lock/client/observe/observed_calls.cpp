@@ -8,7 +8,8 @@
 #include <string_view>
 #include <utility>
 
-#include "lock/client/calls/entrance.h"
+#include "lock/client/calls/adoptions.h"
+#include "lock/client/calls/ticket.h"
 #include "lock/client/multi/multi_calls.h"
 
 namespace redlock::client {
@@ -140,7 +141,7 @@ ObservedCalls::RecordId& ObservedCalls::record_of(CallId lease) {
 }
 
 ObservedCalls::Entry* ObservedCalls::find_held(CallId lease) {
-  if ((lease.slot & (Admission::kCall | Entrance::kTicket)) != 0) return nullptr;
+  if ((lease.slot & (Admission::kCall | Ticket::kBit)) != 0) return nullptr;
   Entry* entry = find(record_of(lease));
   const bool found = entry != nullptr && entry->value.lease == lease && entry->value.state == State::held;
   return found ? entry : nullptr;

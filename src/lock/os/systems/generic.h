@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <utility>
@@ -41,6 +42,8 @@ class LoopSignal {
 void futex_wait(std::atomic<int>& number, int seen, std::uint32_t bits = 0) noexcept;
 bool futex_wait_until(std::atomic<int>& number, int seen, std::chrono::steady_clock::time_point end) noexcept;
 void futex_wake(std::atomic<int>& number, std::uint32_t bits = 0) noexcept;
+
+inline void prefetch(const void* /*at*/, std::ptrdiff_t /*from*/, std::ptrdiff_t /*to*/) noexcept {}
 
 inline void happens_before(const void* /*object*/) noexcept {}
 inline void happens_after(const void* /*object*/) noexcept {}

@@ -10,6 +10,7 @@
 #include <atomic>
 #include <cerrno>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <ctime>
 #include <limits>
@@ -93,6 +94,14 @@ inline bool futex_wait_until(std::atomic<int>& number, int seen,
 inline void futex_wake(std::atomic<int>& number, std::uint32_t bits = FUTEX_BITSET_MATCH_ANY) noexcept {
   ::syscall(SYS_futex, &number, FUTEX_WAKE_BITSET_PRIVATE, std::numeric_limits<int>::max(), nullptr, nullptr,
             bits);
+}
+
+// For lists of records that another thread has written: loading the next one while the current one is handled
+// hides most cache misses. The range need not be valid memory.
+inline void prefetch(const void* at, std::ptrdiff_t from, std::ptrdiff_t to) noexcept {
+  constexpr std::ptrdiff_t kCacheLine = 64;
+  for (; from < to; from += kCacheLine)  // NOLINTNEXTLINE(performance-no-int-to-ptr)
+    __builtin_prefetch(reinterpret_cast<const void*>(reinterpret_cast<std::intptr_t>(at) + from), 1);
 }
 
 // ---- hints for ThreadSanitizer

@@ -27,6 +27,8 @@ struct Receipt {
 
 class Ticket {
  public:
+  static constexpr std::uint32_t kBit = std::uint32_t{1} << 28U;  // is set in the slots of tickets
+
   explicit Ticket(core::LockRequest&& request);
   virtual ~Ticket() = default;
 

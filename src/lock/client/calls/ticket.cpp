@@ -1,4 +1,4 @@
-#include "lock/client/interface/ticket.h"
+#include "lock/client/calls/ticket.h"
 
 #include <chrono>
 

@@ -1,5 +1,5 @@
 // Accepts the calls for locks, and starts them. While the send window is full, a call stays a ticket
-// (interface/ticket.h) in the backlog. A second call for the same name starts that ticket, so the calls for
+// (calls/ticket.h) in the backlog. A second call for the same name starts that ticket, so the calls for
 // one lock keep their order. Their local queue then waits in the backlog instead.
 #pragma once
 
@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "lock/client/calls/adoptions.h"
-#include "lock/client/interface/ticket.h"
+#include "lock/client/calls/ticket.h"
 #include "lock/client/loop/name_index.h"
 #include "lock/client/multi/multi_calls.h"
 #include "lock/client/observe/observed_calls.h"
@@ -20,8 +20,7 @@ class Entrance {
            std::optional<ObservedCalls>& observed)
       : context_(context), admission_(admission), adoptions_(adoptions), multi_(multi), observed_(observed) {}
 
-  // ---- calls; client.h describes them. This bit is set in the slots of tickets.
-  static constexpr std::uint32_t kTicket = std::uint32_t{1} << 28U;
+  // ---- calls; client.h describes them
   expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events);
   expected<CallId, Error> submit(std::unique_ptr<Ticket>& ticket);
   void cancel(CallId call);

@@ -1,4 +1,4 @@
-#include "lock/client/calls/entrance.h"
+#include "lock/client/entrance.h"
 
 #include <string>
 #include <utility>
@@ -84,7 +84,7 @@ CallId Entrance::keep(std::unique_ptr<Ticket> ticket) {
   auto& entry = tickets_.add();
   ticket->item.slot = entry.slot;
   entry.value = std::move(ticket);
-  return {entry.slot | kTicket, entry.generation};
+  return {entry.slot | Ticket::kBit, entry.generation};
 }
 
 CallId Entrance::throttle(std::unique_ptr<Ticket> ticket) {
@@ -150,7 +150,7 @@ expected<CallId, Error> Entrance::start(const core::LockRequest& request, Receip
 }
 
 void Entrance::cancel(CallId call) {
-  if (const auto* entry = tickets_.find(call.slot ^ kTicket, call.generation)) {
+  if (const auto* entry = tickets_.find(call.slot ^ Ticket::kBit, call.generation)) {
     Ticket& ticket = *entry->value;
     if (!ticket.item.is_throttled()) return cancel(ticket.call);
     unthrottle(ticket);
