@@ -1,6 +1,6 @@
 // Converts durations from and to text. A number without a unit is refused, because some people would read it
 // as seconds and others as milliseconds. A lock that lasts a thousandth of the intended time protects
-// nothing.
+// nothing. Zero is the exception, since it is the same in every unit.
 #include "redlock/duration.h"
 
 #include <algorithm>
@@ -41,6 +41,10 @@ std::string_view take_digits(std::string_view& text) {
   const auto digits = text.substr(0, std::min(text.find_first_not_of(kDecimals), text.size()));
   text.remove_prefix(digits.size());
   return digits;
+}
+
+bool is_zero(std::string_view digits) {
+  return digits.find_first_not_of('0') == std::string_view::npos;
 }
 
 // Spaces are allowed between numbers and units. Within a number they may be a typing error, so they are
@@ -85,6 +89,7 @@ expected<std::chrono::milliseconds, std::string> parse_duration(std::string_view
     }
     if (rest.starts_with(',')) return syntax_fault(text, "has a comma instead of a decimal point");
     skip_blanks(rest);
+    if (rest.empty() && last == nullptr && is_zero(digits) && is_zero(after_point)) break;
     if (rest.empty()) return syntax_fault(text, "has no unit");
     const auto name = rest.substr(0, std::min(rest.find_first_of("0123456789 \t"), rest.size()));
     const auto unit =

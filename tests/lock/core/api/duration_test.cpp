@@ -46,6 +46,9 @@ TEST(Duration, ReadsANumberAndAUnit) {
       {" 5s ", 5s},
       {"1h 30\tm", 90min},
       {"1.5 s", 1500ms},
+      {"0", 0ms},
+      {" 00 ", 0ms},
+      {"0.0", 0ms},
   };
   for (const auto& [text, expected_value] : cases) {
     const auto read = parse_duration(text);
@@ -58,7 +61,10 @@ TEST(Duration, RefusesEverythingElseAndSaysWhy) {
   const std::pair<std::string, std::string_view> cases[] = {
       {"", "duration"},
       {"10", "no unit"},
-      {"0", "no unit"},
+      {"01", "no unit"},
+      {"0.5", "no unit"},
+      {"1h 0", "no unit"},
+      {"0 0", "unknown unit"},
       {"s", "begin"},
       {"-5s", "begin"},
       {"+5s", "begin"},
