@@ -12,6 +12,7 @@
 #include "admin/base/server_version.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/core/guard/voters.h"
+#include "lock/net/socket/tls_context.h"
 #include "redlock/guard_admin.h"
 
 namespace redlock::admin {
@@ -43,9 +44,10 @@ struct NodeProbe {
   std::string master;  // for a slot of a cluster: the address of its owner, if known
   // The full text of these INFO sections of a Redis server.
   std::string server, replication;
-  std::optional<double> memory_usage;  // as a part of maxmemory, if that is set
-  WriteError write_error;              // lack of memory, or what check_writes() has found
-  std::optional<std::chrono::sys_seconds> certificate_expiry;  // only for Redis with TLS
+  std::optional<double> memory_usage;               // as a part of maxmemory, if that is set
+  WriteError write_error;                           // lack of memory, or what check_writes() has found
+  std::vector<net::CertificateDates> certificates;  // only for Redis with TLS; the node's own comes first
+  std::optional<std::chrono::sys_seconds> certificate_expiry;  // the earliest of these
   GuardState state = GuardState::unreachable;  // how a client with the same options treats the node
   bool database = false;                       // the node is a database, not a Redis server
   bool lacks_tables = false;

@@ -231,7 +231,10 @@ class RedisAdmin final : public NodeAdmin {
         [&link = link_, slot = slot_, database = database_, done = std::move(done)](NodeProbe found) {
           found.found.set_lock_space(database);
           found.found.naming = link.naming();
-          found.certificate_expiry = link.certificate_expiry();
+          found.certificates = link.certificate_chain();
+          if (!found.certificates.empty())
+            found.certificate_expiry =
+                std::ranges::min(found.certificates, {}, &net::CertificateDates::not_after).not_after;
           if (slot != nullptr) found.master = master_of(*slot);
           if (slot != nullptr && found.known()) add_slot_facts(*slot, found);
           done(std::move(found));

@@ -99,14 +99,21 @@ void check_connections(const NodeFacts& node, Findings& out) {
 
 namespace {
 
-// Returns a text such as "expires within 3 days", if it is time to warn.
-std::optional<std::string> imminent_expiry(std::optional<std::chrono::sys_seconds> expiry) {
-  // Tools such as cert-manager and certbot renew a 90-day certificate 30 days before it expires.
-  constexpr std::chrono::days kWarningPeriod{14};
-  if (!expiry) return std::nullopt;
-  const auto left = *expiry - std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
-  if (left > kWarningPeriod) return std::nullopt;
-  const auto days = std::chrono::ceil<std::chrono::days>(left).count();
+// Returns a text such as "expires within 3 days", if it is time to warn. Tools such as cert-manager, certbot
+// and step-ca renew a certificate when a third of its lifetime is left, so the warning begins after that.
+std::optional<std::string> imminent_expiry(const std::vector<net::CertificateDates>& chain) {
+  using std::chrono::seconds;
+  constexpr seconds kMaxWarningPeriod = std::chrono::days{14};
+  const auto now = std::chrono::floor<seconds>(std::chrono::system_clock::now());
+  seconds lifetime{0}, earliest = seconds::max();
+  for (const net::CertificateDates& dates : chain) {
+    // A CA is not renewed more often than the certificates that it signs.
+    lifetime = std::max(lifetime, dates.not_after - dates.not_before);
+    const seconds left = dates.not_after - now;
+    if (left <= std::min(kMaxWarningPeriod, lifetime / 5)) earliest = std::min(earliest, left);
+  }
+  if (earliest == seconds::max()) return std::nullopt;
+  const auto days = std::chrono::ceil<std::chrono::days>(earliest).count();
   return days <= 0   ? "has expired"
          : days == 1 ? "expires within a day"
                      : "expires within " + std::to_string(days) + " days";
@@ -115,7 +122,7 @@ std::optional<std::string> imminent_expiry(std::optional<std::chrono::sys_second
 }  // namespace
 
 void check_certificate(const NodeFacts& node, Findings& out) {
-  if (const auto when = imminent_expiry(node.probe.certificate_expiry))
+  if (const auto when = imminent_expiry(node.probe.certificates))
     out.add(
         Severity::warning, "certificate-expiring", node,
         "the node's TLS certificate or its CA certificate " + *when,
@@ -125,7 +132,8 @@ void check_certificate(const NodeFacts& node, Findings& out) {
 
 void check_client_certificate(Findings& out) {
   if (out.options.tls.certificate_file.empty()) return;
-  if (const auto when = imminent_expiry(net::TlsContext(out.options.tls).client_certificate_expiry()))
+  const auto dates = net::TlsContext(out.options.tls).client_certificate_dates();
+  if (const auto when = dates ? imminent_expiry({*dates}) : std::nullopt)
     out.add(
         Severity::warning, "certificate-expiring", "this client's TLS certificate " + *when,
         "replace the file; clients read it for each new connection, and nodes reject an expired certificate");

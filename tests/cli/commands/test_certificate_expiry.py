@@ -18,10 +18,11 @@ DAY = 86400
 class Expiry(NewNodesTest):
     count = 1
 
-    def sign(self, name: str, expiry: int) -> None:
+    def sign(self, name: str, expiry: int, lifetime: int = 365 * DAY) -> None:
         Path(self.path("index")).write_text("")
         files = ["-config", "config", "-cert", "ca", "-keyfile", "key", "-in", "request", "-out", name]
-        dates = ["-startdate", "200101000000Z", "-enddate", time.strftime("%y%m%d%H%M%SZ", time.gmtime(expiry))]
+        start, end = (time.strftime("%y%m%d%H%M%SZ", time.gmtime(date)) for date in (expiry - lifetime, expiry))
+        dates = ["-startdate", start, "-enddate", end]
         subprocess.run(["openssl", "ca", "-batch", *files, *dates], cwd=self.directory, check=True, capture_output=True)
 
     def serve_tls(self, seconds: int, ca_days: int = 100) -> int:
@@ -73,6 +74,26 @@ class Expiry(NewNodesTest):
         error = self.redlock(*self.tls, "acquire", "--try", "job").stderr
         self.assert_mentions(error, "expired", "renew", "--tls-cert")
         self.assertNotIn("signed by", error)
+
+    def test_the_warning_begins_at_14_days_or_a_fifth_of_the_lifetime(self) -> None:
+        self.serve_tls(20 * DAY)
+        self.tls += ("--tls-cert", self.path("client"), "--tls-key", self.path("key"))
+        cases = (
+            (1, 0.99, False),
+            (1, 0.21, False),
+            (1, 0.19, True),
+            (30, 7, False),
+            (30, 5, True),
+            (90, 15, False),
+            (90, 13, True),
+        )
+        for lifetime, left, warns in cases:
+            with self.subTest(lifetime=lifetime, left=left):
+                for name in ("crt", "client"):
+                    self.sign(name, int(time.time() + left * DAY), lifetime * DAY)
+                self.nodes[-1].kill()
+                self.nodes[-1].start()
+                self.assertEqual(len(self.warnings()), 2 * warns)
 
     def test_a_continuous_probe_does_not_rely_on_its_old_connection(self) -> None:
         self.serve_tls(4)

@@ -122,8 +122,8 @@ class Connection {
   [[nodiscard]] bool is_late() const { return !is_up() && down_reply_.cause == Cause::connecting; }
   [[nodiscard]] bool has_reached_redis() const { return has_reached_redis_; }
   [[nodiscard]] bool is_local() const { return is_up() && stream_.is_local(); }
-  [[nodiscard]] std::optional<std::chrono::sys_seconds> certificate_expiry() const {
-    return is_up() ? stream_.certificate_expiry() : std::nullopt;
+  [[nodiscard]] std::vector<CertificateDates> certificate_chain() const {
+    return is_up() ? stream_.certificate_chain() : std::vector<CertificateDates>();
   }
   [[nodiscard]] std::size_t unanswered() const { return pipeline_.size(); }
   [[nodiscard]] std::uint64_t writes() const { return writes_; }

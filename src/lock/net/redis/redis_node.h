@@ -51,8 +51,8 @@ class RedisNode final : public NodeLink {
   [[nodiscard]] bool has_shown_type() const override { return connection_.has_reached_redis(); }
   [[nodiscard]] bool idle() const override;
   [[nodiscard]] bool is_local() const override { return connection_.is_local(); }
-  [[nodiscard]] std::optional<std::chrono::sys_seconds> certificate_expiry() const {
-    return connection_.certificate_expiry();
+  [[nodiscard]] std::vector<CertificateDates> certificate_chain() const {
+    return connection_.certificate_chain();
   }
   void close() override;
 

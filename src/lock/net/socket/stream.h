@@ -100,8 +100,8 @@ class Stream {
   // Call this before close() so that the server does not execute old requests late.
   void reset_on_close() const { os::reset_on_close(socket_->fd); }
   [[nodiscard]] bool is_local() const { return os::has_local_peer(socket_->fd); }
-  [[nodiscard]] std::optional<std::chrono::sys_seconds> certificate_expiry() const {
-    return tls_ ? tls_->certificate_expiry() : std::nullopt;
+  [[nodiscard]] std::vector<CertificateDates> certificate_chain() const {
+    return tls_ ? tls_->certificate_chain() : std::vector<CertificateDates>();
   }
 
  private:

@@ -93,14 +93,12 @@ std::string Tls::silence() const {
          "or does not use TLS on this port";
 }
 
-std::optional<std::chrono::sys_seconds> Tls::certificate_expiry() const {
-  std::optional<std::chrono::sys_seconds> earliest;
+std::vector<CertificateDates> Tls::certificate_chain() const {
+  std::vector<CertificateDates> found;
   const auto* const chain = SSL_get0_verified_chain(ssl_);
-  for (int i = 0; i < sk_X509_num(chain); ++i) {
-    const auto expiry = expiry_of(sk_X509_value(chain, i));
-    if (expiry && (!earliest || expiry < earliest)) earliest = expiry;
-  }
-  return earliest;
+  for (int i = 0; i < sk_X509_num(chain); ++i)
+    if (const auto dates = dates_of(sk_X509_value(chain, i))) found.push_back(*dates);
+  return found;
 }
 
 // Handles a reply that is not TLS. A server with too many clients may send an error message before any

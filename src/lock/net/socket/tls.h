@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "lock/net/socket/tls_context.h"
 #include "redlock/error.h"
@@ -34,8 +35,8 @@ class Tls {
   [[nodiscard]] Cause cause() const { return cause_; }
   // The likely reason if the server closed the connection during the handshake, without a TLS error.
   [[nodiscard]] std::string silence() const;
-  // The earliest expiry in the server's certificate chain, including the CA. Call it after the handshake.
-  [[nodiscard]] std::optional<std::chrono::sys_seconds> certificate_expiry() const;
+  // The verified chain, from the server's own certificate to the CA. Call it after the handshake.
+  [[nodiscard]] std::vector<CertificateDates> certificate_chain() const;
 
   // Adds encrypted bytes from the server. The next call of shake_hands() or read() processes them.
   void feed(std::string_view wire);

@@ -157,17 +157,22 @@ expected<SSL_CTX*, std::string> TlsContext::current() {
   return context_.get();
 }
 
-std::optional<std::chrono::sys_seconds> expiry_of(const X509* certificate) {
-  std::tm time{};
-  if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &time) != 1)
+std::optional<CertificateDates> dates_of(const X509* certificate) {
+  std::tm first{}, last{};
+  if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notBefore(certificate), &first) != 1 ||
+      ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &last) != 1)
     return std::nullopt;
-  const std::chrono::sys_days day = std::chrono::year{time.tm_year + 1900} / (time.tm_mon + 1) / time.tm_mday;
-  return day + std::chrono::seconds{(time.tm_hour * 60 + time.tm_min) * 60 + time.tm_sec};
+  const auto instant = [](const std::tm& time) {
+    const std::chrono::sys_days day =
+        std::chrono::year{time.tm_year + 1900} / (time.tm_mon + 1) / time.tm_mday;
+    return day + std::chrono::seconds{(time.tm_hour * 60 + time.tm_min) * 60 + time.tm_sec};
+  };
+  return CertificateDates{instant(first), instant(last)};
 }
 
-std::optional<std::chrono::sys_seconds> TlsContext::client_certificate_expiry() {
+std::optional<CertificateDates> TlsContext::client_certificate_dates() {
   const auto context = current();
-  return context ? expiry_of(SSL_CTX_get0_certificate(*context)) : std::nullopt;
+  return context ? dates_of(SSL_CTX_get0_certificate(*context)) : std::nullopt;
 }
 
 }  // namespace redlock::net

@@ -17,8 +17,13 @@
 
 namespace redlock::net {
 
-// Empty if `certificate` is null, or its date cannot be read.
-std::optional<std::chrono::sys_seconds> expiry_of(const X509* certificate);
+struct CertificateDates {
+  std::chrono::sys_seconds not_before;
+  std::chrono::sys_seconds not_after;
+};
+
+// Empty if `certificate` is null, or its dates cannot be read.
+std::optional<CertificateDates> dates_of(const X509* certificate);
 
 class TlsContext {
  public:
@@ -27,7 +32,7 @@ class TlsContext {
   // Returns the context, made from the files as they are now. The error is one line with the remedy. The
   // pointer is valid until the next call; a connection keeps its own reference.
   expected<SSL_CTX*, std::string> current();
-  std::optional<std::chrono::sys_seconds> client_certificate_expiry();
+  std::optional<CertificateDates> client_certificate_dates();
   [[nodiscard]] const TlsOptions& options() const { return options_; }
 
  private:
