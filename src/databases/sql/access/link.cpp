@@ -1,11 +1,9 @@
 #include "databases/sql/access/link.h"
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
 #include "databases/sql/access/facts.h"
-#include "databases/sql/access/tables.h"
 #include "lock/net/link/node_credentials.h"
 #include "lock/os/clocks.h"
 #include "redlock/name.h"
@@ -22,12 +20,6 @@ constexpr const char* kStandby = "the server is a standby or is read-only";
 constexpr const char* kPooled =
     "lock=session does not work through a connection pooler such as pgbouncer; connect directly to the "
     "database, or use lock=table";
-// A restore drops the tables and creates them later, and fails if they exist by then. So a client that has
-// seen the tables leaves them missing for this long.
-constexpr std::chrono::minutes kRestoreTime{10};
-constexpr const char* kDropped =
-    "the lock tables were dropped; waiting up to 10 minutes before recreating them, in case a restore is in "
-    "progress";
 // Creating the tables may take this many connect timeouts, because each table and index waits for the disk.
 constexpr int kCreationTimeouts = 8;
 
@@ -95,8 +87,7 @@ void Link::read_facts() {
     if (!facts->reading.master && connections_.hosts() > 1) return fail(Cause::read_only, kStandby);
     failed_hosts_ = 0;
     failures_.clear();
-    tables_missing_since_.reset();
-    had_tables_ = !lacks_tables_;
+    if (!lacks_tables_ && !connections_.url().session_locks) restore_.on_tables_seen();
     tried_ = up_ = true;
     up_since_ = os::transport_clock();
     role_.connected(up_since_);
@@ -110,8 +101,7 @@ void Link::on_missing_tables() {
   lacks_tables_ = connections_.read_only();
   if (lacks_tables_) return read_facts();
   const core::Micros now = os::transport_clock();
-  if (!tables_missing_since_) tables_missing_since_ = now;
-  if (had_tables_ && now - *tables_missing_since_ < kRestoreTime) return fail(Cause::not_connected, kDropped);
+  if (!restore_.allows_creation(now)) return fail(Cause::not_connected, RestoreWait::kReason);
   if (!std::exchange(creates_tables_, true)) {
     deadline_ = now + kCreationTimeouts * connections_.timeout();
     events_.moved();

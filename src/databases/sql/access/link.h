@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "databases/sql/access/connections.h"
+#include "databases/sql/access/tables.h"
 #include "databases/sql/driver/driver.h"
 #include "lock/client/nodes/role_watch.h"
 #include "lock/core/base/time.h"
@@ -81,11 +82,10 @@ class Link {
   std::unique_ptr<Connection> connection_;
   std::optional<core::Micros> deadline_;
   core::Micros up_since_{0};
-  std::optional<core::Micros> tables_missing_since_;
+  RestoreWait restore_;
   std::size_t failed_hosts_ = 0;  // in this attempt
   std::string failures_;          // the errors of these hosts
   bool lacks_tables_ = false;
-  bool had_tables_ = false;
   bool creates_tables_ = false;  // in this attempt
   bool awaits_credentials_ = false;
   bool up_ = false;

@@ -1,7 +1,10 @@
 #include "databases/sql/access/tables.h"
 
+#include <chrono>
 #include <cstddef>
 #include <utility>
+
+#include "lock/config/one_client.h"
 
 namespace redlock::sql {
 namespace {
@@ -27,6 +30,18 @@ void create(Connection& connection, const Dialect& dialect, std::size_t next,
 }
 
 }  // namespace
+
+bool RestoreWait::allows_creation(core::Micros now) {
+  constexpr std::chrono::minutes kRestoreTime{10};
+  core::Micros present = kPresent;
+  deadline().compare_exchange_strong(present, now + kRestoreTime);
+  return now >= deadline().load();
+}
+
+std::atomic<core::Micros>& RestoreWait::deadline() {
+  static constinit std::atomic<core::Micros> of_process{kNeverSeen};
+  return options::is_one_client ? of_process : own_deadline_;
+}
 
 void create_tables(Connection& connection, const Driver& driver, std::function<void(const Outcome&)> done) {
   const Dialect& dialect = *driver.dialect;

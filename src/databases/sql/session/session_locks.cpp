@@ -9,7 +9,6 @@
 #include <variant>
 
 #include "databases/sql/access/facts.h"
-#include "databases/sql/access/tables.h"
 #include "lock/os/clocks.h"
 
 namespace redlock::sql {
@@ -195,11 +194,14 @@ void SessionLocks::count(Lock& lock, bool may_create) {
   table_.execute(
       lock.connection->connection(), raise, lock.key, [this, &lock, may_create](const LockReply& answer) {
         if (answer.reply.kind == ReplyKind::granted) {
+          restore_.on_tables_seen();
           lock.fencing = answer.reply.fencing;
           return won(lock);
         }
         if (answer.reply.cause != Cause::missing || !may_create)
           return drop(lock, {answer.reply, answer.text});  // without facts: these describe the tables
+        if (!restore_.allows_creation(os::transport_clock()))
+          return drop(lock, refused(RestoreWait::kReason));
         create_tables(lock.connection->connection(), driver_, [this, &lock](const Outcome& created) {
           created.end == End::done ? count(lock, false) : drop(lock, failure(created));
         });

@@ -20,6 +20,7 @@
 
 #include "databases/sql/access/connections.h"
 #include "databases/sql/access/lock_reply.h"
+#include "databases/sql/access/tables.h"
 #include "databases/sql/driver/driver.h"
 #include "databases/sql/session/lock_connection.h"
 #include "databases/sql/table/lock_table.h"
@@ -103,6 +104,7 @@ class SessionLocks {
   const SessionDialect& dialect_;
   const std::size_t max_connections_;
   LockTable table_;  // has the fencing counters
+  RestoreWait restore_;
   Connections connections_;
   const core::Millis answer_time_;  // how long a statement may take that does not wait for a lock
   net::WakeTimer timer_;
