@@ -7,6 +7,7 @@
 #include <sys/eventfd.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <memory>
 #include <string>
@@ -21,6 +22,7 @@
 #include "cli/output/progress.h"
 #include "cli/password/password_command.h"
 #include "cli/system/synchronized.h"
+#include "lock/config/one_client.h"
 #include "lock/core/api/timeout_cause.h"
 
 namespace redlock::cli {
@@ -159,16 +161,22 @@ bool is_undecided(const Waited& waited) {
          failed_with(waited, ErrorCode::no_quorum);
 }
 
-// Whether nodes settle or are slow, as opposed to being down.
+// Whether nodes settle, load their data or are slow, as opposed to being down.
 bool is_temporary(const Waited& waited) {
   if (failed_with(waited, ErrorCode::settling) || failed_with(waited, ErrorCode::too_slow)) return true;
   if (!failed_with(waited, ErrorCode::no_quorum) || blames_password_command(waited.result->error()))
     return false;
   const std::vector<NodeReport>& nodes = waited.result->error().nodes;
   const auto may_vote = [](const NodeReport& node) {
-    return node.cause == Cause::none || node.cause == Cause::connecting || node.cause == Cause::timed_out;
+    constexpr std::array kCauses{Cause::none,    Cause::connecting, Cause::timed_out,
+                                 Cause::loading, Cause::settling,   Cause::held};
+    return std::ranges::count(kCauses, node.cause) > 0;
   };
   return std::ranges::count_if(nodes, may_vote) > std::ssize(nodes) / 2;
+}
+
+bool has_loading_node(const Error& error) {
+  return std::ranges::count(error.nodes, Cause::loading, &NodeReport::cause) > 0;
 }
 
 // Repeats single attempts until the nodes either grant the lock or report a holder. It never joins the queue:
@@ -179,8 +187,10 @@ Waited wait_out_settling(const ClientOptions& client, LockManager& manager, cons
   using Clock = std::chrono::steady_clock;
   constexpr int kRetryIntervalMs = 500;
   // Long enough for the nodes to restart once more. A server that keeps evicting keys would settle forever.
-  const auto deadline = arguments.wait_for_nodes ? start + *arguments.wait_for_nodes
-                                                 : Clock::now() + 2 * (client.max_ttl + client.guard.grace);
+  const auto limit = 2 * (client.max_ttl + client.guard.grace);
+  auto deadline = arguments.wait_for_nodes ? start + *arguments.wait_for_nodes : Clock::now() + limit;
+  // A node's quarantine begins only when it has loaded its data, so loading may take as long again.
+  const auto last_deadline = arguments.wait_for_nodes ? deadline : deadline + limit;
   Progress progress(output);
   progress.show("waiting for the nodes to be ready (^C to cancel)");
   while (true) {
@@ -188,7 +198,9 @@ Waited wait_out_settling(const ClientOptions& client, LockManager& manager, cons
     ::poll(&pending, 1, kRetryIntervalMs);
     if (const auto signal = end_requested(signals)) return {std::nullopt, *signal, {}};
     Waited waited = wait_for_lock(client, manager, arguments, signals, output);
-    if (!is_undecided(waited) || Clock::now() >= deadline) return waited;
+    if (!is_undecided(waited)) return waited;
+    if (has_loading_node(waited.result->error())) deadline = std::min(Clock::now() + limit, last_deadline);
+    if (Clock::now() >= deadline) return waited;
   }
 }
 
@@ -198,6 +210,7 @@ Acquired acquire_locks(const ClientOptions& client, const AcquireArguments& argu
                        const Output& output, const std::function<void()>& on_wait) {
   for (const LockName& name : arguments.names)
     if (auto refused = refuse_outer(client, name)) return failed(std::move(*refused));
+  options::is_one_client = true;
   auto manager = LockManager::create(client);
   if (!manager) return failed(failure(client, manager.error()));
 

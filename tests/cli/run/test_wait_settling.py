@@ -4,7 +4,19 @@ import signal
 import time
 
 from health_support import NewNodesTest, restart_empty
-from support import LIMIT, eventually, main
+from support import LIMIT, Node, eventually, main
+
+
+def restart_loading(node: Node, seconds: int) -> None:
+    """Restarts the node with a snapshot that takes at least so long to load."""
+    node.kill()
+    node.options += ("--dbfilename", f"{node.port}.rdb", "--rdbcompression", "no")
+    node.start()
+    node.command("EVAL", "for i = 1, ARGV[1] do redis.call('SET', 'cached:' .. i, string.rep(i, 30)) end", 0, 100 * seconds)
+    node.command("SAVE")
+    node.kill()
+    node.options += ("--key-load-delay", 10000, "--loading-process-events-interval-bytes", 1024)
+    node.start()
 
 
 class WaitSettling(NewNodesTest):
@@ -35,6 +47,24 @@ class WaitSettling(NewNodesTest):
 
         eventually(gives_up, "the waiter gives up")
         self.assertEqual(waiter.returncode, 69)
+
+    def test_it_waits_for_nodes_that_load_for_longer_than_the_limit_for_settling(self) -> None:
+        self.init()
+        for node in self.nodes:
+            restart_loading(node, 11)
+        self.expect(self.redlock("--guard-grace", "3s", "acquire", "--wait-settling", "job"), 0)
+
+    def test_it_waits_if_a_loading_and_a_settling_node_make_the_majority(self) -> None:
+        self.init()
+        self.nodes[0].kill()
+        restart_empty(self.nodes[1])
+        restart_loading(self.nodes[2], 2)
+        self.expect(self.redlock("acquire", "--wait-settling", "job"), 0)
+
+    def test_it_gives_up_if_loading_never_ends(self) -> None:
+        for node in self.nodes:
+            restart_loading(node, 600)
+        self.expect(self.redlock("--guard-grace", "100ms", "acquire", "--wait-settling", "job"), 69, "loading")
 
     def test_it_does_not_wait_for_nodes_that_are_down(self) -> None:
         for node in self.nodes:
