@@ -28,7 +28,7 @@ foreach(file IN LISTS files)
     set(group soak)
     set(labels "")
     set(seconds 330)
-  elseif(name MATCHES "^(cli_documented_setup|cli_forecast|cli_standby|run_moving)$")
+  elseif(name MATCHES "^(cli_documented_setup|cli_forecast|cli_standby|run_moving|run_election|run_wait_settling)$")
     set(seconds 60)
   endif()
   redlock_python_test(${name} GROUP ${group} SECONDS ${seconds} LABELS ${labels} FILE ${file} NEEDS redlock_program redlock_pages as_root clock_shim in_a_process

@@ -32,6 +32,7 @@
 #include "cli/system/text.h"
 #include "lock/config/default_ttl.h"
 #include "lock/os/thread.h"
+#include "redlock/admin.h"
 #include "redlock/duration.h"
 #include "redlock/token.h"
 
@@ -112,6 +113,18 @@ bool rereads_credentials(const ClientOptions& client) {
   return (client.password_file || client.credentials) && std::ranges::none_of(client.nodes, has_password);
 }
 
+// After `init --reconfigure`, only a restart gets the new settings. A failed attempt cannot show this, since
+// it ends at the first node that differs.
+bool has_outdated_settings(ClientOptions client) {
+  client.log = nullptr;
+  client.observer = nullptr;
+  const auto status = admin::status(client, {.count_locks = false});
+  const auto differs = [](admin::GuardState state) {
+    return state == admin::GuardState::mismatched || state == admin::GuardState::not_listed;
+  };
+  return status && std::ranges::count_if(status->nodes, differs, &admin::NodeStatus::state) >= status->quorum;
+}
+
 // Acquires the locks. Once a campaign has stood by or led, an error such as a node with different settings
 // must not end it on all hosts at once.
 Acquired acquire_or_stand_by(const ClientOptions& client, const RunArguments& arguments, bool has_started,
@@ -126,6 +139,7 @@ Acquired acquire_or_stand_by(const ClientOptions& client, const RunArguments& ar
     const bool persists = arguments.campaign && has_started && !arguments.lock.options.wait;
     if (acquired.lease || !persists || acquired.failure->exit > kSignalBase) return acquired;
     if (acquired.failure->exit == number(Exit::denied) && !rereads_credentials(client)) return acquired;
+    if (acquired.failure->exit == number(Exit::usage) && has_outdated_settings(client)) return acquired;
     if (std::exchange(reported, acquired.failure->exit) != acquired.failure->exit)
       output.note(acquired.failure->message + "; still standing by");
     health.on_error();

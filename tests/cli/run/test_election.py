@@ -71,6 +71,23 @@ class Campaign(ElectionTest):
         eventually(lambda: self.lines("terms")[-1][0] == "b", "the standby leads")
         self.assertEqual(self.lines("overlaps"), [])
 
+    def test_other_settings_on_a_majority_end_the_leader_and_the_standby(self) -> None:
+        hosts = self.leader_and_standby()
+        for node in self.cluster.nodes[1:]:
+            node.command("SET", "redlock:guard", node.command("GET", "redlock:guard").replace("default", "another"))
+        self.assertEqual([host.wait(LIMIT) for host in hosts], [64, 64])
+
+    def assert_reconfiguration_ends_the_campaign(self, *settings: str) -> None:
+        hosts = self.leader_and_standby()
+        self.start(*PATIENT, *settings, "init", "--reconfigure", "--yes", "--old-is-off")
+        self.assertEqual([host.wait(2 * LIMIT) for host in hosts], [64, 64])
+
+    def test_a_new_max_ttl_ends_the_campaign(self) -> None:
+        self.assert_reconfiguration_ends_the_campaign("--max-ttl", "40s")
+
+    def test_a_new_number_of_nodes_ends_the_campaign(self) -> None:
+        self.assert_reconfiguration_ends_the_campaign("--nodes", ",".join(node.url() for node in self.cluster.nodes[:2]))
+
     def test_a_standby_is_not_ready_while_its_settings_are_refused(self) -> None:
         address = f"127.0.0.1:{free_port()}"
         self.leader_and_standby("--health", address)
