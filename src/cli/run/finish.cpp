@@ -10,8 +10,10 @@
 #include "cli/display/lock_table.h"
 #include "cli/output/progress.h"
 #include "cli/run/not_started.h"
+#include "cli/settings/databases.h"
 #include "lock/core/api/lease_survival.h"
 #include "lock/core/api/lock_request.h"
+#include "lock/core/api/loss_cause.h"
 #include "redlock/detached.h"
 #include "redlock/duration.h"
 #include "redlock/lock_manager.h"
@@ -118,6 +120,20 @@ std::string why_settling(const std::vector<NodeReport>& nodes, const ClientOptio
                     : "a failover, data loss, a clock jump or 'redlock init --reconfigure'";
 }
 
+// Names the first node for each cause of a failure, in the server's own words if there are any.
+std::string failures_of(const std::vector<NodeReport>& nodes) {
+  std::string text;
+  for (auto node = nodes.begin(); node != nodes.end(); ++node) {
+    if (node->cause == Cause::none || std::ranges::find(nodes, node->cause, &NodeReport::cause) != node)
+      continue;
+    std::string cause(to_string(node->cause));
+    std::ranges::replace(cause, '_', ' ');
+    text += fmt::format("{}{}: {}{}{}", text.empty() ? "" : ", ", node->node, cause,
+                        node->text.empty() ? "" : ": ", node->text);
+  }
+  return text;
+}
+
 // `error` comes from one more attempt to extend the lease, made after the command was ended. It is empty if
 // that attempt succeeded, because the nodes have recovered. `held` is the time since the lock was acquired.
 // If the nodes are settling, this call queries them for the cause.
@@ -134,7 +150,10 @@ Loss explain_loss(const std::optional<Error>& error, const AcquireArguments& loc
     return !nodes.empty() && nodes.size() - count(causes) <= nodes.size() / 2;
   };
   constexpr const char* kStatus = "check the nodes with 'redlock status'";
-  const std::string cure = kStatus + ("; " + core::survival_advice(lock.options.ttl, client.guard.grace));
+  std::string cure = kStatus;
+  if (core::longer_ttl_survives(nodes, has_session_locks(client.nodes)))
+    cure += "; " + core::survival_advice(lock.options.ttl, client.guard.grace);
+  const std::string ttl_options = lock.options.ttl < client.max_ttl ? "--ttl" : "--max-ttl and --ttl";
 
   if (count({Cause::mismatch}) > 0)
     return {"another client or 'redlock init --reconfigure' changed a node's deployment settings",
@@ -161,17 +180,17 @@ Loss explain_loss(const std::optional<Error>& error, const AcquireArguments& loc
     return {"the nodes denied access", "check the password and the user's permissions"};
   if (decide({Cause::timed_out, Cause::connecting, Cause::backlog}))
     return {"the nodes did not respond in time to extend the lease",
-            "if the nodes are up but slow, increase --ttl"};
+            "if the nodes are up but slow, increase " + ttl_options};
   const std::size_t fine = count({Cause::none});
   if (!nodes.empty() && fine <= nodes.size() / 2)
-    return {"too few nodes were available to extend the lease", cure};
+    return {fmt::format("too few nodes were available to extend the lease ({})", failures_of(nodes)), cure};
   // With several locks, `detail` may only name the lock that failed, which explains nothing.
   const bool only_names_lock = error && std::ranges::any_of(lock.names, [&](const LockName& name) {
                                  return error->detail == core::detail_for_lock(name.str());
                                });
   if (error && !error->detail.empty() && !only_names_lock) return {error->detail, kStatus};
   return {"its lease was not extended in time because this process was paused or the nodes were slow",
-          "increase --ttl to tolerate longer delays"};
+          "increase " + ttl_options + " to tolerate longer delays"};
 }
 
 // Call this before the lease is released.

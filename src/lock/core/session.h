@@ -72,6 +72,8 @@ class Session {
   // If the lease was lost because it expired while the machine was suspended: for how long it was suspended
   // since the last extension. Otherwise 0.
   [[nodiscard]] Micros suspended(Instant now) const { return lease() ? lease()->suspended(now) : Micros{0}; }
+  // Whether max_hold allows no further extension. Only once the lock has been held.
+  [[nodiscard]] bool ends_at_max_hold() const { return term().max_until == term().valid_until; }
   [[nodiscard]] bool has_vanished() const { return lease() && lease()->has_vanished(); }
 
   // The latest round that the session sent.

@@ -83,6 +83,22 @@ TEST_F(ClientTest, LossEndsAnExtensionByHandAndEachIsReportedOnce) {
   EXPECT_EQ(a.losses, 1);
 }
 
+TEST_F(ClientTest, ALossByMaxHoldSaysSo) {
+  for (const bool is_reached : {true, false}) {
+    FakeHost nodes(3);
+    Caller a(nodes);
+    a.acquire("x", {.max_hold = is_reached ? 3s : 60s});
+    nodes.finish_iteration();
+    for (int i = 0; i < 3; ++i) nodes.answer(node_at(i), kGranted);
+    nodes.finish_iteration();
+    nodes.stop(20s, 20s);
+    a.extend();
+    nodes.finish_iteration();
+    ASSERT_TRUE(a.error);
+    EXPECT_EQ(has_substr(a.error->message(), "max_hold"), is_reached) << a.error->message();
+  }
+}
+
 TEST_F(ClientTest, ALossBySuspendSaysSo) {
   struct Row {
     core::Micros boot, raw;

@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "lock/core/api/lease_survival.h"
+#include "lock/core/api/loss_cause.h"
 #include "lock/core/base/duration_text.h"
 
 namespace redlock::client {
@@ -51,8 +52,7 @@ Error Reporter::clock_loss() const {
   return error;
 }
 
-// If the lease expired while the machine was suspended, do not list the nodes' answers: they are not the
-// reason.
+// Lists the nodes' answers to the last extension only if they are the reason.
 Error Reporter::loss(const core::Session& session, const Messages& messages, core::Instant now) const {
   if (session.has_vanished())
     return core::error(
@@ -64,11 +64,20 @@ Error Reporter::loss(const core::Session& session, const Messages& messages, cor
     return core::error(ErrorCode::lost, "this machine was suspended for " +
                                             core::duration_text(std::chrono::floor<core::Millis>(slept)) +
                                             ", and the lock expired during that time");
+  const bool has_expired = core::remaining(session.valid_until(), now) <= core::kSignalMargin;
+  if (has_expired && session.ends_at_max_hold() && session.setup().max_hold)
+    return core::error(ErrorCode::lost, "it reached its maximum hold time (max_hold) of " +
+                                            core::duration_text(*session.setup().max_hold));
+  if (!has_expired && config_.session_locks && !messages.empty())
+    return core::error(ErrorCode::lost, "the database session that held the lock was closed (" +
+                                            labels_->front() + ": " + messages.front().second +
+                                            "); unlike a session lock, lock=table survives that");
   const core::Votes& votes = session.extension().votes();
   Error lost = error(ErrorCode::lost, votes, messages);
   const int in_maintenance =
       votes.count(Cause::settling) + votes.count(Cause::read_only) + votes.count(Cause::no_owner);
-  if (in_maintenance > 0 && votes.count(Cause::held) == 0)
+  if (in_maintenance > 0 && votes.count(Cause::held) == 0 &&
+      core::longer_ttl_survives(lost.nodes, config_.session_locks))
     lost.detail = core::survival_advice(session.setup().ttl, config_.guard.grace);
   return lost;
 }
