@@ -48,13 +48,13 @@ if worker:
 """
 # Start scripts, and who must get SIGTERM from a stop. A service that is the command has as long as it needs for its worker.
 SCRIPTS = {
-    "exec": (f"exec {sys.executable} service.py 35", {"service"}),
+    "exec": (f"exec {sys.executable} service.py 42", {"service"}),
     "plain": (f"{sys.executable} service.py 1; true", {"service", "worker"}),
     "trap": (f"trap true TERM; {sys.executable} service.py 1", {"service", "worker"}),
     "timeout": (f"trap true TERM; timeout 1h {sys.executable} service.py 1", {"service", "worker"}),
-    "forwarding": (f"{sys.executable} service.py 1 & trap 'kill $!; wait' TERM; wait", {"service"}),
+    "forwarding": (f"{sys.executable} service.py 38 & trap 'kill $!; wait' TERM; wait", {"service"}),
 }
-STOP_TIMEOUT = 60  # seconds; systemd sends SIGKILL after 90
+STOP_TIMEOUT = 45  # seconds; half of the time after which systemd sends SIGKILL
 
 
 def start_node(stack: ExitStack, work: Path) -> tuple[RedisServer, str]:
@@ -102,7 +102,7 @@ def stop_differences(program: Path, node: RedisServer, name: str, work: Path) ->
         try:
             eventually((place / "started").exists, "the service starts")
             run.terminate()
-            run.wait(STOP_TIMEOUT)
+            run.wait(2 * STOP_TIMEOUT if name == "exec" else STOP_TIMEOUT)
         except subprocess.TimeoutExpired:
             return [Difference(f"the start script '{name}' does not stop")]
         finally:
