@@ -90,6 +90,22 @@ std::ostream& operator<<(std::ostream& out, const Error&) {
 PRINT_ERROR()
 }  // namespace any_error
 
+// As in 0.5.0, which had no operator, this one prints a temporary Error. So it must not print one itself.
+namespace wrapper {
+struct Status {
+  Status(redlock::Error from) : error(std::move(from)) {}
+  redlock::Error error;
+};
+std::ostream& operator<<(std::ostream& out, const Status& status) {
+  return out << "own" << status.error.message();
+}
+bool is_own() {
+  std::ostringstream out;
+  out << redlock::Error{};
+  return out.str() == "own" + redlock::Error{}.message();
+}
+}  // namespace wrapper
+
 int main() {
   const redlock::TtlOption ttl(5);
   const std::pair<const char*, bool> forms[] = {
@@ -97,6 +113,7 @@ int main() {
       {"any_stream", any_stream::is_own()},
       {"any_character", any_character::is_own()},
       {"any_error", any_error::is_own()},
+      {"wrapper", wrapper::is_own()},
       {"what", std::string(tl::bad_expected_access<redlock::Error>({}).what()) == "own"},
       {"formatter", fmt::format("{}", ttl) == "own"},
       {"to_json", nlohmann::json(ttl) == "own"},
