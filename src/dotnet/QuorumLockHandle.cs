@@ -30,8 +30,9 @@ public sealed class QuorumLockHandle : IDistributedSynchronizationHandle
         }
     }
 
-    /// <summary>Larger than that of every earlier holder. Send it with each write, so that the database can refuse a holder
-    /// that was paused. Null unless <see cref="QuorumLockOptions.Fencing"/> is on.</summary>
+    /// <summary>Larger than that of every earlier holder. Store it in the database before you read, and check it with each
+    /// write, so that the database can refuse a holder that was paused. If you send it only with the write, that holder can
+    /// still write after your read. Null unless <see cref="QuorumLockOptions.Fencing"/> is on.</summary>
     public long? FencingToken { get; }
 
     /// <summary>For how long the lock is safe even if no server answers any more. Zero once it is lost or disposed.</summary>

@@ -20,6 +20,42 @@ from shared.processes import Process
 
 ROOT = Path(__file__).resolve().parents[2]
 QUIET = {"DOTNET_NOLOGO": "1", "MSBUILDDISABLENODEREUSE": "1", "UseSharedCompilation": "false"}
+# Pauses a seller before each of its statements, while the next holder runs up to each of its own.
+PAUSED_SALES = """using Dapper;
+using Microsoft.Data.Sqlite;
+
+var servers = new QuorumLock.InMemoryLocks { Fencing = true };
+using var locks = servers.CreateProvider();
+using var db = new Paused(-1, () => { });
+db.Open();
+db.Execute("CREATE TABLE stock (item INT, amount INT, fence BIGINT NOT NULL DEFAULT 0)");
+foreach (var (oldSteps, newSteps) in from o in new[] { 0, 1, 2 } from n in new[] { 0, 1, 2 } select (o, n))
+{
+    db.Execute("DELETE FROM stock; INSERT INTO stock (item, amount) VALUES (42, 1)");
+    TaskCompletionSource arrived = new(), resumed = new();
+    Task<string>? next = null;
+    using var nextDb = new Paused(newSteps, () => { arrived.SetResult(); resumed.Task.Wait(); });
+    using var oldDb = new Paused(oldSteps, () =>
+    {
+        servers.Lose("stock:42");
+        next = Task.Run(() => Stock.SellAsync(locks, nextDb, 42));
+        Task.WaitAny(next, arrived.Task);
+    });
+    var old = await Stock.SellAsync(locks, oldDb, 42);
+    resumed.SetResult();
+    var sold = new[] { old, await next! }.Count(result => result == "sold");
+    Console.Write($"{sold}/{db.QuerySingle<int>("SELECT amount FROM stock")} ");
+}
+
+class Paused(int steps, Action pause) : SqliteConnection("Data Source=shop;Mode=Memory;Cache=Shared")
+{
+    protected override System.Data.Common.DbCommand CreateDbCommand()
+    {
+        if (steps-- == 0) pause();
+        return base.CreateDbCommand();
+    }
+}
+"""
 
 
 def ask(port: int, method: str, path: str) -> tuple[int, str]:
@@ -91,6 +127,14 @@ class NewUser(support.OwnNodesTest):
         source = source.replace("options.Fencing", token + manual.DOTNET_CREDENTIALS.block().code + "options.Fencing")
         self.serve("dotnet", self.publish(source + manual.DOTNET_LEADER.block().code) / "Shop.dll")
         support.eventually(lambda: self.cluster.nodes[0].call("EXISTS", "lock:outbox"), "it leads")
+
+    def test_the_fenced_sale_oversells_nothing_wherever_its_holder_is_paused(self) -> None:
+        self.project = Path(shutil.copytree(self.project, self.path("Shop"), ignore=shutil.ignore_patterns("bin", "obj")))
+        packages = [*manual.inline("docs/use/dotnet.md", "dotnet add"), "dotnet add package Microsoft.Data.Sqlite"]
+        self.shell(manual.strict(packages), self.project)
+        (self.project / "Stock.cs").write_text(manual.DOTNET_FENCING.block().code, encoding="utf-8")
+        said = subprocess.check_output(["dotnet", self.publish(PAUSED_SALES) / "Shop.dll"], text=True, timeout=support.LIMIT)
+        self.assertEqual(said.split(), ["1/0"] * 9, "sold, and left in stock")
 
     def test_the_native_library_with_musl(self) -> None:
         if not (ROOT / "build/nuget/runtimes/linux-musl-x64").exists():

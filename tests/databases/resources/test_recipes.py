@@ -4,6 +4,7 @@ import contextlib
 import itertools
 import os
 import re
+import shutil
 import sqlite3
 import subprocess
 import tempfile
@@ -13,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 
 from shared import manual
-from shared.databases import DatabaseServer, MariaDB, PostgreSQL, SQLite
+from shared.databases import DatabaseServer, MariaDB, MySQL, PostgreSQL, SQLite
 from shared.polling import LIMIT
 from shared.redis_server import RedisServer
 
@@ -57,11 +58,15 @@ class ServerSession:
         self.client.communicate(timeout=LIMIT)
 
 
-def recipes(section: str) -> Iterator[list[str]]:
+def statements_of(block: str) -> list[str]:
+    return [" ".join(statement.split()) for statement in re.sub("--.*", "", block).split(";")[:-1]]
+
+
+def recipes(section: str, with_timeouts: bool = False) -> Iterator[list[str]]:
     """Yields the statements of each block. The first one changes the schema."""
     text = manual.text(PAGE).split(f"### {section}\n")[1].split("\n#")[0]
     for block in re.findall(r"```sql\n(.*?)```", text, re.DOTALL):
-        yield [" ".join(statement.split()) for statement in re.sub("--.*", "", block).split(";")[:-1]]
+        yield [statement for statement in statements_of(block) if with_timeouts or not statement.startswith("SET")]
 
 
 def parameters(statement: str, token: int, amount: int) -> Values:
@@ -161,6 +166,17 @@ class SqliteRecipes(unittest.TestCase):
                     new.end()
                     self.assertEqual((old.has_sold, new.has_sold), (False, True))
 
+    def test_the_statements_for_two_rollouts_refuse_earlier_holders(self) -> None:
+        recipe = next(recipes(self.section))
+        for seller in self.sellers(recipe):
+            seller.end()
+        schema, only_old, both, only_new = statements_of(manual.ROLLOUT_STATEMENTS.block().code)
+        calls = ((only_old, 2, 0), (both, 1, 1), (both, 3, 2), (only_new, 0, 3), (only_old, 4, 0), (both, 4, 2), (both, 5, 4))
+        with contextlib.closing(self.session()) as session:
+            session.run(schema, [])
+            texts = [text.replace(":old", str(old)).replace(":new", str(new)) for text, old, new in calls]
+            self.assertEqual([session.run(text.replace(":item", "42"), []) for text in texts], [1, 0, 1, 1, 0, 0, 1])
+
     def test_it_oversells_unless_the_token_is_stored_before_the_read(self) -> None:
         schema, _, read, write = next(recipes(self.section))
         old, new = self.sellers([schema, read, write])
@@ -171,19 +187,51 @@ class SqliteRecipes(unittest.TestCase):
         self.assertEqual((old.has_sold, new.has_sold), (True, True))
 
 
-class PostgreSqlRecipes(SqliteRecipes):
+class ServerRecipes(SqliteRecipes):
+    def assert_pause_blocks_nobody(self, recipe: Sequence[str]) -> None:
+        """The old holder is paused after each statement that leaves a row locked, and never continues."""
+        recipe = [statement.replace("10", "2") for statement in recipe]
+        first = next(number for number, statement in enumerate(recipe) if statement.startswith("INSERT"))
+        for steps in range(first, recipe.index("COMMIT")):
+            with self.subTest(steps=steps):
+                old, new = self.sellers(recipe)
+                for _ in range(steps):
+                    old.step()
+                blocked = wait([new.thread.submit(new.step) for _ in recipe], timeout=10).not_done
+                old.end()
+                new.end()
+                self.assertEqual((len(blocked), new.has_sold), (0, True))
+                self.assertEqual(self.database.query("SELECT amount FROM stock"), [["0"]])
+
+    def test_a_holder_that_is_paused_in_its_transaction_stops_no_sales(self) -> None:
+        self.assert_pause_blocks_nobody(list(recipes(self.section, with_timeouts=True))[-1])
+
+
+class PostgreSqlRecipes(ServerRecipes):
     @classmethod
     def new_database(cls, directory: Path) -> DatabaseServer:
         return PostgreSQL(directory / "server")
 
 
-class MariaDbRecipes(SqliteRecipes):
+class MariaDbRecipes(ServerRecipes):
     section = "MariaDB and MySQL"
 
     @classmethod
     def new_database(cls, directory: Path) -> DatabaseServer:
+        # scripts/servers puts MySQL first on PATH. MariaDB's mysqld is a link.
+        if Path(shutil.which("mysqld") or "").resolve().name == "mysqld":
+            return MySQL(directory / "server")
         MariaDB.skip_test_if_missing()
         return MariaDB(directory / "server")
+
+    def test_the_timeout_that_only_mariadb_has_works_too(self) -> None:
+        if isinstance(self.database, MySQL):
+            self.skipTest("MySQL lacks this timeout")
+        schema, *transaction = list(recipes(self.section))[-1]
+        self.assert_pause_blocks_nobody([schema, *manual.inline(PAGE, "SET SESSION"), *transaction])
+
+
+del ServerRecipes  # only its subclasses have a server
 
 
 class RedisRecipe(unittest.TestCase):
