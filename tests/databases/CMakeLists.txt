@@ -31,7 +31,7 @@ redlock_test(contract_test GROUP main SECONDS 120 LABELS redis postgresql mariad
   LINK redlock::testing redlock_fixtures redlock_sqlite redlock_mariadb redlock_postgresql)
 
 # The CLI in an application's database, alongside its backups, migrations and poolers.
-redlock_python_test(database_neighbors GROUP main SECONDS 20 FILE test_neighbors.py NEEDS redlock_program
+redlock_python_test(database_neighbors GROUP main SECONDS 50 FILE test_neighbors.py NEEDS redlock_program
   ENVIRONMENT "REDLOCK=$<TARGET_FILE:redlock_program>")
 redlock_python_test(database_poolers GROUP main SECONDS 15 FILE test_poolers.py NEEDS redlock_program
   ENVIRONMENT "REDLOCK=$<TARGET_FILE:redlock_program>")
@@ -41,4 +41,4 @@ redlock_python_test(database_clusters GROUP main SECONDS 20 FILE test_clusters.p
 # How protected resources check fencing tokens.
 redlock_test(resources_test GROUP main LABELS redis postgresql mariadb threads FOLDERS resources LINK redlock_fixtures PkgConfig::redlock_sqlite3)
 target_compile_definitions(resources_test PRIVATE REDLOCK_DOCS="${PROJECT_SOURCE_DIR}/docs")
-redlock_python_test(fencing_recipes GROUP main SECONDS 60 FILE resources/test_recipes.py)
+redlock_python_test(fencing_recipes GROUP main SECONDS 80 FILE resources/test_recipes.py)

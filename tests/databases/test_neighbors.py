@@ -5,13 +5,14 @@ import json
 import os
 import shlex
 import shutil
+import subprocess
 import tempfile
 import unittest
 from collections.abc import Iterator
 from pathlib import Path
 
 from server_fixture import ServerFixture, run_cli
-from shared import certificates, processes
+from shared import certificates, manual, processes
 from shared.databases import PASSWORD, USER, MariaDB, MySQL, PostgreSQL
 from shared.polling import eventually
 
@@ -34,7 +35,8 @@ class WithServer(ServerFixture):
         self.assertIn(text, " ".join(self.expect_exit(code, url, *arguments, **env).split()))
 
     def hold(self, url: str, *options: str) -> processes.Process:
-        return self.background(os.environ["REDLOCK"], "--nodes", url, "run", *options, "leader", "--", "sleep", "60")
+        command = ("sh", "-c", "echo running; exec sleep 60")
+        return self.background(os.environ["REDLOCK"], "--nodes", url, "run", *options, "leader", "--", *command)
 
     def await_row(self, sql: str) -> list[str]:
         return eventually(lambda: self.server.query(sql), sql, interval=0.1)[0]
@@ -44,6 +46,15 @@ class WithServer(ServerFixture):
         command = self.expect_exit(64, url + "&dev=true", "acquire", "--try", "job").split("`")[1]
         self.server.query(shlex.split(command)[-1])
         self.expect(0, "", url + "&dev=true", "acquire", "--try", "job")
+
+    def assert_names_closed_session(self, connection: str, close: str) -> None:
+        holder = self.hold(self.url + "&lock=session")
+        eventually(lambda: "running" in holder.log.read_text(), "the command runs")
+        self.server.query(close.format(*self.await_row(connection)))
+        eventually(lambda: not holder.up, "the holder loses its lock")
+        message = holder.log.read_text().splitlines()[-1]
+        self.assertRegex(message, "session.*closed")
+        self.assertNotRegex(message, "TTL|--ttl|paused|break")
 
     def missing_grants(self, user: str) -> str:
         url = self.url.replace(f"//{USER}:", f"//{user}:")
@@ -90,6 +101,47 @@ class InPostgreSQL(WithServer):
         eventually(lambda: "were dropped" in waiter.log.read_text(), "the client misses its tables", 20)
         processes.output([self.server.programs / "pg_restore", "--exit-on-error", "-d", self.url, dump])
         self.await_row("SELECT 1 FROM redlock_guard WHERE settles IS NOT NULL")
+
+    def assert_leaves_tables_missing(self, url: str, *options: str) -> None:
+        holder = self.hold(url, "-v", "--ttl", "3s", *options)
+        eventually(lambda: "running" in holder.log.read_text(), "the command runs")
+        self.drop_tables()
+
+        def tables() -> list[list[str]]:
+            return self.server.query("SELECT tablename FROM pg_tables WHERE tablename LIKE 'redlock%'")
+
+        def has_tried_again() -> bool:
+            return "were dropped" in holder.log.read_text().partition("standing by")[2]
+
+        eventually(lambda: tables() or not holder.up or has_tried_again(), "the holder exits, or campaigns again", interval=0.2)
+        self.assertEqual(tables(), [], holder.log.read_text())
+
+    def test_holder_that_exits_waits_for_the_restore(self) -> None:
+        self.assert_leaves_tables_missing(self.url)
+
+    def test_campaign_waits_for_the_restore(self) -> None:
+        self.assert_leaves_tables_missing(self.url, "--campaign")
+
+    def test_campaign_with_fenced_session_locks_waits_for_the_restore(self) -> None:
+        self.assert_leaves_tables_missing(self.url + "&lock=session", "--campaign", "--fence", "--max-hold", "3s")
+
+    def test_closed_session_is_named_as_the_cause_of_a_loss(self) -> None:
+        self.assert_names_closed_session(
+            "SELECT pid FROM pg_locks WHERE locktype = 'advisory'", "SELECT pg_terminate_backend({})"
+        )
+
+    def test_documented_schema_leaves_the_first_migration_an_empty_one(self) -> None:
+        self.server.query("CREATE DATABASE migrated")
+        url = self.server.url().removesuffix("postgres") + "migrated"
+        programs = self.directory / "bin"
+        count = "SELECT count(*) FROM pg_tables WHERE schemaname = 'public'"
+        manual.stand_in(programs, "prisma", f'psql -XAt "$SHOP_URL" -c "{count}" | grep -qx 0')  # Prisma's check for P3005
+        manual.stand_in(programs, "redlock", f'exec {os.environ["REDLOCK"]} "$@"')
+        env = processes.environment(SHOP_URL=url, PATH=f"{programs}:{self.server.programs}:{os.environ['PATH']}")
+        subprocess.run(
+            ["sh", "-c", manual.strict(manual.MIGRATION.lines())], env=env, check=True, timeout=60, stdout=subprocess.DEVNULL
+        )
+        self.expect(0, "", url + "?schema=locks")
 
     def test_new_client_creates_no_tables_during_a_restore(self) -> None:
         self.drop_tables()
@@ -157,6 +209,9 @@ class InPostgreSQL(WithServer):
 class InMariaDB(WithServer):
     # scripts/servers puts MySQL first on PATH. MariaDB's mysqld is a link.
     kind = MySQL if Path(shutil.which("mysqld") or "").resolve().name == "mysqld" else MariaDB
+
+    def test_closed_session_is_named_as_the_cause_of_a_loss(self) -> None:
+        self.assert_names_closed_session("SELECT IS_USED_LOCK('lock:leader')", "KILL {}")
 
     def test_a_single_try_starts_the_quarantine(self) -> None:
         for _ in range(8):
