@@ -4,7 +4,7 @@ if(REDLOCK_BUILD_EXAMPLES AND REDLOCK_ASIO_INCLUDE)
   find_package(nlohmann_json REQUIRED)
   set(examples example_coroutine example_cron_job example_hold example_leader example_own_loop example_sell
     example_timed_lockable example_trace example_readme example_readme_here example_guide_order
-    example_guide_kinds example_guide_test example_asio_service)
+    example_guide_result example_guide_kinds example_guide_test example_asio_service)
   if(redlock_with_prometheus)
     list(APPEND examples example_metrics)
   else()

@@ -95,6 +95,7 @@ TEST_F(ExamplesTest, TheProgramsOfTheGuideToTheLibrary) {
   const auto said = run("guide_order", servers().urls());
   EXPECT_EQ(count(said, ", with the fencing token 1"), 3) << said;
   for (int i = 0; i < 5; ++i) servers()[i].command({"DEL", "redlock:fence:lock:order:4711"});
+  EXPECT_EQ(run("guide_result", {}), "order 4711 is committed\nlost\n");
   EXPECT_EQ(run("guide_kinds", servers().urls()), "all three leases are ours\n");
   EXPECT_EQ(run("guide_test", {}), "it stopped after 3 rows\n");
 }
