@@ -151,6 +151,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "or failover)",
    .more = "Use this option for scheduled jobs: the quarantine starts only when a client connects, so --try can "
            "fail even long after a restart. Nodes that are slow to reply are awaited too. The wait is limited to twice the sum of --max-ttl and --guard-grace. "
+           "While a restarted node is loading its data, the wait is extended, at most by the same time. "
            "With --wait, that is the limit instead, and nodes that are unreachable are awaited too."},
   {.name = "shared", .commands = "run acquire",
    .help = "acquire a shared (read) lock. Other --shared clients can hold it at the same time",
@@ -176,12 +177,14 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "lost, all processes are still terminated."},
   {.name = "shell-timeout", .kind = Kind::duration, .value = "D", .commands = "run", .default_text = "no limit",
    .help = "with --signal-command-only, if CMD is a shell that has not exited D after SIGTERM, send that signal to it and its descendants",
-   .more = "A shell with a trap does not pass signals on to its foreground program."},
+   .more = "A shell with a trap does not pass signals on to its foreground program. redlock cannot tell whether a script has "
+           "forwarded the signal, so allow enough time for a graceful stop."},
   {.name = "campaign", .commands = "run",
    .help = "after losing the lock, wait for it again and restart CMD",
    .more = "redlock first waits until every process that CMD started has exited. Reaching --max-hold counts as a loss, "
            "and --wait limits each wait. Without --wait, errors such as a node with different settings end redlock only "
-           "at its start; refused credentials do so at any time, unless they come from a file or a command. If CMD exits by itself, so does redlock."},
+           "at its start. It exits at any time if a majority of the nodes has different settings, or if credentials are refused "
+           "that do not come from a file or a command. If CMD exits by itself, so does redlock."},
   {.name = "max-hold", .kind = Kind::duration, .value = "D", .commands = "run",
    .default_text = "no limit", .field = "AcquireOptions::max_hold",
    .help = "maximum time to hold the lock; CMD is terminated if it does not finish in time"},

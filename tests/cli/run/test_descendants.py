@@ -9,6 +9,8 @@ from pathlib import Path
 
 from support import LIMIT, OwnNodesTest, eventually, main
 
+from shared import manual
+
 
 # Makes /proc look like that of a kernel without CONFIG_PROC_CHILDREN.
 HIDE_CHILDREN = r"""
@@ -103,6 +105,16 @@ class Descendants(OwnNodesTest):
             run.send_signal(number)
             self.assert_mentions(run.communicate(timeout=LIMIT)[1], "background", f"({server})")
             self.assertFalse(is_running(server))
+
+    @unittest.skipUnless(os.geteuid() == 0, "it needs root to change the user")
+    def test_the_documented_way_to_change_the_user_lets_a_job_take_its_time(self) -> None:
+        (command,) = manual.inline("docs/use/run.md", "setpriv")
+        os.chmod(self.directory, 0o755)
+        manual.stand_in(Path(self.directory), "job.sh", "trap 'sleep 3; echo cleaned; exit' TERM; id -un; sleep 600 & wait")
+        run = self.start("run", "job", "--", *command.replace("app", "daemon").split(), cwd=self.directory)
+        self.assertEqual(run.stdout.readline(), "daemon\n")
+        run.terminate()
+        self.assertEqual(run.communicate(timeout=LIMIT)[0], "cleaned\n")
 
     def test_a_daemon_stays(self) -> None:
         run = self.start_job("setsid")
