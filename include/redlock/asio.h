@@ -179,7 +179,8 @@ class AsioLocks {
   // the release, except the operation_aborted that results from such a cancellation.
   //
   // Errors: those of async_acquire(), `cancelled`, and `lost` if the lease ended before `fn` did. After
-  // `lost`, another client may have held the lock while `fn` was still running.
+  // `lost`, another client may have held the lock while `fn` was still running, and `fn` may have committed
+  // its work. To keep its result, let it assign that to a variable that it captures.
   //
   // With g++ 12, a coroutine must pass a lambda that owns its captures by name, or it does not compile.
   template <class Fn>

@@ -1,4 +1,4 @@
-// Reads and writes durations such as 250ms, 10s, 1.5s, 2m and 1h30m. Every number needs a unit.
+// Reads and writes durations such as 250ms, 10s, 1.5s, 2m and 1h30m. Every number but 0 needs a unit.
 #pragma once
 
 #include <chrono>

@@ -56,7 +56,8 @@ inline constexpr std::string_view kSqlTable =
 // has seen a larger token, and you must roll back the transaction.
 //
 // The row stays locked until the transaction ends. So no other holder's check can run between this check and
-// your writes.
+// your writes. A holder that is paused in the transaction therefore blocks all later ones. On PostgreSQL,
+// limit that with SET LOCAL idle_in_transaction_session_timeout.
 inline constexpr std::string_view kSqlCheck =
     "INSERT INTO redlock_fence (resource, token) VALUES ($1, $2) "
     "ON CONFLICT (resource) DO UPDATE SET token = excluded.token "

@@ -121,7 +121,8 @@ class REDLOCK_API LockManager {
   // write.
   //
   // Value: what fn returned. Errors: those of acquire, and `lost` if the lease ended before fn returned.
-  // After `lost`, another client may have held the lock while fn was still running.
+  // After `lost`, another client may have held the lock while fn was still running. fn has returned then, and
+  // may have committed its work. To keep its result, let it assign that to a variable that it captures.
   template <class Fn>
   auto with_lock(std::string_view name, AcquireOptions options, Fn&& fn)
       -> expected<std::invoke_result_t<Fn, detail::WorkArgument<Fn>>, Error>;
