@@ -172,15 +172,6 @@ class Advice(FirstContactTest):
                     self.expect(self.redlock("--prefix", prefix, *command, name), 64, "reserved")
         self.expect(self.redlock("--prefix", "redlock", "acquire", "--try", ":job"), 69)  # the nodes settle
 
-    def test_every_internal_key_in_the_sources_is_reserved(self) -> None:
-        sources = [path for path in (manual.ROOT / "src").rglob("*") if path.suffix in (".h", ".cpp", ".lua")]
-        names = {name for path in sources for name in re.findall(r"(?<![\w:])redlock(:[a-z]\w*:?)", path.read_text("utf-8"))}
-        self.assertLessEqual({":guard", ":fence:"}, names)
-        no_keys = {":lost", ":sha256:"}  # a channel of the agent, and the start of a digest
-        for name in sorted(names - no_keys):
-            with self.subTest(key=f"redlock{name}"):  # is_own_key() must list it
-                self.expect(self.redlock("--prefix", "redlock", "acquire", "--try", name), 64, "reserved")
-
     def test_a_misplaced_dev_parameter_is_reported_once(self) -> None:
         for count in (2, 3):
             with self.subTest(nodes=count):

@@ -3,6 +3,7 @@
 #include "agent/keeper/commands/lock_place.h"
 #include "agent/keeper/state/drift.h"
 #include "agent/keeper/state/value.h"
+#include "lock/core/acquire/own_keys.h"
 #include "lock/core/api/lock_request.h"
 #include "lock/core/guard/guard_facts.h"
 #include "redlock/duration.h"

@@ -7,6 +7,7 @@
 
 #include "lock/client/calls/cohorts.h"
 #include "lock/client/calls/wait_errors.h"
+#include "lock/core/acquire/own_keys.h"
 #include "lock/core/guard/guard_facts.h"
 
 namespace redlock::client {

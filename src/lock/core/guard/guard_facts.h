@@ -23,21 +23,8 @@
 
 namespace redlock::core {
 
-// Keys with this prefix are the library's own data, not locks.
+// Keys with this prefix are the library's own data, not locks. own_keys.h lists them.
 inline constexpr std::string_view kOwnKeys = "redlock:";
-
-// Whether a lock would use such a key. A prefix such as "redlock" supplies a part of it. Released programs
-// may have such a prefix, so they are denied only the keys that exist.
-constexpr bool is_own_key(std::string_view prefix, std::string_view name) {
-  if (!kOwnKeys.starts_with(prefix) || !name.starts_with(kOwnKeys.substr(prefix.size()))) return false;
-  name.remove_prefix(kOwnKeys.size() - prefix.size());
-  for (const std::string_view kind : {"adoption:", "fence:", "holder:", "index1:", "line:", "long1:", "note:",
-                                      "queue2:", "share1:", "value1:", "waiter2:"})
-    if (name.starts_with(kind)) return true;
-  return prefix.empty() || name == "agent" || name == "guard" || name == "settling" || name == "voters";
-}
-inline constexpr std::string_view kOwnKeyRefusal =
-    "the prefix and the lock name form a key under 'redlock:' that is reserved for internal data";
 
 // Identifies a server, or the history of its data. How it is made depends on the kind of node: for Redis it
 // is the first 128 bits of the run id or replication id, for a database a hash of what it says about itself.
