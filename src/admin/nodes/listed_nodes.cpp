@@ -45,9 +45,10 @@ std::string url_like(const std::vector<std::string>& urls, const std::string& ad
       like = *parsed;
   if (!like || !url) return "redis://" + address;
   const NodeUrl& own = url->has_password ? *url : *like;
-  const std::string login = own.has_password
-                                ? options::encoded(own.user) + ":" + options::encoded(own.password) + "@"
-                                : std::string();
+  // The password may come from the options instead, but the user is only in the URL.
+  std::string login =
+      options::encoded(own.user) + (own.has_password ? ":" + options::encoded(own.password) : "");
+  if (!login.empty()) login += '@';
   const auto database = address.find('/') == std::string::npos ? like->database : url->database;
   return (like->tls ? "rediss://" : "redis://") + login + NodeUrl::Endpoint{url->host, url->port}.label() +
          '/' + std::to_string(database);
