@@ -67,6 +67,16 @@ class Slots(ClusterTest):
         self.assertIn("nodes = " + ",".join(one["url"] for one in proposed), shown)
         self.assertNotIn("choose-a-password", shown)
 
+    def test_proposed_list_keeps_the_parameters_and_a_user_without_a_password(self) -> None:
+        login = {"REDLOCK_PASSWORD": "choose-a-password"}
+        for number, parameters in enumerate(("dev=true", "guard=off", "guard=off&replica_proof=off&connectTimeout=9000")):
+            with self.subTest(parameters=parameters):
+                url = f"{self.redis.url(f'mode{number}', 'locker')}?{parameters}"
+                shown = self.expect(self.redlock("--nodes", url, "slots", env=self.env(**login)), 0).stdout
+                nodes = shown.split("nodes = ")[1].strip()
+                self.assertEqual((nodes.count("//locker@"), nodes.count(parameters)), (3, 3), nodes)
+                self.expect(self.redlock("--nodes", nodes, "run", "--try", "job", "--", "true", env=self.env(**login)), 0)
+
     def test_status_shows_the_master_of_each_slot(self) -> None:
         masters = [f"localhost:{self.redis.owner(tag).port}" for tag in self.tags]
         nodes = json.loads(self.expect(self.redlock("--json", "status"), 0).stdout)["nodes"]
