@@ -86,8 +86,9 @@ extern const Command kAcquireCommand{
         "\n    exec redlock run deploy -- \"$(realpath \"$0\")\" --locked \"$@\"",
     .footer =
         "  token=$(redlock acquire --ttl 30s deploy) || exit"
-        "\n  ./deploy"
-        "\n  redlock release deploy \"$token\"",
+        "\n  trap 'redlock release deploy \"$token\"' EXIT"
+        "\n  trap 'exit 1' HUP INT TERM"
+        "\n  ./deploy && redlock extend deploy \"$token\"  # fails if the lock has expired",
     .prepare = prepare_acquire};
 
 }  // namespace redlock::cli
