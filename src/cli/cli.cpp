@@ -15,8 +15,9 @@
 #include "cli/parse/environment.h"
 #include "cli/parse/grammar.h"
 #include "cli/parse/pasted_text.h"
+#include "cli/parse/typed_options.h"
 #include "cli/settings/config_file.h"
-#include "cli/system/own_command.h"
+#include "cli/system/advice.h"
 #include "cli/system/standard_error.h"
 #include "lock/config/check.h"
 #include "lock/config/node_mode.h"
@@ -67,8 +68,8 @@ ParseResult read_command_line(const std::vector<std::string>& arguments, Output&
   if (starts_program && !has_dashes && line.repeated.size() > 1) {
     for (auto at = arguments.begin(); at != dashes && *at != line.repeated.front(); ++at)
       if (const auto error = flock_option_error(*at); !error.empty()) reject(error);
-    reject(fmt::format("{0}: '--' is missing before the command; usage: redlock {0} NAME -- {1} ...",
-                       line.command, printable(line.repeated[1])));
+    reject(fmt::format("{}: '--' is missing before the command; usage: {}", line.command,
+                       with_missing_dashes(arguments, line)));
   }
   if (!parsed.error.empty()) reject(parsed.error);
   if (parsed.command->needs == Needs::nothing) return parsed;
@@ -102,7 +103,7 @@ void prepare_command(const Command& command, const CommandLine& line, Invocation
     invocation.json_log = log_format && log_format->text == "json";
     invocation.verbosity = line.count("verbose");
     invocation.client = client_options(command, line, settings);
-    own_command() = "redlock" + typed_client_options(line);
+    own_options() = typed_client_options(line);
     if (const auto nodes = settings.find("nodes"))
       output.guessed_server = options::guessed_server(nodes->text);
   }

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "cli/display/table.h"
+#include "cli/system/advice.h"
 #include "cli/system/text.h"
 
 namespace redlock::cli {
@@ -21,19 +22,32 @@ TEST(Folded, LeavesPipesAndShortLinesAlone) {
 TEST(Folded, BreaksBetweenClausesAndBeforeACommand) {
   EXPECT_EQ(folded("it failed; a:1: down; b:1: down as well, sadly\n", 30),
             "it failed;\n  a:1: down;\n  b:1: down as well, sadly\n");
-  EXPECT_EQ(folded("  to repair it, run: redlock init --heal a", 30),
+  EXPECT_EQ(folded("  to repair it, run: " + advised({"redlock", "init", "--heal", "a"}), 30),
             "  to repair it, run:\n    redlock init --heal a");
 }
 
 TEST(Folded, NeverBreaksACommand) {
   EXPECT_EQ(folded("to free it, use `redis-cli -p 1 DEL a; echo b: c` or wait", 20),
             "to free it, use\n  `redis-cli -p 1 DEL a; echo b: c`\n  or wait");
-  EXPECT_EQ(folded("or else see 'redlock init --heal' now", 20),
+  EXPECT_EQ(folded("or else see " + mentioned_redlock({"init", "--heal"}) + " now", 20),
             "or else see\n  'redlock init --heal'\n  now");
   const std::string command = "redlock init --heal a:1 --heal b:1";
-  EXPECT_EQ(folded("to repair it, run: " + command, 20), "to repair it, run:\n  " + command);
-  EXPECT_EQ(wrapped("to repair it, run: " + command, 20),
+  const std::string marked = advised({"redlock", "init", "--heal", "a:1", "--heal", "b:1"});
+  EXPECT_EQ(folded(marked, 0), command);
+  EXPECT_EQ(folded("to repair it, run: " + marked, 20), "to repair it, run:\n  " + command);
+  EXPECT_EQ(wrapped("to repair it, run: " + marked, 20),
             (std::vector<std::string>{"to repair it, run:", command}));
+}
+
+TEST(Folded, TakesNoOtherTextForACommand) {
+  EXPECT_EQ(folded("'a, run: b' is held by another client", 20),
+            "'a, run:\n  b' is held by\n  another client");
+}
+
+TEST(Folded, KeepsACommandOfTheLibraryDespiteOtherBackticks) {
+  const std::string command = "`sqlite3 '/a`b c' 'UPDATE a SET b = NULL'`";
+  for (const std::string before : {"use ", "'a`b': use "})
+    EXPECT_NE(folded(before + command + " or wait", 20).find(command), std::string::npos);
 }
 
 TEST(Folded, KeepsALongWordAndTheSpaceAfterAQuestion) {

@@ -8,8 +8,8 @@
 #include "cli/display/lock_table.h"
 #include "cli/display/status_table.h"
 #include "cli/display/table.h"
-#include "cli/system/own_command.h"
-#include "lock/config/text/visible_text.h"
+#include "cli/system/advice.h"
+#include "cli/system/name_text.h"
 #include "redlock/admin.h"
 #include "redlock/guard_admin.h"
 
@@ -26,15 +26,17 @@ WaitReason why_held(const admin::Inspection& lock, bool alone) {
     return {fmt::format("{} by {}", held, holder_text(*lock.info)),
             fmt::format(", which acquired it {} ago", time_text(age(*lock.info)))};
   const auto left = std::chrono::ceil<std::chrono::seconds>(*lock.time_left);
+  CommandWords inspect{"inspect", shown_name(lock.name)};
+  if (lock.name.starts_with('-')) inspect.insert(inspect.begin() + 1, "--");
   return {held + " by another client",
-          fmt::format(" (time left: {}, unless extended); for details, run: {} inspect {}{}",
-                      left < std::chrono::minutes{1} ? long_time(left) : ttl_text(left), own_command(),
-                      lock.name.starts_with('-') ? "-- " : "", options::shell_quoted(lock.name))};
+          fmt::format(" (time left: {}, unless extended); for details, run: {}",
+                      left < std::chrono::minutes{1} ? long_time(left) : ttl_text(left),
+                      advised_redlock(inspect))};
 }
 
 WaitReason why_not_ready(const admin::Status& status) {
   const auto count = [&](auto&& fits) { return std::ranges::count_if(status.nodes, fits); };
-  const char* const advice = "; see 'redlock status'";
+  const std::string advice = "; see " + mentioned_redlock({"status"});
   if (status.ready_in) {
     // A settling node has a text only if it has evicted keys, which may keep it from ever becoming ready.
     const bool evicts =
@@ -67,7 +69,7 @@ WaitReason reason_to_wait(ClientOptions client, const std::vector<LockName>& loc
   for (const admin::Inspection& lock :
        admin::inspect(client, locks).value_or(std::vector<admin::Inspection>()))
     if (lock.time_left) return why_held(lock, locks.size() == 1);
-  return {{}, "'redlock list' shows which locks are held"};
+  return {{}, mentioned_redlock({"list"}) + " shows which locks are held"};
 }
 
 }  // namespace redlock::cli

@@ -16,7 +16,6 @@
 #include "cli/display/table.h"
 #include "cli/list/list_text.h"
 #include "cli/system/name_text.h"
-#include "cli/system/standard_error.h"
 
 namespace redlock::cli {
 
@@ -118,8 +117,8 @@ std::optional<Failure> confirm_plan(const ClientOptions& client, const std::vect
                                  ? "Some TTLs exceed max_ttl. Holders that acquired such a lock through an "
                                    "agent will not be notified and may keep working."
                                  : expected_wait(client, longest);
-  write_error(bulk_table(locks, STDERR_FILENO, output) + "\n" +
-              indented(effect, terminal_width(STDERR_FILENO)));
+  Output::show(bulk_table(locks, STDERR_FILENO, output) + "\n" +
+               indented(effect, terminal_width(STDERR_FILENO)));
   const Confirmation answer = ask_to_confirm(
       fmt::format("Break {}{}? [y/N] ", counted_locks(count), now ? " immediately" : ""), signals);
   if (answer.signal != 0) return interrupted_early(answer.signal);

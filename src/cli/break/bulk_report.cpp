@@ -14,6 +14,7 @@
 #include "cli/list/list_text.h"
 #include "cli/output/json.h"
 #include "cli/settings/secrets.h"
+#include "cli/system/advice.h"
 #include "cli/system/name_text.h"
 #include "cli/system/text.h"
 
@@ -53,7 +54,8 @@ Json bulk_lock_json(const BulkLock& lock) {
   const HeldLock& seen = lock.seen;
   Json error = nullptr;
   if (lock.failure)
-    error = {{"code", lock.failure->code}, {"message", mask_passwords(lock.failure->message)}};
+    error = {{"code", lock.failure->code},
+             {"message", without_command_marks(mask_passwords(lock.failure->message))}};
   return {{"name", shown_name(seen.name)},
           {"result", result_names(lock.result).in_json},
           {"owner", text_or_null(visible(seen.token))},

@@ -13,6 +13,7 @@
 
 #include "cli/display/lock_table.h"
 #include "cli/output/progress.h"
+#include "cli/system/advice.h"
 #include "cli/system/descriptor.h"
 #include "cli/system/text.h"
 #include "redlock/guard_admin.h"
@@ -83,7 +84,8 @@ int work_until_signal(const std::function<void(const std::stop_token&, const Sho
 
 std::string pattern_advice(std::string_view name) {
   if (name.find_first_of("*?[") == std::string_view::npos) return {};
-  return fmt::format("; to break all locks that match it as a pattern, use --match '{}'", name);
+  return fmt::format("; to break all locks that match it as a pattern, use {}",
+                     advised({"--match", std::string(name)}));
 }
 
 }  // namespace redlock::cli

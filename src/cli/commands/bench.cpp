@@ -17,6 +17,7 @@
 #include "cli/output/json.h"
 #include "cli/output/progress.h"
 #include "cli/parse/command.h"
+#include "cli/system/advice.h"
 #include "redlock/admin.h"
 #include "redlock/duration.h"
 #include "redlock/lock_manager.h"
@@ -217,7 +218,8 @@ std::string table_of(const std::vector<Load>& loads, const Answering& answers, b
   text += fmt::format("  Recommended minimum TTL: {} (30 times the highest p99 latency).\n",
                       format_duration(shortest_ttl(loads)));
   if (answers.nodes < answers.all)
-    text += fmt::format("  Only {} of {} nodes responded; see redlock status.\n", answers.nodes, answers.all);
+    text += fmt::format("  Only {} of {} nodes responded; see {}.\n", answers.nodes, answers.all,
+                        mentioned_redlock({"status"}));
   return text;
 }
 

@@ -15,7 +15,7 @@
 #include "cli/list/given_names.h"
 #include "cli/output/json.h"
 #include "cli/parse/command.h"
-#include "cli/system/standard_error.h"
+#include "cli/system/advice.h"
 #include "cli/system/text.h"
 #include "redlock/admin.h"
 
@@ -115,8 +115,8 @@ int report(const OneBreak& arguments, const admin::Break& broken, Output& output
   if (missed)
     output.note(
         fmt::format("'{}' was broken on only some of the nodes; let the remaining keys expire, or run "
-                    "'redlock break' again when all nodes are available",
-                    name));
+                    "{} again when all nodes are available",
+                    name, mentioned_redlock({"break"})));
   if (broken.expires_in > milliseconds{0})
     output.note(fmt::format("'{}': cleanup failed on some nodes; the remaining keys expire within {}", name,
                             time_text(broken.expires_in)));
@@ -139,7 +139,7 @@ expected<std::vector<std::string>, int> look_and_ask(const ClientOptions& client
   if (foreign) return unexpected<int>(output.fail(*foreign));
   // Without an owner there is nothing to ask: admin::break_lock() reports that nobody holds the lock.
   if (owners.empty() || arguments.yes) return owners;
-  write_error(inspection_table({seen}, terminal_width(STDERR_FILENO), output.colored(STDERR_FILENO)));
+  Output::show(inspection_table({seen}, terminal_width(STDERR_FILENO), output.colored(STDERR_FILENO)));
   const Confirmation answer = ask_to_confirm(question(seen, arguments.now, client), signals);
   if (answer.signal != 0)
     return unexpected<int>(output.fail(

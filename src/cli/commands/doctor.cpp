@@ -12,10 +12,13 @@
 #include <vector>
 
 #include "admin/doctor/maintenance.h"
+#include "cli/display/status_table.h"
 #include "cli/display/table.h"
 #include "cli/output/json.h"
 #include "cli/parse/command.h"
+#include "cli/system/advice.h"
 #include "cli/system/text.h"
+#include "lock/config/node_mode.h"
 #include "redlock/guard_admin.h"
 
 namespace redlock::cli {
@@ -126,6 +129,30 @@ std::string doctor_json(const admin::Diagnosis& diagnosis) {
   return line({{"findings", findings}, {"maintenance", maintenance}});
 }
 
+// The library does not know the options of the command line, so its commands would not work when pasted.
+void advise_own_commands(ClientOptions client, std::vector<Finding>& findings) {
+  const auto has_command = [](const Finding& each) {
+    return each.id == "leaving" || each.id == "guard-mismatch";
+  };
+  if (std::ranges::none_of(findings, has_command) || options::mode_of(client) != options::Mode::standard)
+    return;
+  client.log = nullptr;  // the diagnosis has logged the errors of these nodes
+  const auto status = admin::status(client, {.count_locks = false});
+  if (!status) return;
+  const auto heal = command_to_heal(*status);
+  for (Finding& finding : findings) {
+    if (finding.id == "leaving" && !status->leaving.empty() && !status->joining.empty())
+      finding.remedy = "wait for the replacement to finish; if it was interrupted, run: " +
+                       advised_redlock({"replace", status->leaving, status->joining}, OptionsAt::end);
+    if (finding.id != "guard-mismatch") continue;
+    finding.remedy =
+        "check the node's address, and use the same node list, max_ttl and deployment name on all clients. " +
+        (heal ? "Most nodes have this client's settings; to repair the others, run: " + *heal
+              : "To change the settings on all nodes, run: " +
+                    advised_redlock({"init", "--reconfigure"}, OptionsAt::end));
+  }
+}
+
 struct DoctorArguments {
   admin::DoctorOptions options;
   std::optional<std::chrono::milliseconds> ttl;
@@ -137,6 +164,7 @@ int doctor(const ClientOptions& client, const DoctorArguments& arguments, Output
   auto diagnosis = admin::diagnose(judged, arguments.options);
   if (!diagnosis) return output.fail(failure(client, diagnosis.error()));
   std::vector<Finding>& findings = diagnosis->findings;
+  if (!output.json) advise_own_commands(client, findings);
   for (Finding& finding : findings)
     if (output.doubts_server_type() && (finding.id == "unreachable" || finding.id == "refused"))
       finding.remedy = output.guessed_server + ". If the type is right, " + finding.remedy;

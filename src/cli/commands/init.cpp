@@ -148,7 +148,7 @@ int print_sql(const ClientOptions& client, Output& output) {
   if (!tables) return output.fail(failure(client, tables.error()));
   std::string text;
   for (const auto& [node, sql] : *tables) text += fmt::format("-- {}\n{}", node, sql);
-  return output.finish(text);
+  return number(output.print_verbatim(text) ? Exit::ok : Exit::internal);
 }
 
 int init_nodes(const ClientOptions& client, const InitArguments& arguments, Output& output) {

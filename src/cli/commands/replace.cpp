@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <optional>
 #include <stop_token>
 #include <string>
@@ -13,10 +14,11 @@
 #include "cli/output/progress.h"
 #include "cli/parse/command.h"
 #include "cli/settings/node_list.h"
+#include "cli/settings/secrets.h"
+#include "cli/system/advice.h"
 #include "cli/system/synchronized.h"
 #include "cli/system/text.h"
 #include "lock/config/redis_string.h"
-#include "lock/config/text/visible_text.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
 #include "redlock/replace.h"
@@ -50,6 +52,28 @@ std::string line_of(const ReplaceArguments& arguments, const admin::ReplaceProgr
   return {};
 }
 
+// Returns the list with the new node in place of the old one. A new address inherits the rest of the old URL.
+std::string list_with_new_node(const std::string& list, const ReplaceArguments& arguments) {
+  auto nodes = parse_nodes("", list).value_or(std::vector<std::string>());
+  const std::string old_label = label_of(arguments.old_node);
+  const auto old = std::ranges::find(nodes, old_label, label_of);
+  if (old == nodes.end()) return nodes.empty() ? std::string(kOmitted) : list;
+  if (arguments.new_node.find("://") != std::string::npos)
+    *old = arguments.new_node;
+  else if (const auto at = old->rfind(old_label); at != std::string::npos)
+    old->replace(at, old_label.size(), arguments.new_node);
+  else
+    return std::string(kOmitted);
+  return has_password(*old) ? std::string(kOmitted) : joined(nodes, ",");
+}
+
+CommandWords options_with_new_node(const ReplaceArguments& arguments) {
+  CommandWords words = own_options();
+  const auto option = std::ranges::find(words, "--nodes");
+  if (option != words.end() && option[1] != kOmitted) option[1] = list_with_new_node(option[1], arguments);
+  return words;
+}
+
 std::string text_of(const ReplaceArguments& arguments, const admin::Replaced& replaced) {
   const std::string old_node = label_of(arguments.old_node), new_node = label_of(arguments.new_node);
   if (!replaced.changed)
@@ -57,8 +81,10 @@ std::string text_of(const ReplaceArguments& arguments, const admin::Replaced& re
   const bool is_slot = arguments.old_node.find("+cluster://") != std::string::npos;
   const std::string repair = fmt::format(
       "Agents with the new list will copy the long locks to {0}. Before you restart or replace another "
-      "node, wait for that; with the new list, run: redlock probe {1} --wait 10m\n",
-      new_node, options::shell_quoted(new_node));
+      "node, wait for that; with the new list, run: {1}\n",
+      new_node,
+      advised_redlock({"probe", new_node, "--wait", "10m"}, OptionsAt::end,
+                      options_with_new_node(arguments)));
   return fmt::format("{} has replaced {}.\nUpdate the node list on all hosts, in any order{}.\n{}", new_node,
                      old_node, is_slot ? "" : ", and shut " + old_node + " down",
                      replaced.has_long_locks ? repair : "");

@@ -19,6 +19,7 @@
 #include "cli/list/list_locks.h"
 #include "cli/list/list_text.h"
 #include "cli/parse/command.h"
+#include "cli/system/advice.h"
 #include "cli/system/synchronized.h"
 #include "cli/system/text.h"
 #include "cli/top/top_keys.h"
@@ -195,7 +196,7 @@ int top(const ClientOptions& client, const TopArguments& arguments, Signals& sig
 
 Action prepare_top(const Input& input) {
   if (input.line.has("json") || ::isatty(STDIN_FILENO) == 0 || !Screen::is_possible())
-    reject("top: an interactive terminal is required; use 'redlock list' instead");
+    reject("top: an interactive terminal is required; use " + mentioned_redlock({"list"}) + " instead");
   return action(top, {read_list_arguments(input), input.interval("every", milliseconds{500})});
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cli/display/table.h"
+#include "cli/system/advice.h"
 
 namespace redlock::cli {
 
@@ -12,15 +13,16 @@ constexpr std::size_t kNone = std::string_view::npos;
 
 // Returns the position of the space at which to break `line`, or kNone if it fits or cannot be broken. `line`
 // is the rest of `whole`. This row has `room` columns, and the following ones `next_room`.
-std::size_t break_position(std::string_view whole, std::string_view line, std::size_t room,
+std::size_t break_position(const FoldableLine& whole, std::string_view line, std::size_t room,
                            std::size_t next_room) {
   if (columns_of(line) <= room) return kNone;
   // A break after a short label, such as "redlock:", would leave a nearly empty row.
   const std::size_t min_label = room / 4;
+  const std::size_t offset = whole.text().size() - line.size();
   std::size_t last = kNone, after_colon = kNone;
   for (auto at = line.find(' ', line.find_first_not_of(' ')); at != kNone; at = line.find(' ', at + 1)) {
     if (at + 1 == line.size() || (last != kNone && columns_of(line.substr(0, at)) > room)) break;
-    if (is_in_command(whole, whole.size() - line.size() + at)) continue;
+    if (whole.next_break(offset + at) != offset + at) continue;
     if (line[at - 1] == ';') return at;
     if (line[at - 1] == ':' && at >= min_label) after_colon = at;
     last = at;
@@ -32,23 +34,41 @@ std::size_t break_position(std::string_view whole, std::string_view line, std::s
 
 }  // namespace
 
-bool is_in_command(std::string_view text, std::size_t at) {
-  const std::string_view before = text.substr(0, at);
-  const bool is_quoted = std::ranges::count(before, '`') % 2 == 1 && text.find('`', at) != kNone;
-  const auto mention = before.rfind("'redlock");
-  const bool is_mentioned =
-      mention != kNone && before.find('\'', mention + 1) == kNone && text.find('\'', at) != kNone;
-  return is_quoted || is_mentioned || before.find(", run: ") != kNone || before.find("; run: ") != kNone;
+FoldableLine::FoldableLine(std::string_view marked) {
+  // A lock name or a path may contain backticks too, so it is not known which of them form pairs.
+  std::size_t first_backtick = kNone, last_backtick = 0;
+  for (std::size_t at = 0; at < marked.size(); ++at) {
+    if (marked[at] == kCommandBegin) at = std::min(marked.find(kCommandEnd, at), marked.size() - 1);
+    if (marked[at] != '`') continue;
+    first_backtick = std::min(first_backtick, at);
+    last_backtick = at;
+  }
+  bool is_advised = false;
+  for (std::size_t at = 0; at < marked.size(); ++at) {
+    if (marked[at] == kCommandBegin || marked[at] == kCommandEnd) {
+      is_advised = marked[at] == kCommandBegin;
+      continue;
+    }
+    if (marked[at] == ' ' && !is_advised && (at < first_backtick || at > last_backtick))
+      breaks_.push_back(text_.size());
+    text_ += marked[at];
+  }
+}
+
+std::size_t FoldableLine::next_break(std::size_t from) const {
+  const auto found = std::ranges::lower_bound(breaks_, from);
+  return found == breaks_.end() ? kNone : *found;
 }
 
 std::string folded(std::string_view text, std::size_t width) {
   constexpr std::size_t kMinWidth = 20, kIndent = 2;
-  if (width < kMinWidth) return std::string(text);
+  if (width < kMinWidth) return without_command_marks(text);
   std::string result;
   while (true) {
-    const std::string_view whole = text.substr(0, text.find('\n'));
-    std::string_view line = whole;
-    text.remove_prefix(line.size());
+    const std::size_t size = std::min(text.find('\n'), text.size());
+    const FoldableLine whole(text.substr(0, size));
+    std::string_view line = whole.text();
+    text.remove_prefix(size);
     const std::size_t indent = std::min(line.find_first_not_of(' '), width / 2) + kIndent;
     for (auto at = break_position(whole, line, width, width - indent); at != kNone;
          at = break_position(whole, line, width - indent, width - indent)) {

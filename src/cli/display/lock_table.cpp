@@ -10,6 +10,7 @@
 #include "cli/display/fold.h"
 #include "cli/display/holder.h"
 #include "cli/display/table.h"
+#include "cli/system/name_text.h"
 #include "cli/system/text.h"
 #include "redlock/name.h"
 
@@ -134,7 +135,8 @@ std::string one_table(const Inspection& lock, std::size_t width, bool colored) {
                         lock.waiting == 1U ? " is waiting" : "s are waiting");
   for (const std::string& problem : lock.faults)
     text += fmt::format("  {} {}\n", painted("problem:", Paint::red, colored), problem);
-  return fmt::format("{}\n{}{}", lock.name, key_table(lock.nodes, {}, width, colored), folded(text, width));
+  return fmt::format("{}\n{}{}", shown_name(lock.name), key_table(lock.nodes, {}, width, colored),
+                     folded(text, width));
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 
 #include "cli/display/table.h"
 #include "cli/system/terminal.h"
+#include "cli/system/terminal_text.h"
 
 namespace redlock::cli {
 
@@ -72,7 +73,7 @@ void Screen::paint(std::string_view text) {
     if (last && row > 0 && !text.empty())
       frame += fmt::format("  {} more lines", lines - row);
     else
-      frame += line;
+      frame += for_terminal(line, TextKind::layout);
   }
   draw(frame + "\033[?7h");
 }

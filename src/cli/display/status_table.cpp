@@ -11,7 +11,7 @@
 
 #include "cli/display/lock_table.h"
 #include "cli/display/table.h"
-#include "cli/system/own_command.h"
+#include "cli/system/advice.h"
 #include "lock/config/node_mode.h"
 #include "lock/config/text/visible_text.h"
 
@@ -116,17 +116,18 @@ std::string summary(const admin::Status& status, bool colored, bool is_developme
   };
   const bool loading =
       std::ranges::any_of(status.nodes, [](const NodeStatus& node) { return node.cause == Cause::loading; });
-  const char* hint = any(GuardState::same_server) ? "; list each server only once"
-                     : refused && any(GuardState::mismatched)
-                         ? "; settings mismatch: configure this client to match the settings stored on the "
-                           "nodes, or change those with redlock init --reconfigure"
-                     : any(GuardState::not_listed)
-                         ? "; update your node list to match the current members of the deployment"
-                     : loading ? "; wait for the nodes to finish loading their data"
-                     : any(GuardState::unmarked)
-                         ? "; quarantine starts on first use (run 'redlock init' if the nodes are new)"
-                     : any(GuardState::changed) ? "; quarantine starts on next use"
-                                                : "";
+  const std::string hint =
+      any(GuardState::same_server) ? "; list each server only once"
+      : refused && any(GuardState::mismatched)
+          ? "; settings mismatch: configure this client to match the settings stored on the "
+            "nodes, or change those with " +
+                advised_redlock({"init", "--reconfigure"}, OptionsAt::end)
+      : any(GuardState::not_listed) ? "; update your node list to match the current members of the deployment"
+      : loading                     ? "; wait for the nodes to finish loading their data"
+      : any(GuardState::unmarked)
+          ? "; quarantine starts on first use (run " + mentioned_redlock({"init"}) + " if the nodes are new)"
+      : any(GuardState::changed) ? "; quarantine starts on next use"
+                                 : "";
   return fmt::format("{}: {}{}", not_ready, counts, hint);
 }
 
@@ -185,10 +186,10 @@ std::string status_table(const admin::StatusWithMasters& found, std::size_t widt
   std::string verdict_text = indented(summary(status, colored, is_development), width);
   if (is_development) verdict_text += indented(std::string(options::kDevelopmentWarning), width);
   if (const auto& usage = found.long_locks; usage && usage->ratio >= admin::LongLockUsage::kWarningRatio)
-    verdict_text +=
-        indented(fmt::format("{}: long locks use about {:.0f}% of their limit; see 'redlock doctor'",
-                             painted("warning", Paint::yellow, colored), usage->ratio * 100),
-                 width);
+    verdict_text += indented(fmt::format("{}: long locks use about {:.0f}% of their limit; see {}",
+                                         painted("warning", Paint::yellow, colored), usage->ratio * 100,
+                                         mentioned_redlock({"doctor"})),
+                             width);
   std::string text = format_table(columns, std::move(rows), width, colored);
   std::vector<std::pair<std::string, std::string>> said;
   for (const NodeStatus& node : status.nodes) said.emplace_back(node.node, error_text(node));
@@ -197,18 +198,18 @@ std::string status_table(const admin::StatusWithMasters& found, std::size_t widt
 }
 
 std::optional<std::string> command_to_heal(const admin::Status& status) {
-  std::string heals;
+  CommandWords heal{"init"};
   int ours = 0;
   for (const admin::NodeStatus& node : status.nodes) {
     // Our list of nodes is wrong, so healing would not help.
     if (node.state == GuardState::mismatched && node.cause == Cause::not_listed) return std::nullopt;
-    if (node.state == GuardState::mismatched) heals += " --heal " + options::shell_quoted(node.node);
+    if (node.state == GuardState::mismatched) heal.insert(heal.end(), {"--heal", node.node});
     if (node.state == GuardState::ready || node.state == GuardState::settling ||
         node.state == GuardState::changed)
       ++ours;
   }
-  if (heals.empty() || ours < status.quorum) return std::nullopt;
-  return own_command() + " init" + heals;
+  if (heal.size() == 1 || ours < status.quorum) return std::nullopt;
+  return advised_redlock(heal);
 }
 
 }  // namespace redlock::cli

@@ -135,12 +135,12 @@ std::string format_table(std::vector<Column> columns, std::vector<std::vector<Ce
   return text;
 }
 
-std::vector<std::string> wrapped(std::string_view text, std::size_t width) {
+std::vector<std::string> wrapped(std::string_view marked, std::size_t width) {
+  const FoldableLine whole(marked);
+  const std::string_view text = whole.text();
   std::vector<std::string> lines(1);
   for (std::size_t begin = 0, end = 0; begin <= text.size(); begin = end + 1) {
-    end = std::min(text.find(' ', begin), text.size());
-    while (end < text.size() && is_in_command(text, end))
-      end = std::min(text.find(' ', end + 1), text.size());
+    end = std::min(whole.next_break(begin), text.size());
     const std::string_view word = text.substr(begin, end - begin);
     std::string& line = lines.back();
     if (line.empty() || columns_of(line) + 1 + columns_of(word) <= width)

@@ -39,9 +39,9 @@ std::string painted(std::string_view text, Paint paint, bool colored);
 std::string format_table(std::vector<Column> columns, std::vector<std::vector<Cell>> rows, std::size_t width,
                          bool colored);
 
-// Breaks `text` at spaces into lines of at most `width` columns. A longer word gets a line of its own.
-// Returns at least one line.
-std::vector<std::string> wrapped(std::string_view text, std::size_t width);
+// Breaks the text at spaces into lines of at most `width` columns. A longer word or advised command gets a
+// line of its own. Returns at least one line.
+std::vector<std::string> wrapped(std::string_view marked, std::size_t width);
 
 // Returns the text wrapped for a terminal of this width, and indented by two spaces.
 std::string indented(std::string_view text, std::size_t width);

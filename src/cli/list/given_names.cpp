@@ -10,6 +10,7 @@
 #include "cli/display/table.h"
 #include "cli/list/list_locks.h"
 #include "cli/list/list_text.h"
+#include "cli/system/advice.h"
 #include "cli/system/name_text.h"
 #include "cli/system/text.h"
 #include "redlock/admin.h"
@@ -64,8 +65,8 @@ std::optional<Failure> complete_name(const ClientOptions& client, GivenName& giv
   }
   if (fitting.size() > 1)
     return usage(fmt::format(
-        "'{}' stands for {} locks, such as '{}' and '{}'; use a whole name, as 'redlock list | cat' shows it",
-        text, fitting.size(), fitting[0].label, fitting[1].label));
+        "'{}' stands for {} locks, such as '{}' and '{}'; use a whole name, as {} writes it to a pipe", text,
+        fitting.size(), fitting[0].label, fitting[1].label, mentioned_redlock({"list"})));
   if (!fitting.empty()) given = std::move(fitting.front());
   return std::nullopt;
 }
@@ -106,8 +107,8 @@ expected<std::vector<GivenName>, Failure> resolve_names(const ClientOptions& cli
     if (has_other && is_free) {
       one.name = other;
     } else if (has_other && has_any_key((*seen)[2 * i])) {
-      output.note(fmt::format("'{}' is taken literally; for the other lock that is listed so, write '{}'",
-                              one.label, other_spelling(other.str())));
+      output.note(fmt::format("'{}' is taken literally; for the other lock that is listed so, write {}",
+                              one.label, advised({other_spelling(other.str())})));
     } else if (is_free && looks_shortened(one.label)) {
       if (auto failed = complete_name(client, one, output)) return unexpected<Failure>(std::move(*failed));
     }

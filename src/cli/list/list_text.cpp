@@ -10,6 +10,7 @@
 #include "cli/display/lock_table.h"
 #include "cli/display/status_table.h"
 #include "cli/display/table.h"
+#include "cli/system/advice.h"
 #include "cli/system/name_text.h"
 #include "cli/system/text.h"
 
@@ -103,8 +104,9 @@ std::string locks_summary(const std::vector<HeldLock>& shown, std::size_t held, 
 std::string doubts_text(const HeldLocks& seen, std::size_t width) {
   std::string text;
   if (!seen.faulty.empty())
-    text += indented(
-        fmt::format("locks with problems (see 'redlock inspect NAME'): {}", some_of(seen.faulty)), width);
+    text += indented(fmt::format("locks with problems (see {}): {}", mentioned_redlock({"inspect", "NAME"}),
+                                 some_of(seen.faulty)),
+                     width);
   if (!seen.unclear.empty())
     text += indented(
         fmt::format("locks with unknown holders (too few nodes responded): {}", some_of(seen.unclear)),

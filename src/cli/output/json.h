@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cli/system/terminal_text.h"
 #include "redlock/admin.h"
 #include "redlock/error.h"
 
@@ -25,7 +26,7 @@ using Json = nlohmann::ordered_json;
 // Returns the JSON as one line. Replaces bytes that are not valid UTF-8, since an invalid byte would make
 // dump() throw.
 inline std::string line(const Json& json) {
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+  return for_terminal(json.dump(-1, ' ', false, Json::error_handler_t::replace), TextKind::json) + "\n";
 }
 
 // Turns the library's terms into identifiers: "already gone" becomes already_gone.

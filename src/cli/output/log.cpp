@@ -10,7 +10,9 @@
 
 #include "cli/output/json.h"
 #include "cli/settings/secrets.h"
+#include "cli/system/advice.h"
 #include "cli/system/standard_error.h"
+#include "cli/system/terminal_text.h"
 #include "cli/system/text.h"
 #include "redlock/observer.h"
 
@@ -45,7 +47,8 @@ std::string log_time() {
 
 Json log_entry(LogLevel at, std::chrono::system_clock::time_point when, std::string_view message) {
   const auto time = std::chrono::duration_cast<std::chrono::milliseconds>(when.time_since_epoch());
-  return {{"time", utc_time(time)}, {"level", style_of(at).name}, {"message", std::string(message)}};
+  return {
+      {"time", utc_time(time)}, {"level", style_of(at).name}, {"message", without_command_marks(message)}};
 }
 
 // In JSON, a line about a lock has the facts as fields of their own.
@@ -76,7 +79,9 @@ struct Log {
   }
   void write(LogLevel at, std::string_view line) const {
     const std::string text = mask_passwords(line);
-    queue_error(json || verbosity > 0 ? beginning(at) + text + "\n" : message_line(beginning(at), text));
+    queue_error(json || verbosity > 0
+                    ? beginning(at) + without_command_marks(for_terminal(text, TextKind::message)) + "\n"
+                    : message_line(beginning(at), text));
   }
 
   void write_json(LogLevel at, const Json& entry) const {

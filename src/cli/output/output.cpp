@@ -20,9 +20,10 @@
 #include "cli/output/json.h"
 #include "cli/password/password_command.h"
 #include "cli/settings/secrets.h"
+#include "cli/system/advice.h"
 #include "cli/system/descriptor.h"
-#include "cli/system/own_command.h"
 #include "cli/system/standard_error.h"
+#include "cli/system/terminal_text.h"
 #include "lock/config/check.h"
 #include "lock/config/node_mode.h"
 #include "lock/config/node_url_list.h"
@@ -92,11 +93,11 @@ bool is_of_databases(const std::vector<NodeUrl>& urls, const std::vector<NodeRep
 
 // Returns what to do if too few nodes could be used. The advice to check the addresses comes last: if a node
 // answers, its address is probably right.
-std::string_view remedy_without_quorum(const std::vector<NodeUrl>& urls,
-                                       const std::vector<NodeReport>& nodes) {
-  static constexpr std::pair<Cause, std::string_view> kRemedies[] = {
+std::string remedy_without_quorum(const std::vector<NodeUrl>& urls, const std::vector<NodeReport>& nodes) {
+  const std::string see_doctor = "see " + mentioned_redlock({"doctor"});
+  const std::pair<Cause, std::string> remedies[] = {
       {Cause::loading, "wait for the nodes to finish loading their data"},
-      {Cause::misconfigured, "the nodes are refusing writes; see 'redlock doctor'"},
+      {Cause::misconfigured, "the nodes are refusing writes; " + see_doctor},
       {Cause::out_of_memory,
        "nodes that are out of memory cannot grant locks: raise maxmemory, or delete other data"},
       {Cause::max_clients,
@@ -104,9 +105,9 @@ std::string_view remedy_without_quorum(const std::vector<NodeUrl>& urls,
       {Cause::read_only,
        "replicas cannot vote: use their masters, and promote a replica (REPLICAOF NO ONE) only if its master "
        "is off for good"},
-      {Cause::other, "see 'redlock doctor'"},
-      {Cause::evicting, "see 'redlock doctor'"},
-      {Cause::unverified, "see 'redlock doctor'"},
+      {Cause::other, see_doctor},
+      {Cause::evicting, see_doctor},
+      {Cause::unverified, see_doctor},
       {Cause::connecting,
        "check the nodes and their addresses (--nodes); if they are only slow, increase --connect-timeout"}};
   static constexpr std::pair<Cause, std::string_view> kForDatabases[] = {
@@ -114,11 +115,14 @@ std::string_view remedy_without_quorum(const std::vector<NodeUrl>& urls,
       {Cause::max_clients, "disconnect some clients, or raise the database's max_connections"},
       {Cause::read_only, "use the primary server"}};
   for (const auto& [cause, remedy] : kForDatabases)
-    if (lacks_only(nodes, cause) && is_of_databases(urls, nodes, cause)) return remedy;
-  for (const auto& [cause, remedy] : kRemedies)
+    if (lacks_only(nodes, cause) && is_of_databases(urls, nodes, cause)) return std::string(remedy);
+  for (const auto& [cause, remedy] : remedies)
     if (lacks_only(nodes, cause)) return remedy;
-  return "check that the nodes are running and that their addresses are correct (--nodes, REDLOCK_NODES, "
-         "'redlock config')";
+  // Whoever has typed the addresses needs no command that repeats them.
+  const bool has_typed_nodes = std::ranges::count(own_options(), "--nodes") > 0;
+  return fmt::format(
+      "check that the nodes are running and that their addresses are correct (--nodes, REDLOCK_NODES, {})",
+      has_typed_nodes ? "'redlock config'" : mentioned_redlock({"config"}));
 }
 
 // Returns what to do about an error of the library. Empty if there is nothing to do, or if the error's own
@@ -132,34 +136,39 @@ std::string remedy(const std::vector<NodeUrl>& urls, const Error& error) {
   switch (error.code) {
     case ErrorCode::invalid:
       return foreign && (urls.empty() || options::mode_of(urls.front()) != options::Mode::development)
-                 ? "use the same --nodes, --max-ttl and --deployment as the other clients, or run 'redlock "
-                   "status' for a suggested fix. To change these settings for the whole deployment, run `" +
-                       own_command() +
-                       " init --reconfigure`, which revokes all locks except an agent's long locks"
+                 ? fmt::format(
+                       "use the same --nodes, --max-ttl and --deployment as the other clients, or run {} for "
+                       "a "
+                       "suggested fix. To change these settings for the whole deployment, run `{}`, which "
+                       "revokes all locks except an agent's long locks",
+                       mentioned_redlock({"status"}), advised_redlock({"init", "--reconfigure"}))
                  : "";
     case ErrorCode::cancelled:
     case ErrorCode::closed:
     case ErrorCode::wrong_thread:
       return "";
     case ErrorCode::contended:
-      return error.detail.empty() ? "wait for the lock (--wait), or find the holder with 'redlock inspect'"
-                                  : "";
+      return error.detail.empty()
+                 ? "wait for the lock (--wait), or find the holder with " + mentioned_redlock({"inspect"})
+                 : "";
     case ErrorCode::settling:
       if (std::ranges::any_of(error.nodes,
                               [](const NodeReport& node) { return node.cause == Cause::own_clock; }))
         return "check this machine's clock source";
-      return error.detail.empty() ? "wait until the quarantine ends (see 'redlock status')"
-                                  : "'run' and 'acquire' can wait with --wait-settling";
+      return error.detail.empty()
+                 ? "wait until the quarantine ends (see " + mentioned_redlock({"status"}) + ")"
+                 : "'run' and 'acquire' can wait with --wait-settling";
     case ErrorCode::denied:
       if (is_of_databases(urls, error.nodes, Cause::permission))
-        return "grant the user the privileges listed by 'redlock init --print-sql'";
+        return "grant the user the privileges listed by " + mentioned_redlock({"init", "--print-sql"});
       if (is_of_databases(urls, error.nodes, Cause::authentication))
         return "check the user name and password (--password-file, REDLOCK_PASSWORD)";
       return "check the password (--password-file, REDLOCK_PASSWORD) and the user's permissions (ACL)";
     case ErrorCode::too_slow:
-      return "increase --ttl or --wait; 'redlock status' shows which nodes are slow or unresponsive";
+      return "increase --ttl or --wait; " + mentioned_redlock({"status"}) +
+             " shows which nodes are slow or unresponsive";
     case ErrorCode::no_quorum:
-      return std::string(remedy_without_quorum(urls, error.nodes));
+      return remedy_without_quorum(urls, error.nodes);
     case ErrorCode::lost:
       return "acquire the lock again; another client may have held it in the meantime";
     case ErrorCode::overloaded:
@@ -196,7 +205,8 @@ Failure failure(const ClientOptions& client, const Error& error, std::string_vie
 
 std::string message_line(std::string_view label, std::string_view message) {
   const std::string text =
-      folded(fmt::format("{} {}\n", kProgramLabel, message), terminal_width(STDERR_FILENO));
+      folded(fmt::format("{} {}\n", kProgramLabel, for_terminal(message, TextKind::message)),
+             terminal_width(STDERR_FILENO));
   return std::string(label) + text.substr(kProgramLabel.size());
 }
 
@@ -212,8 +222,10 @@ int Output::fail(const Failure& failure) {
   guessed_server.clear();
   write_error(message_line(painted(kProgramLabel, Paint::red, colored(STDERR_FILENO)), message));
   if (json && stdout_is_ours_)
-    write_out(
-        line({{"error", {{"code", failure.code}, {"message", message}, {"nodes", reports(failure.nodes)}}}}));
+    write_out(line({{"error",
+                     {{"code", failure.code},
+                      {"message", without_command_marks(message)},
+                      {"nodes", reports(failure.nodes)}}}}));
   return failure.exit;
 }
 
@@ -222,10 +234,18 @@ void Output::note(std::string_view line) const {
 }
 
 void Output::prompt(std::string_view text) {
-  write_error(folded(text, terminal_width(STDERR_FILENO)));
+  write_error(folded(for_terminal(text, TextKind::message), terminal_width(STDERR_FILENO)));
+}
+
+void Output::show(std::string_view table) {
+  write_error(for_terminal(table, TextKind::layout));
 }
 
 bool Output::print(std::string_view text, const std::stop_token& stop) {
+  return print_verbatim(for_terminal(text, TextKind::layout), stop);
+}
+
+bool Output::print_verbatim(std::string_view text, const std::stop_token& stop) {
   const int error = write_out(text, stop);
   if (error == 0) return true;
   stdout_is_ours_ = false;

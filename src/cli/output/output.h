@@ -60,9 +60,13 @@ class Output {
   void note(std::string_view line) const;
   // Prints a question to standard error.
   static void prompt(std::string_view text);
+  // Prints what a question is about to standard error.
+  static void show(std::string_view table);
   // Prints all of `text`. If that fails, prints the error and returns false. A thread that does not read the
   // signals passes `stop` to end the wait for a full pipe.
   [[nodiscard]] bool print(std::string_view text, const std::stop_token& stop = {});
+  // The same without for_terminal(), for code whose meaning an escape would change.
+  [[nodiscard]] bool print_verbatim(std::string_view text, const std::stop_token& stop = {});
   // Prints a command's result. Returns the exit code: `code`, unless printing fails.
   [[nodiscard]] int finish(std::string_view text, Exit code = Exit::ok) {
     return number(print(text) ? code : Exit::internal);

@@ -5,6 +5,7 @@
 
 #include "cli/display/table.h"
 #include "cli/system/standard_error.h"
+#include "cli/system/terminal_text.h"
 
 namespace redlock::cli {
 
@@ -23,7 +24,7 @@ void Progress::show_best(std::initializer_list<std::string_view> forms) {
   const std::size_t width = terminal_width(STDERR_FILENO);
   std::string text;
   for (const std::string_view form : forms) {
-    text = fmt::format("redlock: {}", form);
+    text = fmt::format("redlock: {}", for_terminal(form, TextKind::layout));
     if (width == 0 || columns_of(text) <= width) break;
   }
   write_error("\r\033[K" + (width == 0 ? text : shortened(text, width, false)));

@@ -13,11 +13,11 @@
 #include "cli/settings/databases.h"
 #include "cli/settings/node_list.h"
 #include "cli/settings/secrets.h"
+#include "cli/system/advice.h"
 #include "lock/config/check.h"
 #include "lock/config/node_mode.h"
 #include "lock/config/node_url_list.h"
 #include "lock/config/password_file.h"
-#include "lock/config/text/visible_text.h"
 #include "redlock/node_url.h"
 
 namespace redlock::cli {
@@ -99,7 +99,7 @@ std::string advice_without_server() {
   const std::string url = "sqlite:/tmp/locks.db?dev=true";
   return left_out_database(options::valid_urls({url}))
              ? ""
-             : ". To try redlock without a server, use --nodes '" + url + "'";
+             : ". To try redlock without a server, use " + advised({"--nodes", url});
 }
 
 }  // namespace
@@ -150,21 +150,6 @@ std::string option_for(std::string_view field) {
   std::string name(option != nullptr ? option->name : field);
   std::ranges::replace(name, '_', '-');
   return "--" + name;
-}
-
-std::string typed_client_options(const CommandLine& line) {
-  std::string text;
-  for (const Option& option : kOptions) {
-    const bool configures_client = option.field.starts_with("ClientOptions") || option.name == "config";
-    const auto value = line.text(option);
-    if (!option.commands.empty() || !configures_client || !value) continue;
-    text += " --" + std::string(option.name);
-    if (option.kind == Kind::flag) continue;
-    const bool is_secret =
-        option.name == "password-command" || (option.name == "nodes" && has_password(*value));
-    text += ' ' + options::shell_quoted(is_secret ? "..." : *value);
-  }
-  return text;
 }
 
 }  // namespace redlock::cli

@@ -11,10 +11,6 @@ namespace redlock::cli {
 // Throws UsageError. The error names the place that the bad value came from.
 ClientOptions client_options(const Command& command, const CommandLine& line, const Settings& settings);
 
-// Returns those options of the command line that configure the client, each after a space, quoted for a shell
-// and without passwords.
-std::string typed_client_options(const CommandLine& line);
-
 // Returns the CLI's name for a field of the library's options: --max-ttl for max_ttl.
 std::string option_for(std::string_view field);
 

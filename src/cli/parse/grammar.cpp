@@ -10,6 +10,7 @@
 
 #include "cli/parse/help.h"
 #include "cli/settings/option_text.h"
+#include "cli/system/advice.h"
 #include "cli/system/suggest.h"
 #include "cli/system/text.h"
 #include "lock/config/redis_string.h"
@@ -119,7 +120,7 @@ std::string_view instead_of_flock(std::string_view option) {
 // `name` is that of the command; empty if there is none.
 std::string describe(const CLI::App& app, const std::string& name, const CLI::ParseError& error) {
   const std::string hint =
-      name.empty() ? "see 'redlock --help'" : fmt::format("see 'redlock {} --help'", name);
+      "see " + mentioned_redlock(name.empty() ? CommandWords{"--help"} : CommandWords{name, "--help"});
   auto extra = app.remaining(true);
   std::ranges::transform(extra, extra.begin(), unescaped);
   const std::string what = error.what();
@@ -142,7 +143,7 @@ std::string describe(const CLI::App& app, const std::string& name, const CLI::Pa
   if (!extra.empty())
     return fmt::format("{}: unexpected argument '{}'; {}", name, printable(extra.front()), hint);
   if (name.empty() && error.get_name() == "RequiredError")
-    return fmt::format("missing command: expected {}; see 'redlock --help'", command_alternatives());
+    return fmt::format("missing command: expected {}; {}", command_alternatives(), hint);
   if (error.get_name() == "RequiredError")
     return fmt::format("{}: {} is missing; {}", name, what.substr(0, what.find(' ')), hint);
   if (error.get_name() == "ArgumentMismatch")
@@ -214,14 +215,18 @@ ParseResult parse_arguments(const std::vector<std::string>& arguments) {
 std::string flock_option_error(const std::string& option) {
   const std::string_view ours = instead_of_flock(option);
   if (ours.empty()) return {};
-  return fmt::format("unknown option '{}'; the equivalent of flock's option is: redlock run {} NAME -- CMD",
-                     printable(option), ours);
+  CommandWords words{"redlock", "run"};
+  for (const std::string_view word : split(ours, ' ')) words.emplace_back(word);
+  words.insert(words.end(), {"NAME", "--", "CMD"});
+  return fmt::format("unknown option '{}'; the equivalent of flock's option is: {}", printable(option),
+                     advised(words));
 }
 
 std::string unknown_command(const std::string& name) {
   // The commands of etcdctl and Consul.
   if (name == "lock")
-    return "unknown command 'lock'; to hold a lock while a command runs, use: redlock run NAME -- CMD";
+    return "unknown command 'lock'; to hold a lock while a command runs, use: " +
+           advised({"redlock", "run", "NAME", "--", "CMD"});
   if (name == "elect") return "unknown command 'elect'; use 'redlock run --campaign' and 'redlock leader'";
   if (const auto meant = nearest(name, command_names()))
     return fmt::format("unknown command '{}'; did you mean '{}'?", printable(name), *meant);

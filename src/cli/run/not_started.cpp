@@ -14,15 +14,13 @@
 #include <utility>
 
 #include "cli/settings/settings.h"
+#include "cli/system/advice.h"
 #include "cli/system/text.h"
-#include "lock/config/text/visible_text.h"
 #include "redlock/name.h"
 
 namespace redlock::cli {
 
 namespace {
-
-using options::shell_quoted;
 
 // Returns the path of the command's file. If `command` is no path, searches the directories of PATH for a
 // file that permits the access `mode`. Returns an empty text if there is none.
@@ -49,9 +47,8 @@ std::string first_line(const std::string& path) {
 
 std::string windows_lines(const std::string& path) {
   return fmt::format(
-      "'{}': interpreter not found because the script has Windows line endings; to convert them, run: sed -i "
-      "'s/\\r$//' {}",
-      printable(path), shell_quoted(path));
+      "'{}': interpreter not found because the script has Windows line endings; to convert them, run: {}",
+      printable(path), advised({"sed", "-i", "s/\\r$//", path}));
 }
 
 std::string why_missing(const std::string& command) {
@@ -59,8 +56,8 @@ std::string why_missing(const std::string& command) {
   if (command.empty()) return "cannot run '': the command is empty; check for an unset variable";
   const std::string path = file_of(command, X_OK);
   if (path.empty() && command.find_first_of(" \t\n|&;<>$`*?") != std::string::npos)
-    return fmt::format("'{}': command not found; to run a shell command, use: -- sh -c {}", shown,
-                       shell_quoted(command));
+    return fmt::format("'{}': command not found; to run a shell command, use: {}", shown,
+                       advised({"--", "sh", "-c", command}));
   if (path.empty() && command.find('/') != std::string::npos) return fmt::format("'{}': no such file", shown);
   if (path.empty())
     return fmt::format("'{}': command not found; use its full path, or add its directory to PATH", shown);
@@ -90,7 +87,7 @@ Failure not_started(const std::string& command, int error) {
                   printable(command), std::strerror(error));
   const std::string path = file_of(command, F_OK);
   if (error == EACCES && std::filesystem::is_regular_file(path, ignored) && ::access(path.c_str(), X_OK) != 0)
-    line += fmt::format(". To make it executable, run: chmod +x {}", shell_quoted(path));
+    line += fmt::format(". To make it executable, run: {}", advised({"chmod", "+x", path}));
   return {number(Exit::not_executable), "not_executable", std::move(line), {}};
 }
 

@@ -2,6 +2,7 @@
 
 import json
 import re
+import shlex
 import signal
 import time
 from pathlib import Path
@@ -80,6 +81,16 @@ class Replace(NodeChangeTest):
 
     def leaving(self) -> object:
         return json.loads(self.redlock("--json", "status").stdout)["leaving"]
+
+    def test_the_advised_probe_has_the_new_list(self) -> None:
+        self.leave_lock()
+        new = f"127.0.0.1:{self.nodes[3].port}"
+        done = self.redlock("--nodes", self.settings["REDLOCK_NODES"], "replace", self.nodes[0].url(), new)
+        words = shlex.split(self.expect(done, 0).stdout.split("run: ")[1])
+        self.use(3, 1, 2)
+        self.assertEqual(words[-2:], ["--nodes", self.settings["REDLOCK_NODES"]])
+        self.agent()
+        self.expect(self.redlock(*words[1:]), 0)
 
     def test_second_replacement_waits_for_the_repair(self) -> None:
         self.leave_lock()

@@ -51,6 +51,29 @@ class UserText(ProgramTest):
                         self.assertIn(stored, unescaped(message))
                 self.expect(self.redlock("release", name, token), 0)
 
+    def test_no_command_prints_an_invisible_character(self) -> None:
+        marks = "\u202e\u2066\u200b\U000e0041"
+        text, token = f"invoice:{marks}17", "0" * 32
+        self.expect(self.redlock("acquire", "--ttl", "30s", "--note", text, "--value", text, text), 0)
+        commands = re.findall(r"^  ([a-z]+)  ", self.redlock("--help").stdout, re.MULTILINE)
+        self.assertIn("inspect", commands)
+        special = {
+            "acquire": [["--try", text], ["-vv", "--try", text], ["-vv", "--log-format", "json", "--try", text]],
+            "run": [["--try", text, "--", "true"], ["-vv", text + "!", "--", text], ["job", text]],
+            "extend": [[text, token]],
+            "release": [[text, token]],
+            "break": [[text], [text + "*"], ["--dry-run", text], ["--now", "--yes", text + "!"]],
+            "config": [["--prefix", text]],
+            "list": [[], [text]],
+        }
+        for command in commands:
+            for arguments in (*special.get(command, [[text]]), [f"--{text}"]):
+                for form in ([], ["--json"]):
+                    with self.subTest(command=command, arguments=arguments, form=form):
+                        done = self.redlock(*form, command, *arguments)
+                        self.assertNotRegex(done.stdout + done.stderr, f"[{marks}]")
+        self.assertEqual(json.loads(self.redlock("--json", "inspect", text).stdout)["locks"][0]["name"], text)
+
     def test_a_name_that_quotes_another_shows_its_own_holder(self) -> None:
         self.expect(self.redlock("acquire", "--note", "the holder", "b 'a'"), 0)
         self.expect(self.redlock("run", "--try", "a", "b 'a'", "--", "true"), 75, "the holder")

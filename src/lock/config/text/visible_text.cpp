@@ -40,6 +40,19 @@ std::string code_point_text(std::uint32_t code) {
   return text.data();
 }
 
+// Lets the shell make the characters that would be escaped on their way to the terminal.
+std::string printf_word(std::string_view word) {
+  std::string format;
+  for (const char each : word) {
+    const auto byte = static_cast<unsigned char>(each);
+    std::array<char, 8> octal{};
+    std::snprintf(octal.data(), octal.size(), "\\%03o", static_cast<unsigned>(byte));
+    const bool is_plain = byte < 0x7f && std::string_view("'\\%-`").find(each) == std::string_view::npos;
+    format += is_plain ? std::string(1, each) : octal.data();
+  }
+  return "\"$(printf '" + format + "')\"";
+}
+
 }  // namespace
 
 std::optional<std::size_t> first_unprintable(std::string_view text) {
@@ -72,6 +85,7 @@ std::string shell_quoted(std::string_view word) {
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+./:@%,=";
   if (!word.empty() && word.find_first_not_of(kPlain) == std::string_view::npos) return std::string(word);
   if (first_unprintable(word)) return "'...'";
+  if (visible(word) != word) return printf_word(word);
   std::string text = "'";
   // Between backquotes, a shell would remove the backslash of the usual '\''.
   for (const char each : word) text += each == '\'' ? R"('"'"')" : std::string(1, each);
