@@ -40,8 +40,7 @@ TEST(Folded, NeverBreaksACommand) {
 }
 
 TEST(Folded, TakesNoOtherTextForACommand) {
-  EXPECT_EQ(folded("'a, run: b' is held by another client", 20),
-            "'a, run:\n  b' is held by\n  another client");
+  EXPECT_EQ(folded("'a, run: b' is held by another client", 20), "'a, run: b' is held\n  by another client");
 }
 
 TEST(Folded, KeepsACommandOfTheLibraryDespiteOtherBackticks) {

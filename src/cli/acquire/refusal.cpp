@@ -12,7 +12,7 @@
 #include "cli/display/holder.h"
 #include "cli/display/status_table.h"
 #include "cli/password/password_command.h"
-#include "lock/core/acquire/own_keys.h"
+#include "lock/config/text/prefix.h"
 #include "lock/core/api/lock_request.h"
 
 namespace redlock::cli {
@@ -117,8 +117,9 @@ std::optional<Failure> foreign_key(const ClientOptions& client, const admin::Ins
     (nodes[what] += nodes[what].empty() ? "" : ", ") += key.node;
   }
   if (nodes.empty()) return std::nullopt;
-  if (core::is_own_key(client.prefix, seen.name))  // nobody must be advised to delete the guard's keys
-    return usage(fmt::format("'{}': {}", seen.name, core::kOwnKeyRefusal));
+  // Nobody must be advised to delete the guard's keys.
+  if (const auto error = options::reserved_key_error(client.prefix, seen.name))
+    return usage(fmt::format("'{}': {}", seen.name, *error));
   std::string found;
   for (const auto& [what, where] : nodes)
     found += fmt::format("{}{} on {}", found.empty() ? "" : ", ", what, where);

@@ -10,6 +10,7 @@
 #include "cli/display/lock_table.h"
 #include "cli/output/progress.h"
 #include "cli/run/not_started.h"
+#include "cli/system/advice.h"
 #include "lock/core/api/lease_survival.h"
 #include "lock/core/api/lock_request.h"
 #include "redlock/detached.h"
@@ -133,15 +134,15 @@ Loss explain_loss(const std::optional<Error>& error, const AcquireArguments& loc
   const auto decide = [&](std::initializer_list<Cause> causes) {
     return !nodes.empty() && nodes.size() - count(causes) <= nodes.size() / 2;
   };
-  constexpr const char* kStatus = "check the nodes with 'redlock status'";
-  const std::string cure = kStatus + ("; " + core::survival_advice(lock.options.ttl, client.guard.grace));
+  const std::string see_status = "check the nodes with " + mentioned_redlock({"status"});
+  const std::string cure = see_status + ("; " + core::survival_advice(lock.options.ttl, client.guard.grace));
 
   if (count({Cause::mismatch}) > 0)
     return {"another client or 'redlock init --reconfigure' changed a node's deployment settings",
-            "'redlock status' shows what to do"};
+            mentioned_redlock({"status"}) + " shows what to do"};
   if (decide({Cause::held}))
     return {"the lease's keys were removed, possibly by 'redlock break'",
-            "'redlock inspect' shows the current holder"};
+            mentioned_redlock({"inspect"}) + " shows the current holder"};
   if (count({Cause::own_clock}) > 0 && nodes.size() == 1)
     return {
         "the clocks of this machine and the node moved apart, because one was set, stopped or ran at the "
@@ -169,7 +170,7 @@ Loss explain_loss(const std::optional<Error>& error, const AcquireArguments& loc
   const bool only_names_lock = error && std::ranges::any_of(lock.names, [&](const LockName& name) {
                                  return error->detail == core::detail_for_lock(name.str());
                                });
-  if (error && !error->detail.empty() && !only_names_lock) return {error->detail, kStatus};
+  if (error && !error->detail.empty() && !only_names_lock) return {error->detail, see_status};
   return {"its lease was not extended in time because this process was paused or the nodes were slow",
           "increase --ttl to tolerate longer delays"};
 }

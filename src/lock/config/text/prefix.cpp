@@ -4,6 +4,7 @@
 #include <array>
 
 #include "lock/config/text/visible_text.h"
+#include "lock/core/acquire/own_keys.h"
 
 namespace redlock::options {
 namespace {
@@ -45,6 +46,10 @@ bool prefix_looks_pasted(std::string_view prefix) {
 std::optional<std::string> prefix_warning(std::string_view prefix) {
   const auto problem = prefix_problem(prefix);
   return problem ? std::optional(*problem + "; " + std::string(kPrefixRemedy)) : std::nullopt;
+}
+
+std::optional<std::string_view> reserved_key_error(std::string_view prefix, std::string_view name) {
+  return core::is_own_key(prefix, name) ? std::optional(core::kOwnKeyRefusal) : std::nullopt;
 }
 
 }  // namespace redlock::options

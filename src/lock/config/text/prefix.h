@@ -19,4 +19,7 @@ bool prefix_looks_pasted(std::string_view prefix);
 // The problem and its remedy in one line.
 std::optional<std::string> prefix_warning(std::string_view prefix);
 
+// Returns the error if the prefix and the name form a key that is reserved for internal data.
+std::optional<std::string_view> reserved_key_error(std::string_view prefix, std::string_view name);
+
 }  // namespace redlock::options
