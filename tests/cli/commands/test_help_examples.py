@@ -61,8 +61,16 @@ class HelpExamples(OwnNodesTest):
     def shell(self, script: str, code: int = 0, options: str = "-eu", **variables: str) -> str:
         self.assertNotRegex(script, r"10\.0\.0\.|cache1|redis1|/run/", "only this test's servers may be named")
         self.program("script", script)
-        done = subprocess.run(["sh", options, "./script"], cwd=self.directory, env=self.env(**variables),
-                              stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=LIMIT, check=False)
+        done = subprocess.run(
+            ["sh", options, "./script"],
+            cwd=self.directory,
+            env=self.env(**variables),
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=LIMIT,
+            check=False,
+        )
         return str(self.expect(done, code).stdout)
 
     def test_each_example_has_one_test(self) -> None:

@@ -41,7 +41,7 @@ class PastedAdvice(OwnNodesTest):
         (self.files / "ca").write_bytes(Path(ca).read_bytes())
         (self.files / "password").touch(0o600)
         (self.files / "password").write_text(PASSWORD)
-        self.options = {
+        self.given = {
             "--nodes": ",".join(f"rediss://{label}" for label in self.labels[:3]),
             "--user": "ops",
             "--password-file": str(self.files / "password"),
@@ -57,7 +57,7 @@ class PastedAdvice(OwnNodesTest):
         return dict(environment(**SETTINGS, **changes))
 
     def typed(self, *arguments: str) -> list[str]:
-        return [*(word for option in self.options.items() for word in option), *arguments]
+        return [*(word for option in self.given.items() for word in option), *arguments]
 
     def succeed(self, *arguments: str) -> None:
         self.expect(self.redlock(*self.typed(*arguments)), 0)
@@ -75,12 +75,20 @@ class PastedAdvice(OwnNodesTest):
         self.assertEqual(len(commands), 1, said)
         command = str(commands.pop())
         words = self.paste("printf '%s\\n' " + command).splitlines()
-        self.assertEqual({name: dict(zip(words, words[1:])).get(name) for name in self.options}, self.options, command)
+        self.assertEqual({name: dict(zip(words, words[1:])).get(name) for name in self.given}, self.given, command)
         return command
 
     def paste(self, command: str, *codes: int) -> str:
-        done = subprocess.run(["sh", "-c", command], env=self.env(), cwd=self.files, stdin=subprocess.DEVNULL,
-                              capture_output=True, text=True, timeout=LIMIT, check=False)
+        done = subprocess.run(
+            ["sh", "-c", command],
+            env=self.env(),
+            cwd=self.files,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=LIMIT,
+            check=False,
+        )
         self.assertIn(done.returncode, codes or (0,), f"{command}\n{done.stdout}{done.stderr}")
         return done.stdout
 
@@ -94,7 +102,7 @@ class PastedAdvice(OwnNodesTest):
 
     def test_other_settings_on_all_nodes(self) -> None:
         self.succeed("init")
-        self.options["--max-ttl"] = "2s"
+        self.given["--max-ttl"] = "2s"
         self.assert_mentions(self.paste(self.advice(" status", "acquire", "--try", "job"), 64, 69), *self.labels[:3])
         commands = [self.advice("--reconfigure", *said) for said in (["acquire", "--try", "job"], ["status"], ["doctor"])]
         for command in commands:
@@ -121,12 +129,12 @@ class PastedAdvice(OwnNodesTest):
     def test_unreachable_nodes_of_a_configuration_file(self) -> None:
         address = f"127.0.0.1:{free_port()}"
         (self.files / "conf").write_text(f"nodes = rediss://{address}\n")
-        del self.options["--nodes"]
-        self.options["--config"] = str(self.files / "conf")
+        del self.given["--nodes"]
+        self.given["--config"] = str(self.files / "conf")
         self.assert_mentions(self.paste(self.advice("redlock config", "acquire", "--try", "job")), address)
 
     def test_an_interrupted_replacement(self) -> None:
-        self.options["--max-ttl"] = "3s"
+        self.given["--max-ttl"] = "3s"
         self.succeed("init")
         first = self.start(*self.typed("replace", *self.labels[2:]))
         eventually(lambda: '"leaving":"' in self.redlock(*self.typed("--json", "status")).stdout, "the old node leaves")
@@ -164,7 +172,7 @@ class PastedAdvice(OwnNodesTest):
 
     def test_the_arguments_of_other_programs_are_not_repeated(self) -> None:
         self.advice(" run", "run", "job", "curl", "--user", f"bob:{PASSWORD}")
-        del self.options["--password-file"]
+        del self.given["--password-file"]
         said = self.redlock(*self.typed("--password-command", f"echo {PASSWORD}", "top")).stderr
         self.assert_mentions(self.command_in(said, " list"), "--password-command ...")
 

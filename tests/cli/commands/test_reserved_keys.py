@@ -11,7 +11,9 @@ NO_KEYS = {"redlock:lost", "redlock:sha256:"}  # a channel of the agent, and the
 
 def keys_in_the_sources() -> set[str]:
     sources = [path for path in (manual.ROOT / "src").rglob("*") if path.suffix in (".h", ".cpp", ".lua")]
-    return {key for path in sources for key in re.findall(r"(?<![\w:])redlock(?::[a-z]\w*)+:?", path.read_text("utf-8"))} - NO_KEYS
+    return {
+        key for path in sources for key in re.findall(r"(?<![\w:])redlock(?::[a-z]\w*)+:?", path.read_text("utf-8"))
+    } - NO_KEYS
 
 
 class ReservedKeys(ProgramTest):

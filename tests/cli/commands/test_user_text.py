@@ -57,7 +57,7 @@ class UserText(ProgramTest):
         self.expect(self.redlock("acquire", "--ttl", "30s", "--note", text, "--value", text, text), 0)
         commands = re.findall(r"^  ([a-z]+)  ", self.redlock("--help").stdout, re.MULTILINE)
         self.assertIn("inspect", commands)
-        special = {
+        special: dict[str, list[list[str]]] = {
             "acquire": [["--try", text], ["-vv", "--try", text], ["-vv", "--log-format", "json", "--try", text]],
             "run": [["--try", text, "--", "true"], ["-vv", text + "!", "--", text], ["job", text]],
             "extend": [[text, token]],
@@ -66,9 +66,10 @@ class UserText(ProgramTest):
             "config": [["--prefix", text]],
             "list": [[], [text]],
         }
+        forms: list[list[str]] = [[], ["--json"]]
         for command in commands:
-            for arguments in (*special.get(command, [[text]]), [f"--{text}"]):
-                for form in ([], ["--json"]):
+            for arguments in [*special.get(command, [[text]]), [f"--{text}"]]:
+                for form in forms:
                     with self.subTest(command=command, arguments=arguments, form=form):
                         done = self.redlock(*form, command, *arguments)
                         self.assertNotRegex(done.stdout + done.stderr, f"[{marks}]")
