@@ -12,6 +12,7 @@
 #include "cli/display/holder.h"
 #include "cli/display/status_table.h"
 #include "cli/password/password_command.h"
+#include "lock/config/text/prefix.h"
 #include "lock/core/api/lock_request.h"
 
 namespace redlock::cli {
@@ -116,6 +117,9 @@ std::optional<Failure> foreign_key(const ClientOptions& client, const admin::Ins
     (nodes[what] += nodes[what].empty() ? "" : ", ") += key.node;
   }
   if (nodes.empty()) return std::nullopt;
+  // Nobody must be advised to delete the guard's keys.
+  if (const auto error = options::reserved_key_error(client.prefix, seen.name))
+    return usage(fmt::format("'{}': {}", seen.name, *error));
   std::string found;
   for (const auto& [what, where] : nodes)
     found += fmt::format("{}{} on {}", found.empty() ? "" : ", ", what, where);
