@@ -19,9 +19,12 @@ TEST(Failure, EveryErrorOfTheLibraryHasItsLineAndItsRemedy) {
     int exit;
     const char* remedy;
   } table[] = {
-      {ErrorCode::contended, 75, "'redlock inspect'"}, {ErrorCode::settling, 69, "quarantine"},
-      {ErrorCode::denied, 77, "--password-file"},      {ErrorCode::too_slow, 69, "--ttl"},
-      {ErrorCode::no_quorum, 69, "--nodes"},           {ErrorCode::lost, 76, "acquire"},
+      {ErrorCode::contended, 75, "'redlock inspect NAME'"},
+      {ErrorCode::settling, 69, "quarantine"},
+      {ErrorCode::denied, 77, "--password-file"},
+      {ErrorCode::too_slow, 69, "--ttl"},
+      {ErrorCode::no_quorum, 69, "--nodes"},
+      {ErrorCode::lost, 76, "acquire"},
       {ErrorCode::overloaded, 70, "ulimit -n"},
   };
   for (const auto& [code, exit, remedy] : table) {

@@ -26,12 +26,10 @@ WaitReason why_held(const admin::Inspection& lock, bool alone) {
     return {fmt::format("{} by {}", held, holder_text(*lock.info)),
             fmt::format(", which acquired it {} ago", time_text(age(*lock.info)))};
   const auto left = std::chrono::ceil<std::chrono::seconds>(*lock.time_left);
-  CommandWords inspect{"inspect", shown_name(lock.name)};
-  if (lock.name.starts_with('-')) inspect.insert(inspect.begin() + 1, "--");
   return {held + " by another client",
           fmt::format(" (time left: {}, unless extended); for details, run: {}",
                       left < std::chrono::minutes{1} ? long_time(left) : ttl_text(left),
-                      advised_redlock(inspect))};
+                      advised_redlock(about_locks("inspect", {lock.name})))};
 }
 
 WaitReason why_not_ready(const admin::Status& status) {

@@ -15,7 +15,6 @@
 #include "cli/list/given_names.h"
 #include "cli/output/json.h"
 #include "cli/parse/command.h"
-#include "cli/system/advice.h"
 #include "cli/system/text.h"
 #include "redlock/admin.h"
 
@@ -114,9 +113,9 @@ int report(const OneBreak& arguments, const admin::Break& broken, Output& output
       std::ranges::any_of(broken.nodes, [](const admin::BrokenKey& key) { return !key.broken; });
   if (missed)
     output.note(
-        fmt::format("'{}' was broken on only some of the nodes; let the remaining keys expire, or run "
-                    "{} again when all nodes are available",
-                    name, mentioned_redlock({"break"})));
+        fmt::format("'{}' was broken on only some of the nodes; let the remaining keys expire, or repeat "
+                    "this command when all nodes are available",
+                    name));
   if (broken.expires_in > milliseconds{0})
     output.note(fmt::format("'{}': cleanup failed on some nodes; the remaining keys expire within {}", name,
                             time_text(broken.expires_in)));

@@ -148,9 +148,9 @@ std::string remedy(const std::vector<NodeUrl>& urls, const Error& error) {
     case ErrorCode::wrong_thread:
       return "";
     case ErrorCode::contended:
-      return error.detail.empty()
-                 ? "wait for the lock (--wait), or find the holder with " + mentioned_redlock({"inspect"})
-                 : "";
+      return error.detail.empty() ? "wait for the lock (--wait), or find the holder with " +
+                                        mentioned_redlock({"inspect", "NAME"})
+                                  : "";
     case ErrorCode::settling:
       if (std::ranges::any_of(error.nodes,
                               [](const NodeReport& node) { return node.cause == Cause::own_clock; }))

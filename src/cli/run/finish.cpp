@@ -159,9 +159,12 @@ Loss explain_loss(const std::optional<Error>& error, const AcquireArguments& loc
   if (count({Cause::mismatch}) > 0)
     return {"another client or 'redlock init --reconfigure' changed a node's deployment settings",
             mentioned_redlock({"status"}) + " shows what to do"};
-  if (decide({Cause::held}))
+  if (decide({Cause::held})) {
+    std::vector<std::string> names;
+    for (const LockName& name : lock.names) names.push_back(name.str());
     return {"the lease's keys were removed, possibly by 'redlock break'",
-            mentioned_redlock({"inspect"}) + " shows the current holder"};
+            mentioned_redlock(about_locks("inspect", names)) + " shows the current holder"};
+  }
   if (count({Cause::own_clock}) > 0 && nodes.size() == 1)
     return {
         "the clocks of this machine and the node moved apart, because one was set, stopped or ran at the "

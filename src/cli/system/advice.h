@@ -30,6 +30,9 @@ std::string advised_redlock(const CommandWords& arguments, OptionsAt at = Option
 // The same for the middle of a sentence: in single quotes, or in backticks if it has options.
 std::string mentioned_redlock(const CommandWords& arguments);
 
+// The arguments of a command for these locks.
+CommandWords about_locks(std::string command, const std::vector<std::string>& names);
+
 // Returns the message without the bytes that enclose commands.
 std::string without_command_marks(std::string_view message);
 

@@ -70,7 +70,7 @@ class Errors(ProgramTest):
             node.command("SET", "lock:" + self.name, "another", "PX", 60000)
         _, err = run.communicate(timeout=60)
         self.assertEqual(run.returncode, 76)
-        self.assert_mentions(err, "'redlock break'", "killed", "'redlock inspect'")
+        self.assert_mentions(err, "'redlock break'", "killed", f"redlock inspect {self.name}")
 
 
 if __name__ == "__main__":

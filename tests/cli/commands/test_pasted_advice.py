@@ -150,6 +150,21 @@ class PastedAdvice(OwnNodesTest):
             said = next(line for line in waiter.stderr if " inspect" in line)
             self.assert_mentions(self.paste(self.command_in(said, " inspect"), 0, 65), "stranger")
 
+    def test_a_lost_lock(self) -> None:
+        self.succeed("init")
+        run = self.start(*self.typed("run", "--ttl", "1s", "it's mine", "--", "sh", "-c", "echo on; exec sleep 1000"))
+        self.assertEqual(run.stdout.readline(), "on\n")
+        self.store("it's mine", "PX", 600_000)
+        self.assert_mentions(self.paste(self.command_in(run.communicate(timeout=LIMIT)[1], " inspect"), 0, 65), "stranger")
+
+    def test_a_wait_for_nodes_that_are_down(self) -> None:
+        self.succeed("init")
+        for node in self.nodes[1:]:
+            node.command("CONFIG", "SET", "tls-port", 0)
+        waiter = self.start(*self.typed("acquire", "job"))
+        said = next(line for line in waiter.stderr if " status" in line)
+        self.assert_mentions(self.paste(self.command_in(said, " status"), 69), *self.labels[:3])
+
     def test_lists_of_locks(self) -> None:
         self.succeed("init")
         self.store("stuck")
