@@ -64,6 +64,7 @@ if(REDLOCK_BUILD_CLI)
     COMMAND "${REDLOCK_GZIP}" -9nc "${PROJECT_SOURCE_DIR}/docs/man/redlock.1" > "${page}")
   add_custom_target(redlock_man_page ALL DEPENDS "${page}")
   install(FILES "${page}" DESTINATION "${CMAKE_INSTALL_MANDIR}/man1" COMPONENT tools)
+  install(FILES "${PROJECT_SOURCE_DIR}/docs/redlock.schema.json" DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT tools)
 
   # The systemd units refer to /usr/bin/redlock, and the program reads its settings from /etc. So both are installed only
   # with the prefix /usr.

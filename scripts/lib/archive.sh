@@ -57,7 +57,7 @@ pack_archive() { # PROGRAM LIBRARIES NATIVE FILE
   install -D -m 644 -t "$top/share/bash-completion/completions" "$3/completions/bash/redlock"
   install -D -m 644 -t "$top/share/zsh/site-functions" "$3/completions/zsh/_redlock"
   install -D -m 644 -t "$top/share/fish/vendor_completions.d" "$3/completions/fish/redlock.fish"
-  install -D -m 644 -t "$top/share/doc/redlock" LICENSE CHANGELOG.md
+  install -D -m 644 -t "$top/share/doc/redlock" LICENSE CHANGELOG.md docs/redlock.schema.json
   install -D -m 644 -t "$top/share/doc/redlock/examples" docs/redlock.conf
   copy_licences "$2" "$top/share/doc/redlock/licenses"
   tar --create --directory "$2/archive" --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" "$name" |

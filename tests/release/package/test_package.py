@@ -110,7 +110,7 @@ class Package(unittest.TestCase):
         self.assertIn(f"{runtime} (= ", run("dpkg-deb", "-f", fields["libredlock-dev"], "Depends"))
         tools = run("dpkg-deb", "-c", fields["redlock"])
         for file in ("man/man1/redlock.1.gz", "bash-completion/completions/redlock", "zsh/vendor-completions/_redlock",
-                     "fish/vendor_completions.d/redlock.fish"):
+                     "fish/vendor_completions.d/redlock.fish", "doc/redlock/redlock.schema.json"):
             self.assertIn("/usr/share/" + file, tools)
         for file in ("./etc/redlock/redlock.conf", "./usr/lib/systemd/system/redlock-run@.service",
                      "./usr/lib/systemd/system/redlock-probe@.service",
