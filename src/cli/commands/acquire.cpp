@@ -85,7 +85,8 @@ extern const Command kAcquireCommand{
         "\n\n  [ \"${1-}\" = --locked ] && shift ||"
         "\n    exec redlock run deploy -- \"$(realpath \"$0\")\" --locked \"$@\"",
     .footer =
-        "  token=$(redlock acquire --ttl 30s deploy) || exit"
+        "To acquire, extend and release a lock step by step:"
+        "\n\n  token=$(redlock acquire --ttl 30s deploy) || exit"
         "\n  trap 'redlock release deploy \"$token\"' EXIT"
         "\n  trap 'exit 1' HUP INT TERM"
         "\n  ./deploy && redlock extend deploy \"$token\"  # fails if the lock has expired",

@@ -32,7 +32,8 @@ struct Page {
   std::string (*updated)(const std::string& page);
 };
 
-constexpr std::array kPages{Page{"reference/settings.md", settings_page}, Page{"man/redlock.1", manual_page},
+constexpr std::array kPages{Page{"reference/commands.md", commands_page},
+                            Page{"reference/settings.md", settings_page}, Page{"man/redlock.1", manual_page},
                             Page{"redlock.conf", sample_file}};
 
 std::string read(const std::string& path) {
@@ -61,8 +62,8 @@ int pages(const std::string& directory, bool check) {
   int outdated = 0;
   for (const Page& page : kPages) {
     if (update(directory, page, check)) continue;
-    fmt::print(stderr, "{0}/{1} does not match src/cli/settings/options_table.h; run: redlock_pages {0}\n",
-               directory, page.path);
+    fmt::print(stderr, "{0}/{1} does not match the texts in src/cli; run: redlock_pages {0}\n", directory,
+               page.path);
     ++outdated;
   }
   return outdated == 0 ? 0 : 1;

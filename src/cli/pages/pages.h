@@ -12,6 +12,7 @@ namespace redlock::cli {
 std::string with_part(const std::string& page, std::string_view begin, std::string_view end,
                       const std::string& content);
 
+std::string commands_page(const std::string& page);  // docs/reference/commands.md: between its two markers
 std::string settings_page(const std::string& page);  // docs/reference/settings.md: between its two markers
 std::string manual_page(const std::string& page);    // docs/man/redlock.1: the parts between its markers
 std::string sample_file(const std::string& page);    // docs/redlock.conf: all of it

@@ -1,6 +1,6 @@
 // Makes the table of docs/reference/settings.md: every option that a configuration file may have, with its
-// default, its environment variable, and the field of the library with the same meaning. The sample
-// file and the manual page have the descriptions.
+// default, its environment variable, and the field of the library with the same meaning. The page of the
+// commands has the descriptions.
 #include <fmt/format.h>
 
 #include <string>

@@ -1,4 +1,4 @@
-// Makes the texts of --help. The manual, docs/man/redlock.1, explains the same at more length.
+// Makes the texts of --help. The man page, docs/man/redlock.1, explains the same at more length.
 #include "cli/parse/help.h"
 
 #include <fmt/format.h>
@@ -31,6 +31,7 @@ Example:
 
 See 'redlock COMMAND --help' for a command, 'redlock help options' for global
 options and node URLs, 'redlock help exit-codes', or 'man redlock'.
+The full manual begins at docs/README.md in redlock's source tree.
 )";
 
 constexpr std::string_view kGlobalOptions = R"(Global options, accepted before or after the command:
@@ -42,7 +43,7 @@ D is a duration, such as 250ms, 10s, 2m or 1h30m.
 constexpr std::string_view kExitCodes =
     R"(Exit codes ('redlock run' also passes on the exit code of its command):
   0         success
-  1         the lock was not held (release, break, inspect --held),
+  1         the lock was not held (release, break, leader, inspect --held),
             or doctor found warnings
   2         doctor found errors
   64        invalid usage or configuration

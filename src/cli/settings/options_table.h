@@ -4,8 +4,11 @@
 // 2. The one that reads its value. For an option of one command, that is commands/NAME.cpp. Options that
 //    `run` shares with `acquire` are read in acquire/arguments.cpp, those of `list` and `top` in
 //    list/list_locks.cpp, and fields of ClientOptions in parse/client_options.cpp.
-// Then run `redlock_pages docs`, which updates docs/man/redlock.1, docs/redlock.conf and
-// docs/reference/settings.md.
+// Then run `redlock_pages docs`, which updates docs/man/redlock.1, docs/redlock.conf,
+// docs/reference/commands.md and docs/reference/settings.md.
+//
+// An option that means something different for each command has several entries. Only the first one says
+// whether the configuration file and the environment can set it.
 #pragma once
 
 #include <array>
@@ -14,6 +17,10 @@
 #include "cli/settings/option.h"
 
 namespace redlock::cli {
+
+inline constexpr std::string_view kHealthReplies =
+    "Each check returns status 200 or 503 with one line of text, which can reveal lock and node names to "
+    "anyone who can reach the port.";
 
 // Formatted by hand, so that an entry stays a few lines.
 // clang-format off
@@ -84,12 +91,18 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .in_file = true, .default_value = "lock:", .field = "ClientOptions::prefix",
    .help = "text prepended to each lock name to form its key",
    .more = "Clients with different prefixes do not see each other's locks."},
-  {.name = "ttl", .kind = Kind::duration, .value = "D", .commands = "run acquire extend doctor",
+  {.name = "ttl", .kind = Kind::duration, .value = "D", .commands = "run",
    .in_file = true, .variable = "REDLOCK_TTL", .bad_variable_warns = true,
    .default_value = "10s", .default_text = "10s, or --max-ttl if that is shorter", .field = "AcquireOptions::ttl",
    .help = "time until the lock expires unless it is extended. 'redlock run' extends it automatically",
-   .more = "If the holder crashes, the lock becomes free after this time. The minimum for 'redlock run' is 100ms. "
-           "With a single Sentinel node, 'redlock run' defaults to 30s, so that its lease survives a planned failover."},
+   .more = "If the holder crashes, the lock becomes free after this time. The minimum is 100ms. With a single Sentinel "
+           "node, the default is 30s, so that the lease survives a planned failover."},
+  {.name = "ttl", .kind = Kind::duration, .value = "D", .commands = "acquire extend",
+   .default_text = "10s, or --max-ttl if that is shorter",
+   .help = "time from now until the lock expires"},
+  {.name = "ttl", .kind = Kind::duration, .value = "D", .commands = "doctor",
+   .default_text = "the default of 'redlock run'",
+   .help = "the TTL that your clients use, for the forecast of whether their leases survive a restart or failover"},
   {.name = "max-ttl", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_MAX_TTL", .default_value = "30s", .field = "ClientOptions::max_ttl",
    .help = "longest TTL that a client may request; must be the same on all clients",
@@ -132,27 +145,32 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "config", .kind = Kind::path, .value = "FILE", .variable = "REDLOCK_CONFIG",
    .default_text = "~/.config/redlock/redlock.conf, otherwise /etc/redlock/redlock.conf",
    .help = "configuration file to read"},
-  {.name = "json", .help = "print results and errors as one line of JSON"},
+  {.name = "json", .help = "print results and errors as one line of JSON",
+   .more = "The JSON goes to standard output, and the message of an error also to standard error. Once 'redlock run' has "
+           "started its command, errors go only to standard error. The JSON schema redlock.schema.json describes all fields."},
   {.name = "verbose", .letter = "v", .repeatable = true, .field = "ClientOptions::log",
    .help = "log to standard error; -vv logs every attempt"},
   {.name = "quiet", .letter = "q", .help = "print only errors and requested output"},
   {.name = "version", .help = "print the version"},
   {.name = "help", .letter = "h", .help = "show help"},
 
-  {.name = "wait", .kind = Kind::duration, .value = "D", .commands = "run acquire probe",
-   .default_text = "until interrupted; probe does not wait", .field = "AcquireOptions::wait",
-   .help = "maximum time to wait for the lock, or for the probed node to become ready"},
+  {.name = "wait", .kind = Kind::duration, .value = "D", .commands = "run acquire",
+   .default_text = "until interrupted", .field = "AcquireOptions::wait",
+   .help = "maximum time to wait for the lock"},
+  {.name = "wait", .kind = Kind::duration, .value = "D", .commands = "probe", .default_text = "do not wait",
+   .help = "maximum time to wait until NODE can vote"},
   {.name = "try", .commands = "run acquire", .field = "AcquireOptions::wait = 0",
    .help = "fail immediately if the lock is held",
    .more = "If several clients try to acquire a free lock simultaneously, one of them succeeds. If --connect-timeout "
-           "or --node-timeout is shorter than its default, the try ends after two connect timeouts and one node timeout."},
+           "or --node-timeout is shorter than its default, the try ends after two connect timeouts and one node timeout. "
+           "With a password command, --password-timeout is added to that limit."},
   {.name = "wait-settling", .commands = "run acquire",
    .help = "fail if the lock is held, like --try, but wait for nodes that are settling (quarantined after a restart "
            "or failover)",
    .more = "Use this option for scheduled jobs: the quarantine starts only when a client connects, so --try can "
-           "fail even long after a restart. Nodes that are slow to reply are awaited too. The wait is limited to twice the sum of --max-ttl and --guard-grace. "
-           "While a restarted node is loading its data, the wait is extended, at most by the same time. "
-           "With --wait, that is the limit instead, and nodes that are unreachable are awaited too."},
+           "fail even long after a restart. redlock also waits for nodes that are slow to reply. It gives up after twice "
+           "the sum of --max-ttl and --guard-grace, or up to twice as late while a restarted node is loading its data. "
+           "If you also pass --wait, redlock waits for that long instead, even for nodes that are unreachable."},
   {.name = "shared", .commands = "run acquire",
    .help = "acquire a shared (read) lock. Other --shared clients can hold it at the same time",
    .more = "Readers and writers wait in the same queue, in order of arrival."},
@@ -160,10 +178,14 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "use the lock as a semaphore with up to N holders",
    .more = "N ranges from 1 to 999 and should be the same on all clients. If the values differ, each client applies "
            "its own limit, so the largest N determines the maximum number of holders."},
-  {.name = "fence", .commands = "run acquire", .field = "AcquireOptions::fencing",
-   .help = "request a fencing token, a number that increases with each holder. 'redlock run' exports it as "
-           "REDLOCK_FENCE; 'redlock acquire' prints it after the lock token",
-   .more = "Store the token in the protected resource before you read from it. The resource should reject tokens lower than the highest it has seen. With --json, the token is in the fencing_token field."},
+  {.name = "fence", .commands = "run", .field = "AcquireOptions::fencing",
+   .help = "request a fencing token, a number that increases with each holder, and pass it to CMD in REDLOCK_FENCE",
+   .more = "Store the token in the protected resource before you read from it. The resource should reject tokens lower "
+           "than the highest it has seen."},
+  {.name = "fence", .commands = "acquire", .field = "AcquireOptions::fencing",
+   .help = "request a fencing token, a number that increases with each holder, and print it after the lock token",
+   .more = "Store the token in the protected resource before you read from it. With --json, the token is in the "
+           "fencing_token field."},
   {.name = "note", .kind = Kind::text, .value = "TEXT", .commands = "run acquire",
    .default_text = "none", .field = "AcquireOptions::note",
    .help = "description of the holder, shown by 'redlock inspect' and 'redlock list'",
@@ -176,15 +198,16 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .more = "Use this for servers that stop or reload their workers gracefully, such as Celery and gunicorn. If the lock is "
            "lost, all processes are still terminated."},
   {.name = "shell-timeout", .kind = Kind::duration, .value = "D", .commands = "run", .default_text = "no limit",
-   .help = "with --signal-command-only, if CMD is a shell that has not exited D after SIGTERM, send that signal to it and its descendants",
-   .more = "A shell with a trap does not pass signals on to its foreground program. redlock cannot tell whether a script has "
-           "forwarded the signal, so allow enough time for a graceful stop."},
+   .help = "if CMD is a shell that is still running D after SIGTERM, send SIGTERM to it and all its descendants. Requires "
+           "--signal-command-only",
+   .more = "A shell with a trap does not pass signals on to its foreground program, which therefore keeps running. redlock "
+           "cannot tell whether a script has forwarded the signal, so allow enough time for a graceful stop."},
   {.name = "campaign", .commands = "run",
    .help = "after losing the lock, wait for it again and restart CMD",
    .more = "redlock first waits until every process that CMD started has exited. Reaching --max-hold counts as a loss, "
-           "and --wait limits each wait. Without --wait, errors such as a node with different settings end redlock only "
-           "at its start. It exits at any time if a majority of the nodes has different settings, or if credentials are refused "
-           "that do not come from a file or a command. If CMD exits by itself, so does redlock."},
+           "and --wait limits each wait. If CMD exits by itself, so does redlock. Without --wait, a locking error makes "
+           "redlock exit only at startup, or if it needs a restart to recover. That is the case if a majority of the nodes has "
+           "different settings, or if the nodes refuse credentials that come from neither a file nor a command."},
   {.name = "max-hold", .kind = Kind::duration, .value = "D", .commands = "run",
    .default_text = "no limit", .field = "AcquireOptions::max_hold",
    .help = "maximum time to hold the lock; CMD is terminated if it does not finish in time"},
@@ -232,13 +255,17 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "not a terminal, each update is printed as a separate block, or as one line with --json."},
   {.name = "watch", .commands = "leader",
    .help = "print a line for each change, and 'unknown' during an outage"},
-  {.name = "listen", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "exporter agent", .repeatable = true,
-   .default_text = "127.0.0.1:19637 for the exporter, 127.0.0.1:6380 for the agent",
-   .help = "IP address and port to listen on",
-   .more = "Use 0.0.0.0 for all interfaces, and put IPv6 addresses in brackets. The agent also accepts unix:PATH "
-           "and multiple addresses. For phpredis clients, append ?errors=unavailable to the agent's address, so "
-           "that error replies start with UNAVAILABLE and phpredis does not treat them as if the lock were held. Anyone who can reach "
-           "the metrics port can read the node names and lock name patterns."},
+  {.name = "listen", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "exporter", .repeatable = true,
+   .default_text = "127.0.0.1:19637",
+   .help = "IP address and port at which to serve the metrics",
+   .more = "Use 0.0.0.0 for all interfaces, and put IPv6 addresses in brackets. Anyone who can reach the port can read "
+           "the node names and lock name patterns."},
+  {.name = "listen", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "agent", .repeatable = true,
+   .default_text = "127.0.0.1:6380",
+   .help = "IP address and port to listen on, or unix:PATH for a Unix socket; may be repeated",
+   .more = "Use 0.0.0.0 for all interfaces, and put IPv6 addresses in brackets. For phpredis clients, append "
+           "?errors=unavailable to the address. Error replies then start with UNAVAILABLE, so that phpredis does not "
+           "mistake them for a held lock."},
   {.name = "client-password-file", .kind = Kind::path, .value = "FILE", .commands = "agent",
    .help = "require clients to authenticate with the password on the first line of FILE",
    .more = "This option is required if the agent listens on an address that other hosts can reach."},
@@ -261,7 +288,9 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "strict-order", .commands = "agent",
    .help = "serve waiters in order of arrival across all agents; slower for hot locks"},
   {.name = "client-timeout", .kind = Kind::duration, .value = "D", .commands = "agent", .default_value = "5s",
-   .help = "the shortest command timeout of your StackExchange.Redis clients, which limits WAIT"},
+   .help = "the shortest command timeout of your StackExchange.Redis clients",
+   .more = "The agent ends their REDLOCK.ACQUIRE commands before this timeout, even if WAIT is longer. Otherwise, it could "
+           "grant a lock to a client that has already given up."},
   {.name = "long-locks", .commands = "agent", .hidden = true},  // has no effect
   {.name = "metrics", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "agent",
    .help = "serve Prometheus metrics at this address"},
@@ -269,10 +298,12 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "like --metrics, but start without metrics if the address is unavailable",
    .more = "The systemd unit uses this option, so that a busy port cannot keep the agent from starting. If --metrics is "
            "also given, that address is used instead."},
-  {.name = "health", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "run probe exporter agent",
-   .help = "serve HTTP health checks at this address. The paths are /alive, /ready and, for 'redlock run', /leader",
-   .more = "Each check returns status 200 or 503 with one line of text, which can reveal lock and node names to anyone "
-           "who can reach the port. With this option, 'redlock probe' keeps running until you stop it."},
+  {.name = "health", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "run",
+   .help = "serve the HTTP health checks /alive, /ready and /leader at this address", .more = kHealthReplies},
+  {.name = "health", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "probe",
+   .help = "keep running, and serve the HTTP health checks /alive and /ready at this address", .more = kHealthReplies},
+  {.name = "health", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "exporter agent",
+   .help = "serve the HTTP health checks /alive and /ready at this address", .more = kHealthReplies},
   {.name = "local", .commands = "probe", .field = "admin::ProbeOptions::local",
    .help = "fail unless NODE is a Redis server on this host or in this pod",
    .more = "This check guards against probing the wrong server: after a pod restarts, DNS may still return the pod's old "
@@ -316,9 +347,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "print the SQL that creates the lock tables, without running it. Use this option if the clients' database user "
            "cannot create tables"},
   {.name = "yes", .letter = "y", .commands = "init break",
-   .help = "do not ask for confirmation; required when not running in a terminal",
-   .more = "By default, redlock asks for confirmation before breaking a lock, and before running init with --force, "
-           "--force-node, --heal or --reconfigure."},
+   .help = "do not ask for confirmation; required when not running in a terminal"},
 });
 // clang-format on
 
