@@ -6,6 +6,7 @@ import os
 import re
 import subprocess
 import unittest
+from datetime import datetime
 from pathlib import Path
 
 from shared import manual
@@ -40,9 +41,15 @@ class Pages(unittest.TestCase):
         self.assertEqual((result.returncode, result.stderr), (0, ""))
 
     def test_every_command_is_listed(self) -> None:
-        listed = re.findall(r"`(\w+)`", (ROOT / "docs/reference/commands.md").read_text(encoding="utf-8"))
+        rows = manual.table("docs/reference/commands.md", "commands")
+        listed = [name for names, _ in rows for name in re.findall(r"`(\w+)`", names)]
         defined = re.findall(r"\bk(\w+)Command\b", (ROOT / "src/cli/commands/all_commands.cpp").read_text(encoding="utf-8"))
         self.assertCountEqual(listed, map(str.lower, defined))
+
+    def test_the_man_page_is_not_older_than_the_latest_release(self) -> None:
+        dated = datetime.strptime(manual.text("docs/man/redlock.1").splitlines()[0], ".Dd %B %d, %Y")
+        released = max(re.findall(r"^## \S+ \((\d{4}-\d\d-\d\d)\)", manual.text("CHANGELOG.md"), re.MULTILINE))
+        self.assertGreaterEqual(f"{dated:%Y-%m-%d}", released, "update the first line of docs/man/redlock.1")
 
     def test_fields_exist_and_have_the_same_defaults(self) -> None:
         known = members()
@@ -83,6 +90,11 @@ class Pages(unittest.TestCase):
                         self.assertEqual(known[name].removeprefix("LogLevel::"), default.strip("`"))
                     else:
                         self.assertEqual(known[name], "")
+
+    def test_the_dotnet_guide_lists_every_option(self) -> None:
+        listed = [row[0].strip("`") for row in manual.table("docs/use/dotnet.md", "`QuorumLockOptions`")]
+        defined = re.findall(r"^    public .* (\w+) \{ get;", manual.text("src/dotnet/QuorumLockOptions.cs"), re.MULTILINE)
+        self.assertEqual(listed, defined)
 
 
 if __name__ == "__main__":
