@@ -132,7 +132,7 @@ void SendWindow::adapt(const Request& request, core::Instant now) {
   const core::Micros unqueued = is_limited ? std::max(*round_trip_, unthrottled_latency_) : *round_trip_;
   const core::Micros base = std::min<core::Micros>(unqueued, core::Micros{shortest_ttl_} / 5);
   if (latency > std::max(aim, base * 5 / 4)) {
-    limit_ = std::min<double>(load_for(aim), kMax);
+    limit_ = std::clamp<double>(load_for(aim), is_limited ? 1 : kFew, kMax);
     if (!before_reduction_ || request.load > before_reduction_->load)
       before_reduction_ = {request.load, latency};
     unthrottled_latency_ = foreign_latency_ = core::Micros{0};

@@ -7,7 +7,8 @@
 //   W2  All calls share one limit, from 1 to kMax. They are throttled only while it is reached.
 //   W3  Beyond the initial limit, only a node's answer raises the limit, and at most to twice a load that the
 //       nodes have served. A failure never raises it.
-//   W4  A latency above a quarter of the shortest TTL always lowers the limit.
+//   W4  A latency above a quarter of the shortest TTL always lowers the limit, but not below kFew
+//       unless calls have reached it.
 #pragma once
 
 #include <deque>
@@ -24,6 +25,8 @@ class SendWindow {
  public:
   // With as many releases, this fills a connection's backlog.
   static constexpr int kMax = 8192;
+  // A client with so few requests is not in a flood. If even they are slow, throttling only makes calls fail.
+  static constexpr int kFew = 16;
   static constexpr int kMinInitial = 32;
 
   SendWindow(Host& host, int nodes, int min_initial_limit = kMinInitial)

@@ -164,6 +164,15 @@ TEST_F(SendWindowTest, AShortTtlLowersTheTarget) {
   EXPECT_NEAR(window.limit(), 10, 1);
 }
 
+TEST_F(SendWindowTest, AFewCallsOnAVerySlowNetworkAreNotThrottled) {
+  send(3);
+  for (int round = 0; round < 10; ++round) {
+    serve(1, ttl / 9);  // each request takes a third of the TTL
+    send(1);
+    ASSERT_TRUE(window.has_room());
+  }
+}
+
 TEST_F(SendWindowTest, IdlenessRestoresTheInitialLimit) {
   for (const bool has_grown : {true, false}) {
     has_grown ? fill(2, 10ms) : overload();
