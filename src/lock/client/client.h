@@ -77,6 +77,8 @@ class Client {
     sessions_.check_invariants();
     multi_.check_invariants();
   }
+  // Whether a call for several locks has yet to start. Tests need this to check rule L6.
+  [[nodiscard]] bool is_in_lobby(CallId call) { return multi_.is_in_lobby(call); }
   // How often a node has confirmed that it removed a key of this client, or has none.
   [[nodiscard]] std::uint64_t confirmed_removals() const { return releases_.confirmed(); }
   [[nodiscard]] bool awaits_releases() const { return releases_.awaits_results(); }

@@ -25,6 +25,17 @@ TEST(Crossings, OnlyALaterCallForACommonLockOvertakes) {
   EXPECT_EQ(calls.longest_wait(), 5s);
 }
 
+TEST(Crossings, ACallIsOvertakenOnlyOnceItHasLeftTheLobby) {
+  Crossings calls;
+  bool is_in_lobby = true;
+  calls.waits({"a", "b"}, 1s, [&] { return is_in_lobby; });
+  calls.granted(calls.waits({"b", "c"}, 2s), 3s);
+  EXPECT_EQ(calls.max_overtaken(), 0U);
+  is_in_lobby = false;
+  calls.granted(calls.waits({"b", "c"}, 4s), 5s);
+  EXPECT_EQ(calls.max_overtaken(), 1U);
+}
+
 TEST(Crossings, ACallThatIsNeverServedIsAViolation) {
   Crossings calls;
   calls.waits({"a"}, 1s);

@@ -5,8 +5,9 @@
 
 namespace redlock::verify {
 
-Crossings::Id Crossings::waits(const std::vector<std::string>& names, TrueTime at) {
-  waiting_.emplace(next_, Waiting{names, at, 0});
+Crossings::Id Crossings::waits(const std::vector<std::string>& names, TrueTime at,
+                               std::function<bool()> is_in_lobby) {
+  waiting_.emplace(next_, Waiting{names, at, 0, std::move(is_in_lobby)});
   return next_++;
 }
 
@@ -19,6 +20,7 @@ void Crossings::granted(Id call, TrueTime at) {
   };
   for (auto& [id, other] : waiting_) {
     if (id > call || !std::any_of(other.names.begin(), other.names.end(), wants)) continue;
+    if (other.is_in_lobby && other.is_in_lobby()) continue;
     max_overtaken_ = std::max(max_overtaken_, ++other.overtaken);
   }
   longest_wait_ = std::max(longest_wait_, at - winner.began);

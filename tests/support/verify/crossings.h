@@ -2,11 +2,12 @@
 // overtakes another one if it began later, wants at least one of the same locks, and is granted first.
 //
 // Calls for several locks have no common queue. So a call may be overtaken now and then, but not more often
-// than there are callers that compete with it.
+// than there are callers that compete with it. That counts from the moment it leaves its client's lobby.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -19,7 +20,7 @@ class Crossings {
  public:
   using Id = std::uint64_t;
 
-  Id waits(const std::vector<std::string>& names, TrueTime at);
+  Id waits(const std::vector<std::string>& names, TrueTime at, std::function<bool()> is_in_lobby = nullptr);
   void gives_up(Id call) { waiting_.erase(call); }
   void granted(Id call, TrueTime at);
 
@@ -35,6 +36,7 @@ class Crossings {
     std::vector<std::string> names;
     TrueTime began{0};
     std::size_t overtaken = 0;
+    std::function<bool()> is_in_lobby;
   };
   [[nodiscard]] static std::string describe(const Waiting& call);
 

@@ -52,6 +52,10 @@ class MultiCalls {
   void on_reply(core::Node node, RequestTag tag, const core::Reply& reply);
 
   [[nodiscard]] bool empty() const { return calls_.size() == 0; }
+  [[nodiscard]] bool is_in_lobby(CallId call) {
+    const auto* entry = find(call);
+    return entry != nullptr && entry->value.member.place.has_value();
+  }
   void check_invariants();
 
  private:

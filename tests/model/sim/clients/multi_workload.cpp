@@ -107,7 +107,10 @@ void MultiWorkload::acquire(std::size_t who) {
   // When a run begins, some processes are not yet subscribed to hand-over messages. Nodes hand no lock to
   // these, so later calls overtake theirs. Do not count that during the first 100 ms.
   const bool begins = in_ring && process_.truth() < Micros{100000};
-  actor.waits = begins ? 0 : observer_.crossings().waits(actor.names, process_.truth());
+  const auto is_in_lobby = [this, who] {
+    return process_.alive() && process_.client().is_in_lobby(actors_[who].call);
+  };
+  actor.waits = begins ? 0 : observer_.crossings().waits(actor.names, process_.truth(), is_in_lobby);
   world_.trace(process_.truth(), process_.name(), "ACQUIRES", all, "ttl", options.ttl.count(), "wait",
                options.wait ? options.wait->count() : -1, "watchdog", options.watchdog);
   client::LeaseEvents events;
