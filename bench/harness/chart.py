@@ -89,7 +89,8 @@ def curves(points: list[dict[str, Any]], capacity: float, title: str, subtitle: 
     left, right, top, bottom, label_height = 60, WIDTH - 245, 70, 370, 17
     loads = [point["offered_per_s"] for point in points]
     xs = [left + 20 + (right - left - 20) * math.log(load / loads[0], loads[-1] / loads[0]) for load in loads]
-    step: int = 5 * 10 ** max(1, int(math.log10(capacity)) - 1)
+    decade: int = 10 ** max(1, int(math.log10(capacity)) - 1)
+    step = next(factor * decade for factor in (1, 2, 5, 10, 20) if 6 * factor * decade >= capacity)  # at most about 7 grid lines
     highest: int = step * math.ceil(max(1.1 * capacity, *(row["per_s"] for point in points for row in point["members"])) / step)
 
     def y(per_s: float) -> float:

@@ -7,7 +7,7 @@ from typing import Any
 from . import hot
 from .chart import Row, curves
 from .clients import ready
-from .overload import MARGIN_S, RAMP_S, WAIT_MS, arrivals, in_time
+from .overload import ARRIVAL_TITLES, MARGIN_S, RAMP_S, WAIT_MS, arrivals, in_time
 from .overview import redis_clients
 from .processes import TIMEOUT_S
 from .table import LINE, number
@@ -34,7 +34,8 @@ def offer(run: Any, name: str, per_s: int) -> Row | None:
     answer = json.loads(driver.line(seconds + TIMEOUT_S))
     driver.end()
     nodes.stop()
-    return {"name": name, "title": client.title, "ours": client.ours, **in_time([answer], (began + ramp) * 1e6, seconds)}
+    title = ARRIVAL_TITLES.get(client.title, client.title)
+    return {"name": name, "title": title, "ours": client.ours, **in_time([answer], (began + ramp) * 1e6, seconds)}
 
 
 def orders(run: Any) -> dict[str, Any]:

@@ -25,6 +25,7 @@ WAIT_MS = 500
 # such a grant counts.
 TOLERANCE_MS = 10
 RAMP_S = 2  # not counted, so that the queues reach a steady state
+ARRIVAL_TITLES = {"redlock LockManager": "redlock acquire_async"}  # no thread waits for a request
 MARGIN_S = 0.2  # for the drivers to read their input before the first arrival, and to finish the last hold
 
 
@@ -65,7 +66,7 @@ def offer(run: Any, client: Client, per_s: float, **options: object) -> Row:
     for driver in drivers.values():
         driver.end()
     found = useful(client.title, answers, (began + ramp) * 1e6, seconds)
-    return {"name": client.peer.name, "title": client.title, "ours": client.ours, **found}
+    return {"name": client.peer.name, "title": ARRIVAL_TITLES.get(client.title, client.title), "ours": client.ours, **found}
 
 
 def offer_to_etcd(run: Any, peer: Peer, per_s: float) -> Row:
