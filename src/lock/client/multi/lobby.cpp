@@ -38,7 +38,8 @@ bool Lobby::enter(Member& member, std::span<const LockName> names, core::Instant
   return false;
 }
 
-// A name that its owner is not using would stay idle, so such a claim lapses, like a reservation.
+// A name that its owner is not using would stay idle, so such a claim lapses, like a reservation. New
+// ones do not prolong that wait unless calls get their locks, since all may be waiting for another client.
 std::optional<int> Lobby::obstacle(const Member& member, core::Instant now) const {
   const auto is_recent = [&](core::Instant since) { return !core::passed(since + patience(member), now); };
   const bool yields =
@@ -47,6 +48,7 @@ std::optional<int> Lobby::obstacle(const Member& member, core::Instant now) cons
   for (std::size_t name = 0; name < member.claims.size(); ++name) {
     const Claim& claim = member.claims[name]->second;
     if (claim.is_in_use) return static_cast<int>(name);
+    if (!is_recent(member.since) && !is_recent(claim.served_at)) continue;
     if ((claim.owner != nullptr && is_recent(claim.owner->since)) || (claim.is_reserved && yields))
       found = static_cast<int>(name);
   }
@@ -72,10 +74,11 @@ void Lobby::set_in_use(const Member& member, int name, bool is_in_use) {
   if (!is_in_use) review_later(claim);
 }
 
-void Lobby::leave(Member& member) {
+void Lobby::leave(Member& member, bool was_served) {
   if (member.place) stop_waiting(member);
   for (const auto one : std::exchange(member.claims, {})) {
     Claim& claim = one->second;
+    if (was_served) claim.served_at = scheduler_.now();
     if (claim.owner == &member) {
       claim.owner = nullptr;
       claim.is_in_use = false;

@@ -27,6 +27,7 @@ class Lobby {
     const Member* owner = nullptr;
     bool is_in_use = false;    // the owner has the lock or is asking for it
     bool is_reserved = false;  // by `reserver_`
+    core::Instant served_at{};  // when a call that had got all its locks last left
   };
   using Claims = std::map<LockName, Claim>;
   struct Member {
@@ -45,7 +46,7 @@ class Lobby {
   [[nodiscard]] bool enter(Member& member, std::span<const LockName> names, core::Instant now);
   // These two have no effect on a call that has not entered.
   void set_in_use(const Member& member, int name, bool is_in_use);
-  void leave(Member& member);
+  void leave(Member& member, bool was_served);
   void on_timer(Member& member, core::Instant now);  // only while it waits
 
  private:

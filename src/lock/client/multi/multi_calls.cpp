@@ -65,7 +65,7 @@ void MultiCalls::begin(CallEntry& entry, std::optional<int> waits_for) {
 }
 
 void MultiCalls::remove(CallEntry& entry) {
-  lobby_.leave(entry.value.member);
+  lobby_.leave(entry.value.member, entry.value.held);
   scheduler_.clear_timer({Machine::multi, entry.slot});
   calls_.remove(entry);
 }

@@ -67,6 +67,18 @@ TEST_F(InTheLobby, AnUnusedNameHoldsACallUpForHalfOfItsWaitAtMost) {
   EXPECT_TRUE(behind.lease);
 }
 
+TEST_F(InTheLobby, SuccessiveClaimsOfAnUnusedNameDoNotAddUp) {
+  taken = {'a'};
+  get("ab", {.wait = 400ms});
+  pass(100ms);
+  get("ab", {.wait = 2s});
+  pass(100ms);
+  const Caller& behind = get("bc", {.wait = 1s});
+  pass(200ms);
+  pass(300ms);
+  EXPECT_TRUE(behind.lease);
+}
+
 TEST_F(InTheLobby, CallsForALockThatIsHeldForLongDoNotHoldUpTheirOtherNames) {
   get("ax");
   pass(1s);
