@@ -95,14 +95,14 @@ CallId Entrance::throttle(std::unique_ptr<Ticket> ticket) {
                        timeout ? core::Deadline(*ticket->called_at, *timeout) : core::Deadline(),
                        ticket->receipt.order);
   if (!ticket->is_for_several()) by_name_.add(*ticket);
-  ++context_.unstarted_calls;
+  context_.unstarted_calls += ticket->name_count();
   return keep(std::move(ticket));
 }
 
 void Entrance::unthrottle(Ticket& ticket) {
   context_.backlog.remove(ticket.item);
   if (!ticket.is_for_several()) by_name_.remove(ticket);
-  --context_.unstarted_calls;
+  context_.unstarted_calls -= ticket.name_count();
 }
 
 void Entrance::resume(std::uint32_t slot) {

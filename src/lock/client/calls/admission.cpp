@@ -73,7 +73,7 @@ Call& Admission::add(const AcquireOptions& options, const CallSpec& spec, Acquir
 
 expected<CallId, Error> Admission::acquire(const core::LockRequest& request, AcquireCallback done,
                                            LeaseEvents events, CallSpec spec) {
-  if (auto why = refusal(request)) return unexpected<Error>(std::move(*why));
+  REDLOCK_ASSERT(!sessions_.is_closed());
   const AcquireOptions& options = request.options;
   const bool tries = options.wait == core::Millis{0};
   LocalQueue& queue = queues_.of(request.name.str());

@@ -29,7 +29,7 @@ class Admission final : public Sessions::Listener {
   // ---- calls; client.h describes them. This bit is set in their slots, so their ids never equal those of
   // leases.
   static constexpr std::uint32_t kCall = std::uint32_t{1} << 30U;
-  // Of `spec`, the caller sets the order and the keys.
+  // The caller has checked refusal(), perhaps some time ago. Of `spec`, it sets the order and the keys.
   expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events,
                                   CallSpec spec);
   // For request.adopted. The lease already has the lock, so the call enters no queue.

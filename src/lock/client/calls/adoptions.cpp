@@ -73,6 +73,7 @@ expected<void, Error> Adoptions::ask_for_lock(CallId id, core::Millis wait) {
   options.wait = std::min(wait, *options.try_timeout);
   // The keys of the adoption lock must outlast those of the lease.
   const KeySpec keys{.is_own = true, .extra_ttl = core::max_key_lifetime(context_.config.max_ttl)};
+  if (auto why = admission_.refusal(request)) return unexpected<Error>(std::move(*why));
   auto call = admission_.acquire(
       request, [this, id](expected<Granted, Error> result) { on_lock(id, std::move(result)); },
       events_for(id), {.order = admission_.next_order(), .keys = keys});

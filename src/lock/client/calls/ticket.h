@@ -44,6 +44,7 @@ class Ticket {
   // Whether it waits for one lock, and has only the usual options.
   [[nodiscard]] bool is_simple() const { return !details_ && wait_ != core::Millis{0}; }
   [[nodiscard]] bool is_for_several() const { return details_ && !details_->all.empty(); }
+  [[nodiscard]] std::size_t name_count() const { return is_for_several() ? details_->all.size() : 1; }
   [[nodiscard]] bool is_patient() const { return details_ && details_->patient; }
   // How long the call may take, if that is limited.
   [[nodiscard]] std::optional<core::Millis> timeout() const {

@@ -30,7 +30,7 @@ bool Lobby::enter(Member& member, std::span<const LockName> names, core::Instant
 
   if (waiting_.empty()) first_since_ = now;
   member.place = waiting_.insert(waiting_.end(), &member);
-  ++context_.unstarted_calls;
+  context_.unstarted_calls += member.claims.size();
   renew_reservation(now);
   scheduler_.set_timer({Machine::multi, member.slot},
                        member.deadline.has_passed(now) ? now : now + patience(member));
@@ -92,7 +92,7 @@ void Lobby::stop_waiting(Member& member) {
   if (waiting_.front() == &member) first_since_ = scheduler_.now();
   if (reserver_ == &member) reserve(nullptr);
   waiting_.erase(*std::exchange(member.place, std::nullopt));
-  --context_.unstarted_calls;
+  context_.unstarted_calls -= member.claims.size();
 }
 
 // All clients wait for the same shared name first, so that calls for the same names do not each get a

@@ -29,7 +29,8 @@ struct Context {
   SilentNodes silent{scheduler, states};
   SendWindow window{host, nodes};
   Backlog backlog{scheduler, window};
-  std::size_t unstarted_calls = 0;  // tickets and calls in the lobby; they count for max_pending_calls
+  // The names of the tickets and of the calls in the lobby. Each counts for max_pending_calls.
+  std::size_t unstarted_calls = 0;
 };
 
 // The nodes that must not get this request, because it would set an attempt's key while they settle.

@@ -142,7 +142,7 @@ TEST_F(InTheLobby, ACallThatIsOverdueAtOnceHasItsOwnIdAndIsAnswered) {
 }
 
 TEST_F(InTheLobby, WaitingCallsCountAsPendingAndCanBeCancelledOrClosed) {
-  make([](ClientConfig& config) { config.max_pending_calls = 2; });
+  make([](ClientConfig& config) { config.max_pending_calls = 4; });  // each name counts
   get("ab");
   const Caller& cancelled = get("ac");
   const Caller& closed = get("ad");

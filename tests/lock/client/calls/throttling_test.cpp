@@ -277,6 +277,22 @@ TEST_F(Throttling, ThrottledCallsCountAsPendingAndAreObservedAtOnce) {
   EXPECT_EQ(events->kinds, (std::vector{LockEventKind::requested, LockEventKind::refused}));
 }
 
+TEST_F(Throttling, EachNameCountsAsPendingAndAnAcceptedCallIsNeverRefusedLater) {
+  make([](ClientConfig& config) { config.max_pending_calls = 34; });
+  fill_window();
+  const Caller& several = call(request_for("bcde"));
+  EXPECT_TRUE(start("x").refused);
+  serve();
+  EXPECT_TRUE(several.lease);
+
+  make([](ClientConfig& config) { config.max_pending_calls = 34; });
+  fill_window();
+  const Caller& single = start("a");
+  call(request_for("bcdefghijklmnopqrstuvwxyz"));
+  serve();
+  EXPECT_TRUE(single.lease);
+}
+
 TEST_F(Throttling, ACallCanBeCancelledAfterItHasLeftTheBacklog) {
   fill_window();
   taken = {'a'};
