@@ -25,12 +25,13 @@ void TakeWindow::count() {
   window_.on_sent(NodeSet::of(kMajority), nodes_.host().now());
 }
 
-// Once a whole window of takes has failed, the waiting ones fail with them, without being sent.
+// A short stall fails one window of takes. Once two in a row have failed, the waiting takes fail with them,
+// without being sent.
 void TakeWindow::on_ended(const std::optional<std::string>& error) {
   window_.on_reply(kMajority, error ? core::Reply{core::ReplyKind::unknown, Cause::disconnected}
                                     : core::Reply{core::ReplyKind::granted});
   failures_ = error ? failures_ + 1 : 0;
-  const bool is_outage = failures_ >= window_.limit();
+  const bool is_outage = failures_ >= 2 * window_.limit();
   if (is_outage) failures_ = 0;
   while (!waiting_.empty() && (is_outage || take_room())) {
     nodes_.later(

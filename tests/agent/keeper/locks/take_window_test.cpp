@@ -58,6 +58,16 @@ TEST_F(KeeperTakeWindow, WaitingTakesFailDuringAnOutage) {
   EXPECT_EQ(failed, 600);
 }
 
+TEST_F(KeeperTakeWindow, AShortStallFailsOnlyTheTakesThatWereSent) {
+  flood();
+  for (int take = 0; take < 256; ++take)
+    for (const int node : {0, 1})
+      first.host.answer(core::node_at(node), {core::ReplyKind::failed, Cause::permission});
+  pass(5ms);
+  EXPECT_EQ(failed, 256);
+  EXPECT_EQ(answered, 344);
+}
+
 TEST_F(KeeperTakeWindow, OneFailureDoesNotOpenTheWindow) {
   flood();
   for (const int node : {0, 1})
