@@ -199,7 +199,7 @@ class Break(ProgramTest):
         env = self.env(REDLOCK_NODES=",".join(urls[:3] + dead[:2]))
         result = self.expect(self.redlock("break", "--yes", "--now", self.name + "2", env=env), 0)
         self.assertIn("3 of 5", result.stdout)
-        self.assert_mentions(result.stderr, f"'{self.name}2'", "'redlock break'")
+        self.assert_mentions(result.stderr, f"'{self.name}2'", "repeat this command")
         self.assertRegex(result.stdout, r"unreachable .* not broken\n")
 
     def test_quiet(self):

@@ -59,6 +59,8 @@ class Faults(StandbyTest):
             fault.inject(node)
         if fault.reason:
             becomes(address, 503, "1 of 3")
+        if fault.name == "replica":  # the client reconnects, which can show the same before the next write check
+            becomes(address, 503, "writes fail on 2")
         self.stays(address, 503 if fault.reason else 200, self.nodes[2])
 
 

@@ -110,7 +110,9 @@ class Descendants(OwnNodesTest):
     def test_the_documented_way_to_change_the_user_lets_a_job_take_its_time(self) -> None:
         (command,) = manual.inline("docs/use/run.md", "setpriv")
         os.chmod(self.directory, 0o755)
-        manual.stand_in(Path(self.directory), "job.sh", "trap 'sleep 3; echo cleaned; exit' TERM; id -un; sleep 600 & wait")
+        # The child reports, because it would miss a signal that arrives while it is still a copy of the script.
+        script = "trap 'sleep 3; echo cleaned; exit' TERM; sh -c 'id -un; exec sleep 600' & wait"
+        manual.stand_in(Path(self.directory), "job.sh", script)
         run = self.start("run", "job", "--", *command.replace("app", "daemon").split(), cwd=self.directory)
         self.assertEqual(run.stdout.readline(), "daemon\n")
         run.terminate()
