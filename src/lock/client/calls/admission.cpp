@@ -276,7 +276,8 @@ void Admission::start_request(LocalQueue& queue) {
 
 // Returns true if the idle queue may ask the nodes for `call` now. Otherwise, throttles it.
 bool Admission::admit(LocalQueue& queue, Call& call) {
-  if (call.spec.is_urgent || call.spec.order == admitted_) return true;
+  if (call.spec.is_urgent && context_.window.has_urgent_room()) admitted_ = call.spec.order;
+  if (call.spec.order == admitted_) return true;
   const bool tries = call.setup.mode == CallMode::try_lock;
   if ((queue.has_turn || context_.backlog.lets_pass()) && context_.window.has_room()) {
     admitted_ = call.spec.has_siblings ? call.spec.order : 0;

@@ -33,7 +33,7 @@ struct CallSpec {
   bool is_held = false;                      // another client is known to have the lock
   // If it has less time left than it needs after the grant, later calls go first.
   core::Micros time_needed{0};
-  bool is_urgent = false;     // it keeps other locks idle, so it is neither passed over nor throttled
+  bool is_urgent = false;     // it keeps other locks idle, so it is not passed over, and throttled last
   bool has_siblings = false;  // calls with the same order enter the send window together
   int rounds = 1;             // how many rounds on the nodes its wait must cover
   bool joins_cohort = true;

@@ -1,6 +1,8 @@
 // Calls that wait for the send window (docs/internals/waiting.md; rules L2, L13 and L14).
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <map>
 #include <string>
 #include <tuple>
 
@@ -231,6 +233,32 @@ TEST_F(Throttling, HeartbeatsWaitForRoom) {
   EXPECT_EQ(in_flight(), 32U);
   serve();
   EXPECT_EQ(sent<core::EnterRequest>().size(), 100U);
+}
+
+TEST_F(Throttling, CallsThatGetTheirFirstLockTogetherCollectWithinTwiceTheLimit) {
+  taken = {'-'};
+  for (int i = 0; i < 100; ++i) {
+    const std::vector names{*LockName::make(std::to_string(i) + "-"),
+                            *LockName::make(std::to_string(i) + "x")};
+    call({.name = names.front(), .options = {.ttl = 1280ms}, .all = names});
+  }
+  serve();
+  pass(300ms);
+  std::map<std::string, core::EnterRequest> entries;
+  for (const Sent& one : std::exchange(nodes->sent, {}))
+    if (one.is<core::EnterRequest>()) entries.insert_or_assign(one.key, one.as<core::EnterRequest>());
+  ASSERT_EQ(entries.size(), 100U);
+  taken.clear();
+  for (const auto& entry : entries)
+    for (int i = 0; i < 3; ++i)
+      nodes->event([&](Client& client) {
+        const core::HandOverMessage message{entry.second.token, entry.second.heartbeat, core::kNoFencing};
+        client.on_hand_over(core::node_at(i), entry.first, message, nullptr);
+      });
+  nodes->finish_iteration();
+  EXPECT_EQ(sent<core::AcquireRequest>().size() + sent<core::EnterRequest>().size(), 64U);
+  serve();
+  EXPECT_TRUE(std::ranges::all_of(callers, [](const auto& caller) { return caller->lease.has_value(); }));
 }
 
 TEST_F(Throttling, AThrottledCallKeepsAllOfItsOptions) {
