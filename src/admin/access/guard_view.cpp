@@ -123,7 +123,8 @@ void find_marks(std::vector<NodeProbe>& probes, const ClientOptions& options) {
     if (!probe.known() || probe.found.reading.mark_state == core::MarkState::missing) continue;
     probe.state = GuardState::mismatched;
     probe.stops_clients = true;
-    probe.conversion_advice = options::conversion_advice(options::valid_urls(options.nodes));
+    probe.conversion_advice =
+        options::conversion_advice(options::with_login_hints(options::valid_urls(options.nodes), options));
   }
 }
 

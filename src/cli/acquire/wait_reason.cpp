@@ -8,6 +8,7 @@
 #include "cli/display/lock_table.h"
 #include "cli/display/status_table.h"
 #include "cli/display/table.h"
+#include "cli/settings/databases.h"
 #include "cli/system/advice.h"
 #include "cli/system/name_text.h"
 #include "redlock/admin.h"
@@ -64,6 +65,7 @@ WaitReason reason_to_wait(ClientOptions client, const std::vector<LockName>& loc
   client.log = nullptr;  // the manager already logs the errors of these nodes
   const auto status = admin::status(client, {.count_locks = false});
   if (status && !status->ready) return why_not_ready(*status);
+  if (has_session_locks(client.nodes)) return {"held by another session", {}};  // it cannot be inspected
   for (const admin::Inspection& lock :
        admin::inspect(client, locks).value_or(std::vector<admin::Inspection>()))
     if (lock.time_left) return why_held(lock, locks.size() == 1);

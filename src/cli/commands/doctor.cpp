@@ -129,7 +129,20 @@ std::string doctor_json(const admin::Diagnosis& diagnosis) {
   return line({{"findings", findings}, {"maintenance", maintenance}});
 }
 
-// The library does not know the options of the command line, so its commands would not work when pasted.
+// The library does not know the options of the command line, so its commands would reach another deployment
+// when pasted.
+void add_own_options(std::string& remedy) {
+  static const std::vector<CommandWords> kMentioned{
+      {"init"},          {"init", "--print-sql"}, {"status"},       {"probe"},
+      {"probe", "NODE"}, {"inspect", "NAME"},     {"break", "NAME"}};
+  for (const CommandWords& command : kMentioned) {
+    const std::string bare = "'redlock " + joined(command, " ") + "'";
+    if (const auto at = remedy.find(bare); at != std::string::npos)
+      remedy.replace(at, bare.size(), mentioned_redlock(command));
+  }
+}
+
+// These commands depend on the state of all nodes.
 void advise_own_commands(ClientOptions client, std::vector<Finding>& findings) {
   const auto has_command = [](const Finding& each) {
     return each.id == "leaving" || each.id == "guard-mismatch";
@@ -164,7 +177,11 @@ int doctor(const ClientOptions& client, const DoctorArguments& arguments, Output
   auto diagnosis = admin::diagnose(judged, arguments.options);
   if (!diagnosis) return output.fail(failure(client, diagnosis.error()));
   std::vector<Finding>& findings = diagnosis->findings;
-  if (!output.json) advise_own_commands(client, findings);
+  if (!output.json) {
+    for (Finding& finding : findings) add_own_options(finding.remedy);
+    for (admin::MaintenanceCost& cost : diagnosis->maintenance) add_own_options(cost.remedy);
+    advise_own_commands(client, findings);
+  }
   for (Finding& finding : findings)
     if (output.doubts_server_type() && (finding.id == "unreachable" || finding.id == "refused"))
       finding.remedy = output.guessed_server + ". If the type is right, " + finding.remedy;

@@ -148,6 +148,8 @@ std::string remedy(const std::vector<NodeUrl>& urls, const Error& error) {
     case ErrorCode::wrong_thread:
       return "";
     case ErrorCode::contended:
+      if (error.detail.empty() && std::ranges::any_of(urls, &NodeUrl::session_locks))
+        return "wait for the lock (--wait)";  // session locks cannot be inspected
       return error.detail.empty() ? "wait for the lock (--wait), or find the holder with " +
                                         mentioned_redlock({"inspect", "NAME"})
                                   : "";

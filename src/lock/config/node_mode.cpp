@@ -124,6 +124,15 @@ Mode mode_of(const ClientOptions& options) {
   return url ? mode_of(*url) : Mode::standard;
 }
 
+std::vector<NodeUrl> with_login_hints(std::vector<NodeUrl> urls, const ClientOptions& options) {
+  for (NodeUrl& url : urls) {
+    if (url.has_password) continue;
+    if (url.user.empty()) url.user = options.user.value_or("");
+    url.has_password = options.password || options.password_file || options.credentials;
+  }
+  return urls;
+}
+
 std::string unmark_commands(const std::vector<NodeUrl>& urls) {
   std::string commands;
   for (const NodeUrl& url : urls) (commands += commands.empty() ? "" : " && ") += unmark_command(url);

@@ -43,6 +43,8 @@ inline bool is_development(const ClientOptions& options) {
   return mode_of(options) == Mode::development;
 }
 
+// Returns the URLs with what a command must know of their login: the user, and whether it needs a password.
+std::vector<NodeUrl> with_login_hints(std::vector<NodeUrl> urls, const ClientOptions& options);
 // The commands that remove the guard's mark from these nodes, without redlock's CLI. They contain no
 // password.
 std::string unmark_commands(const std::vector<NodeUrl>& urls);

@@ -77,9 +77,8 @@ std::string identity_of(const HolderIdentity& holder, const std::string& host) {
 }
 
 void add_advice(const ClientOptions& options, Configuration& made) {
-  std::vector<NodeUrl> nodes = made.host.nodes;
-  for (NodeUrl& url : nodes)
-    url.has_password = url.has_password || options.password_file || options.credentials;
+  const std::vector<NodeUrl> nodes = options::with_login_hints(made.host.nodes, options);
+  made.host.unmark_commands = options::unmark_commands(nodes);
   made.client.conversion_advice = options::conversion_advice(nodes);
   made.client.first_contact_advice = options::first_contact_advice(nodes);
 }

@@ -97,6 +97,7 @@ class PastedAdvice(OwnNodesTest):
             node.command("SET", PREFIX + name, "stranger", *expiry)
 
     def test_new_nodes(self) -> None:
+        self.advice(" init", "doctor")
         self.paste(self.advice(" init", "status"))
         self.succeed("acquire", "--try", "job")
 
@@ -190,6 +191,21 @@ class PastedAdvice(OwnNodesTest):
         del self.given["--password-file"]
         said = self.redlock(*self.typed("--password-command", f"echo {PASSWORD}", "top")).stderr
         self.assert_mentions(self.command_in(said, " list"), "--password-command ...")
+
+    def test_doctor_knows_each_command_in_its_remedies(self) -> None:
+        known = (manual.ROOT / "src/cli/commands/doctor.cpp").read_text("utf-8")
+        for path in (manual.ROOT / "src/admin/doctor").glob("*.cpp"):
+            text = re.sub(r'"\s+"', "", path.read_text("utf-8"))
+            for command in set(re.findall(r"'redlock ([^']+)'", text)) - {"agent", "replace", "slots"}:  # those are only named
+                self.assertIn('{"' + command.replace(" ", '", "') + '"}', known, path)
+
+    def test_the_removal_of_the_guard_asks_for_the_password(self) -> None:
+        self.succeed("init")
+        nodes = self.given["--nodes"]
+        for parameter, *arguments in (("dev=true", "status"), ("dev=true", "acquire", "x"), ("guard=off", "acquire", "x")):
+            self.given["--nodes"] = ",".join(f"{url}?{parameter}" for url in nodes.split(","))
+            done = self.redlock(*self.typed(*arguments))
+            self.assertIn("--user ops --askpass", done.stdout + done.stderr, (parameter, arguments))
 
     def test_no_message_builds_a_command_from_text(self) -> None:
         for path in (manual.ROOT / "src/cli").rglob("*.cpp"):

@@ -33,6 +33,7 @@ struct HostConfig {
   bool guarded = false;          // votes need the guard's checks
   bool administers = false;      // the host serves a command such as `status`, and takes no locks
   bool looks_for_marks = false;  // guard=off, until the client has warned of guarded clients
+  std::string unmark_commands;   // for that warning
   bool read_only = false;        // the client creates no database file and no table
   std::function<void(LogLevel, std::string_view)> log;  // may be empty
   // Reports a setting that can give two holders. Without `log`, it uses stderr, or is empty for

@@ -5,8 +5,6 @@
 #include <cstddef>
 #include <utility>
 
-#include "lock/config/node_mode.h"
-
 namespace redlock::net {
 namespace {
 
@@ -42,7 +40,7 @@ void NodeLink::report_mark() {
       "node " + shared_.nodes[core::position(node_)].label() +
       ": guarded clients have used this node, and after a restart or failover this client can "
       "take locks that they hold; remove guard=off. If no such client is left, run " +
-      options::unmark_commands(shared_.nodes));
+      shared_.unmark_commands);
 }
 
 void NodeLink::report_down() {
