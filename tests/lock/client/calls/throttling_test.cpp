@@ -241,9 +241,8 @@ TEST_F(Throttling, CallsThatGetTheirFirstLockTogetherCollectWithinTwiceTheLimit)
     const std::vector names{*LockName::make(std::to_string(i) + "-"),
                             *LockName::make(std::to_string(i) + "x")};
     call({.name = names.front(), .options = {.ttl = 1280ms}, .all = names});
+    serve();  // one at a time, so that the limit stays at 32
   }
-  serve();
-  pass(300ms);
   std::map<std::string, core::EnterRequest> entries;
   for (const Sent& one : std::exchange(nodes->sent, {}))
     if (one.is<core::EnterRequest>()) entries.insert_or_assign(one.key, one.as<core::EnterRequest>());
