@@ -25,8 +25,8 @@ class Lobby {
     int members = 0;
     bool was_shared = false;  // it has had several members
     const Member* owner = nullptr;
-    bool is_in_use = false;    // the owner has the lock or is asking for it
-    bool is_reserved = false;  // by `reserver_`
+    bool is_in_use = false;     // the owner has the lock or is asking for it
+    bool is_reserved = false;   // by `reserver_`
     core::Instant served_at{};  // when a call that had got all its locks last left
   };
   using Claims = std::map<LockName, Claim>;
