@@ -70,6 +70,9 @@ class Node(RedisServer):
         """The server's own version; for other products than Redis also the compatible version of Redis."""
         return re.findall(r"^(?:redis|valkey|redict)_version:(\S+)", self.command("INFO", "server"), re.MULTILINE)
 
+    def is_older_than(self, *version: int) -> bool:
+        return tuple(int(part) for part in self.versions()[0].split(".")) < version
+
     def calls(self, command: str) -> int:
         """How often the server has executed the command."""
         found = re.search(rf"cmdstat_{command}:calls=([0-9]+)", self.command("INFO", "commandstats"))

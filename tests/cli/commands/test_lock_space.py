@@ -73,7 +73,7 @@ class LockSpace(support.OwnNodesTest):
         options = self.database(0, self.add_documented_user("locker"))
         self.assertEqual(self.database_warnings(*options), [])
         for node in self.cluster.nodes:
-            if not node.versions()[0].startswith("6."):
+            if not node.is_older_than(7):
                 self.assertEqual(node.command("ACL", "LOG"), [])
         self.assertNotIn("other-database", self.findings(*options))
 

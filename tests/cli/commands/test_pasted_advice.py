@@ -36,7 +36,8 @@ class PastedAdvice(OwnNodesTest):
             node = Node(self.directory, *tls)
             self.cluster.nodes.append(node)
             self.labels.append(f"127.0.0.1:{port}")
-            node.command("ACL", "SETUSER", "ops", "on", f">{PASSWORD}", "allkeys", "allchannels", "+@all")
+            channels = () if node.is_older_than(6, 2) else ("allchannels",)
+            node.command("ACL", "SETUSER", "ops", "on", f">{PASSWORD}", "allkeys", *channels, "+@all")
         self.nodes = self.cluster.nodes[:3]
         (self.files / "ca").write_bytes(Path(ca).read_bytes())
         (self.files / "password").touch(0o600)

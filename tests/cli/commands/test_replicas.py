@@ -25,7 +25,7 @@ class ReplicaTest(support.OwnNodesTest):
     def setUp(self) -> None:
         super().setUp()
         self.master = self.cluster.nodes[0]
-        if [int(part) for part in self.master.versions()[0].split(".")] < [6, 2, 7]:
+        if self.master.is_older_than(6, 2, 7):
             raise unittest.SkipTest("before Redis 6.2.7, no replica settings are safe")
         self.replicas: list[Node] = []
 

@@ -27,6 +27,8 @@ class LossCauses(OwnNodesTest):
         self.assert_loss(Node.pause, "respond", True)
 
     def test_nodes_that_refuse_writes(self) -> None:
+        if self.cluster.nodes[0].is_older_than(6, 2, 7):
+            self.skipTest("before Redis 6.2.7, scripts ignore min-replicas-to-write")
         self.assert_loss(lambda node: node.command("CONFIG", "SET", "min-replicas-to-write", 1), "NOREPLICAS", False)
 
     def test_nodes_that_may_evict(self) -> None:

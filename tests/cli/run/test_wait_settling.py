@@ -2,6 +2,7 @@
 
 import signal
 import time
+import unittest
 
 from health_support import NewNodesTest, restart_empty
 from support import LIMIT, Node, eventually, main
@@ -9,6 +10,8 @@ from support import LIMIT, Node, eventually, main
 
 def restart_loading(node: Node, seconds: int) -> None:
     """Restarts the node with a snapshot that takes at least so long to load."""
+    if node.is_older_than(7):
+        raise unittest.SkipTest("before Redis 7, a server answers too rarely while it loads")
     node.kill()
     node.options += ("--dbfilename", f"{node.port}.rdb", "--rdbcompression", "no")
     node.start()
