@@ -25,13 +25,14 @@ void TakeWindow::count() {
   window_.on_sent(NodeSet::of(kMajority), nodes_.host().now());
 }
 
-// A short stall fails one window of takes. Once two in a row have failed, the waiting takes fail with them,
-// without being sent.
+// A short stall fails the takes in flight. Once a further window has failed too, the waiting takes fail with
+// them, without being sent.
 void TakeWindow::on_ended(const std::optional<std::string>& error) {
+  if (failures_ == 0) exposed_ = window_.limit() - window_.room();
   window_.on_reply(kMajority, error ? core::Reply{core::ReplyKind::unknown, Cause::disconnected}
                                     : core::Reply{core::ReplyKind::granted});
   failures_ = error ? failures_ + 1 : 0;
-  const bool is_outage = failures_ >= 2 * window_.limit();
+  const bool is_outage = failures_ >= exposed_ + window_.limit();
   if (is_outage) failures_ = 0;
   while (!waiting_.empty() && (is_outage || take_room())) {
     nodes_.later(

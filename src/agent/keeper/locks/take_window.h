@@ -35,6 +35,7 @@ class TakeWindow {
   client::SendWindow window_;  // a take ends with its majority, so all nodes count as one
   std::deque<Start> waiting_;
   int failures_ = 0;  // in a row
+  int exposed_ = 0;   // the takes that were in flight at the first of them
 };
 
 }  // namespace redlock::keeper

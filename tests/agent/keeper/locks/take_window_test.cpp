@@ -68,6 +68,22 @@ TEST_F(KeeperTakeWindow, AShortStallFailsOnlyTheTakesThatWereSent) {
   EXPECT_EQ(answered, 344);
 }
 
+TEST_F(KeeperTakeWindow, AShortStallSparesTheWaitingTakesOfAWindowThatHasGrown) {
+  TakeWindow window(first.keeper->nodes);
+  int in_flight = 0;
+  const auto fill = [&] {
+    while (window.admit()) ++in_flight;
+  };
+  for (fill(); in_flight < 1000; fill()) {
+    window.on_ended(std::nullopt);
+    --in_flight;
+  }
+  for (int i = 0; i < 2000; ++i) window.wait([this](const auto& error) { failed += error ? 1 : 0; });
+  for (; in_flight > 0; --in_flight) window.on_ended("timed out");
+  first.host.finish_iteration();
+  EXPECT_EQ(failed, 0);
+}
+
 TEST_F(KeeperTakeWindow, OneFailureDoesNotOpenTheWindow) {
   flood();
   for (const int node : {0, 1})
