@@ -32,10 +32,14 @@ bool Lobby::enter(Member& member, std::span<const LockName> names, core::Instant
   member.place = waiting_.insert(waiting_.end(), &member);
   context_.unstarted_calls += member.claims.size();
   renew_reservation(now);
-  scheduler_.set_timer({Machine::multi, member.slot},
-                       member.deadline.has_passed(now) ? now : now + patience(member));
+  set_timer(member, now + patience(member), now);
   scheduler_.arm();
   return false;
+}
+
+void Lobby::set_timer(const Member& member, core::Instant at, core::Instant now) {
+  scheduler_.set_timer({Machine::multi, member.slot},
+                       core::sooner(at, member.deadline.at().value_or(at), now));
 }
 
 // A name that its owner is not using would stay idle, so such a claim lapses, like a reservation. New
@@ -117,9 +121,23 @@ void Lobby::on_timer(Member& member, core::Instant now) {
     stop_waiting(member);
     return start_(member.slot, *name);
   }
-  const core::Instant next = now + patience(member);
-  scheduler_.set_timer({Machine::multi, member.slot},
-                       core::sooner(next, member.deadline.at().value_or(next), now));
+  set_timer(member, next_lapse(member, now), now);
+}
+
+// A lapse is no event that would cause a review.
+core::Instant Lobby::next_lapse(const Member& member, core::Instant now) const {
+  core::Instant next = now + patience(member);
+  const auto consider = [&](core::Instant since) {
+    if (const auto lapse = since + patience(member); !core::passed(lapse, now))
+      next = core::sooner(next, lapse, now);
+  };
+  for (const auto one : member.claims) {
+    const Claim& claim = one->second;
+    consider(claim.served_at);
+    if (claim.owner != nullptr) consider(claim.owner->since);
+    if (claim.is_reserved) consider(reserved_at_);
+  }
+  return next;
 }
 
 void Lobby::reserve(Member* member) {

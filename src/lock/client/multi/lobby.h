@@ -51,6 +51,8 @@ class Lobby {
 
  private:
   [[nodiscard]] std::optional<int> obstacle(const Member& member, core::Instant now) const;
+  [[nodiscard]] core::Instant next_lapse(const Member& member, core::Instant now) const;
+  void set_timer(const Member& member, core::Instant at, core::Instant now);
   void claim(Member& member, core::Instant now);
   void admit(Member& member, core::Instant now);
   void stop_waiting(Member& member);

@@ -79,6 +79,19 @@ TEST_F(InTheLobby, SuccessiveClaimsOfAnUnusedNameDoNotAddUp) {
   EXPECT_TRUE(behind.lease);
 }
 
+TEST_F(InTheLobby, ACallStartsWhenAClaimThatIsNewerThanItselfLapses) {
+  taken = {'a'};
+  Caller& first = get("bd");
+  get("ab", {.wait = 10s});
+  const Caller& behind = get("bc", {.wait = 1s});
+  pass(100ms);
+  release(first);
+  for (int i = 0; i < 499; ++i) pass(1ms);
+  EXPECT_FALSE(behind.lease);
+  pass(1ms);
+  EXPECT_TRUE(behind.lease);
+}
+
 TEST_F(InTheLobby, CallsForALockThatIsHeldForLongDoNotHoldUpTheirOtherNames) {
   get("ax");
   pass(1s);
@@ -126,6 +139,15 @@ TEST_F(InTheLobby, ACallEndsAtItsDeadlineWithTheCauseOfTheLockInItsWay) {
   const Caller& behind_outage = get("df", {.wait = 300ms});
   for (int i = 0; i < 300; ++i) pass(1ms);
   EXPECT_EQ(error_of(behind_outage), ErrorCode::no_quorum);
+}
+
+TEST_F(InTheLobby, ACallThatEntersLateStillEndsAtItsDeadline) {
+  get("ab");
+  core::LockRequest request = request_for("ac", {.wait = 1s});
+  request.called_at = nodes->time - 800ms;
+  const Caller& late = call(request);
+  pass(200ms);
+  EXPECT_EQ(late.answers, 1);
 }
 
 TEST_F(InTheLobby, ACallThatIsOverdueAtOnceHasItsOwnIdAndIsAnswered) {
