@@ -172,6 +172,11 @@ bool Admission::earlier_waits(CallId lease) {
   return next != nullptr && next->spec.order < held->holder.order;
 }
 
+bool Admission::is_throttled(CallId waiting) {
+  const Call* const call = find(waiting);
+  return call != nullptr && call->queue != nullptr && call->queue->is(QueueState::throttled);
+}
+
 PartId Admission::later_holder(CallId waiting) {
   const Call& call = *find(waiting);
   if (!call.queue->is(QueueState::held)) return {};

@@ -55,6 +55,7 @@ class Admission final : public Sessions::Listener {
   // True if another call of this client waits for the lock of this lease, and began before the lease's own
   // call.
   [[nodiscard]] bool earlier_waits(CallId lease);
+  [[nodiscard]] bool is_throttled(CallId waiting);
   // Returns CallSpec::part of the holder of the lock for which this call waits, if the holder began later.
   [[nodiscard]] PartId later_holder(CallId waiting);
 

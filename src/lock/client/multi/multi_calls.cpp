@@ -257,6 +257,11 @@ void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {
 void MultiCalls::on_timer(std::uint32_t slot) {
   calls_.each_at(slot, [&](CallEntry& entry) {
     if (entry.value.member.place) return lobby_.on_timer(entry.value.member, scheduler_.now());
+    // Releases are not throttled, so all throttled calls would send theirs at once (L14).
+    each_part(entry.value, [&](const PartEntry& part) {
+      if (!part.value.held && admission_.is_throttled(part.value.session))
+        entry.value.machine.on_throttled(scheduler_.now());
+    });
     entry.value.machine.on_wake(scheduler_.now(), actions_);
     run(entry);
   });

@@ -90,6 +90,10 @@ void MultiAcquisition::on_unfinished(ErrorCode why, Instant now, MultiActions& o
   retry_at_ = now + backoff_.next(why, Millis{-1}, setup_.jitter);
 }
 
+void MultiAcquisition::on_throttled(Instant now) {
+  if (state_ == State::collecting && passed(idle_until_, now)) idle_until_ = now + kMinIdleTimeout;
+}
+
 void MultiAcquisition::on_wake(Instant now, MultiActions& out) {
   // Check the deadline only in these two states. In the others, the call attempts or waits for single locks.
   // Those attempts and waits end at the same deadline, with an error that explains the failure better than

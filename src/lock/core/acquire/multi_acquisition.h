@@ -88,6 +88,8 @@ class MultiAcquisition {
   void on_finished(MultiActions& out);
   // The driver could not prepare the common lease.
   void on_unfinished(ErrorCode why, Instant now, MultiActions& out);
+  // The driver has yet to ask for a missing lock, so the idle timeout must not end now.
+  void on_throttled(Instant now);
   void on_wake(Instant now, MultiActions& out);
   // The latest time at which the driver must call on_wake().
   [[nodiscard]] std::optional<Instant> deadline(Instant now) const;

@@ -256,7 +256,11 @@ TEST_F(Throttling, CallsThatGetTheirFirstLockTogetherCollectWithinTwiceTheLimit)
       });
   nodes->finish_iteration();
   EXPECT_EQ(sent<core::AcquireRequest>().size() + sent<core::EnterRequest>().size(), 64U);
+  nodes->advance(60ms);  // beyond the idle timeout
+  EXPECT_EQ(std::ranges::count(locks_in<core::RemoveRequest>(), '-'), 64)
+      << "throttled calls release nothing";
   serve();
+  pass(1ms);
   EXPECT_TRUE(std::ranges::all_of(callers, [](const auto& caller) { return caller->lease.has_value(); }));
 }
 
