@@ -162,7 +162,7 @@ class PastedAdvice(OwnNodesTest):
     def test_a_wait_for_nodes_that_are_down(self) -> None:
         self.succeed("init")
         for node in self.nodes[1:]:
-            node.command("CONFIG", "SET", "tls-port", 0)
+            node.kill()
         waiter = self.start(*self.typed("acquire", "job"))
         said = next(line for line in waiter.stderr if " status" in line)
         self.assert_mentions(self.paste(self.command_in(said, " status"), 69), *self.labels[:3])

@@ -62,7 +62,10 @@ class Campaign(ElectionTest):
         node = self.cluster.nodes[0]
         mark = node.command("GET", "redlock:guard")
         node.command("SET", "redlock:guard", mark.replace("default", "another"))
+        # Otherwise two nodes could show the leader first, and the candidate would have started to stand by.
+        self.cluster.nodes[1].pause()
         self.assertEqual(self.candidate("c").wait(LIMIT), 64)
+        self.cluster.nodes[1].resume()
         assert standby.stderr
         self.assertTrue(any("still standing by" in line for line in standby.stderr))
         leader.terminate()
