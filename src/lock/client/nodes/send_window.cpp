@@ -62,6 +62,7 @@ void SendWindow::on_sent(core::NodeSet nodes, core::Instant now) {
     if (limit() < initial_limit() || core::passed(*answered_at_ + target(true), now)) limit_.reset();
     round_trip_.reset();
   }
+  if (requests_.empty()) was_idle_ = connected_at_ && core::passed(*connected_at_ + kStartup, now);
   requests_.push_back({now, in_flight() + 1, is_limited});
 }
 
@@ -86,10 +87,8 @@ void SendWindow::on_reply(core::Node node, const core::Reply& reply) {
 // By its first measurement, a client that starts in a flood could have sent seconds of work. One that has
 // been idle since it connected more likely meets a network that has slowed down.
 void SendWindow::on_overdue() {
-  if (answered_at_ || requests_.empty()) return;
-  const auto sent = requests_.front().sent;
-  const bool was_idle = sent && connected_at_ && core::passed(*connected_at_ + kStartup, *sent);
-  if (!was_idle) limit_ = std::min(limit(), std::max(in_flight(), kMinInitial));
+  if (answered_at_ || requests_.empty() || was_idle_) return;
+  limit_ = std::min(limit(), std::max(in_flight(), kMinInitial));
 }
 
 void SendWindow::on_node_up(core::Node node) {

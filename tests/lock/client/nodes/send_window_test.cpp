@@ -145,6 +145,16 @@ TEST_F(SendWindowTest, AnOverdueRequestLowersNothingIfTheClientHasBeenIdleSinceI
   EXPECT_EQ(window.limit(), kInitial);
 }
 
+TEST_F(SendWindowTest, ANodeThatIsDownDoesNotHideThatTheClientHasBeenIdle) {
+  window.on_node_up(core::node_at(0));
+  host.advance(1s);
+  send(1);
+  reply(2, 1, kDown);
+  send(40);
+  reply(0, 1, kTimedOut);
+  EXPECT_EQ(window.limit(), kInitial);
+}
+
 TEST_F(SendWindowTest, AFullWindowDoublesWhileTheNodesKeepUp) {
   fill(2, 10ms);
   EXPECT_EQ(window.limit(), 4 * kInitial);
