@@ -177,6 +177,11 @@ bool Admission::is_throttled(CallId waiting) {
   return call != nullptr && call->queue != nullptr && call->queue->is(QueueState::throttled);
 }
 
+bool Admission::waits_for_holder(CallId waiting) {
+  const Call* const call = find(waiting);
+  return call != nullptr && why_waiting(*call, sessions_, scheduler_).code == ErrorCode::contended;
+}
+
 PartId Admission::later_holder(CallId waiting) {
   const Call& call = *find(waiting);
   if (!call.queue->is(QueueState::held)) return {};

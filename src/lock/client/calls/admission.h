@@ -56,6 +56,7 @@ class Admission final : public Sessions::Listener {
   // call.
   [[nodiscard]] bool earlier_waits(CallId lease);
   [[nodiscard]] bool is_throttled(CallId waiting);
+  [[nodiscard]] bool waits_for_holder(CallId waiting);
   // Returns CallSpec::part of the holder of the lock for which this call waits, if the holder began later.
   [[nodiscard]] PartId later_holder(CallId waiting);
 

@@ -48,6 +48,10 @@ class Lobby {
   void set_in_use(const Member& member, int name, bool is_in_use);
   void leave(Member& member, bool was_served);
   void on_timer(Member& member, core::Instant now);  // only while it waits
+  // Returns the call that has claimed this name of `member`, or null.
+  [[nodiscard]] static const Member* owner_of(const Member& member, int name) {
+    return member.claims.empty() ? nullptr : member.claims[static_cast<std::size_t>(name)]->second.owner;
+  }
 
  private:
   [[nodiscard]] std::optional<int> obstacle(const Member& member, core::Instant now) const;

@@ -214,9 +214,14 @@ void MultiCalls::fail(CallEntry& entry, ErrorCode why) {
 // ---- events ----------------------------------------------------------------------------------------------
 
 // Whether a part has failed only because the call had spent its time waiting for the holder of another lock.
-bool MultiCalls::is_cut_short(const MultiCall& call, const Error& why, core::Instant now) const {
-  return why.code == ErrorCode::too_slow && call.has_waited && call.deadline.has_passed(now) &&
-         holders_.cause(core::Sharing::exclusive, call.deadline.timeout(), now) == ErrorCode::contended;
+// Behind a claim, it has waited for whatever keeps the claim's owner waiting.
+bool MultiCalls::is_cut_short(const MultiCall& call, int name, const Error& why, core::Instant now) {
+  if (why.code != ErrorCode::too_slow || !call.has_waited || !call.deadline.has_passed(now)) return false;
+  if (const Lobby::Member* const owner = Lobby::owner_of(call.member, name))
+    each_part(calls_.at(owner->slot).value, [&](const PartEntry& part) {
+      if (!part.value.held && admission_.waits_for_holder(part.value.session)) holders_.on_holder(now);
+    });
+  return holders_.cause(core::Sharing::exclusive, call.deadline.timeout(), now) == ErrorCode::contended;
 }
 
 void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {
@@ -229,7 +234,7 @@ void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {
   if (result || result.error().code == ErrorCode::contended) holders_.on_holder(now);
   if (!result) {
     drop_part(*part);
-    if (!is_cut_short(call, result.error(), now)) {
+    if (!is_cut_short(call, name, result.error(), now)) {
       call.error = std::move(result.error());
       name_lock(call.error, call, name);
       call.has_waited = call.error.code == ErrorCode::contended;

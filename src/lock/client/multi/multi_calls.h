@@ -121,7 +121,7 @@ class MultiCalls {
   static void name_lock(Error& error, const MultiCall& call, int name);
   void look(MultiCall& call);
   void fail(CallEntry& entry, ErrorCode why);
-  [[nodiscard]] bool is_cut_short(const MultiCall& call, const Error& why, core::Instant now) const;
+  [[nodiscard]] bool is_cut_short(const MultiCall& call, int name, const Error& why, core::Instant now);
   void on_answer(PartId id, expected<Granted, Error> result);
   void make_way(CallEntry& entry);
 

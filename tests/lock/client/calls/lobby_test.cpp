@@ -163,6 +163,20 @@ TEST_F(InTheLobby, ACallThatIsOverdueAtOnceHasItsOwnIdAndIsAnswered) {
   EXPECT_EQ(next.answers, 0);
 }
 
+TEST_F(InTheLobby, ATimeoutBehindAnUnusedNameHasTheCauseOfItsOwnersWait) {
+  taken = {'a'};
+  Caller& first = get("bc");
+  get("xy");
+  get("ax");  // the oldest, which alone may start regardless
+  get("ab");
+  const Caller& behind = get("bd", {.wait = 200ms});
+  pass(150ms);
+  release(first);
+  serve();
+  pass(50ms);
+  EXPECT_EQ(error_of(behind), ErrorCode::contended);
+}
+
 TEST_F(InTheLobby, WaitingCallsCountAsPendingAndCanBeCancelledOrClosed) {
   make([](ClientConfig& config) { config.max_pending_calls = 4; });  // each name counts
   get("ab");
