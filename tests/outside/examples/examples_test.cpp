@@ -142,10 +142,15 @@ TEST_F(ExamplesTest, SellFailsVisiblyWithoutItsStock) {
 void stop_while_sleeping(Program& program) {
   ASSERT_TRUE(eventually([&] {
     program.signal(SIGSTOP);
-    long call = -1;
-    std::ifstream("/proc/" + std::to_string(program.pid()) + "/syscall") >> call;
-    if (call != SYS_clock_nanosleep) program.signal(SIGCONT);
-    return call == SYS_clock_nanosleep;
+    // The signal wakes the process, which needs a processor before it stops.
+    std::string call;
+    const bool has_stopped = eventually([&] {
+      std::ifstream("/proc/" + std::to_string(program.pid()) + "/syscall") >> call;
+      return call != "running";
+    });
+    const bool sleeps = has_stopped && call == std::to_string(SYS_clock_nanosleep);
+    if (!sleeps) program.signal(SIGCONT);
+    return sleeps;
   }));
 }
 
