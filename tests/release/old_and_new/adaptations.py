@@ -12,7 +12,11 @@ EXPIRED = (
 TOLD = [
     ("tests/cli/test_errors.py", "wait for it (--wait), or see whose it is with 'redlock inspect'", "wait for it (--wait)"),
     ("tests/cli/test_errors.py", '"refused, held by another token", "redlock inspect"', '"held by somebody else", "(--wait)"'),
-    ("tests/cli/test_errors.py", "or somebody broke it; the command was killed; if it was slow nodes, a longer --ttl helps", "break"),
+    (
+        "tests/cli/test_errors.py",
+        "or somebody broke it; the command was killed; if it was slow nodes, a longer --ttl helps",
+        "break",
+    ),
 ]
 # Only a key with a holder's note is trimmed now, so the note must arrive before the clocks are set back.
 NOTED = (
@@ -42,6 +46,11 @@ FLOOR = (
     'server->command({"KEYS", "redlock:adoption:*"})',
     'server->command({"KEYS", "redlock:adoption:*"}) + server->command({"KEYS", "redlock:fence:redlock:*"})',
 )
+# A bare 0 is a duration now. Other numbers still need their unit.
+ZERO = [(f'{{"0", "{text}"}}', f'{{"1", "{text}"}}') for text in ("has no unit", "no unit")]
+# After a partial break, the advice is to repeat the command as it was typed.
+REPEATED = ("2'\", \"'redlock break'\")", '2\'", "repeat")')
+IN_ALL_VERSIONS = [FLOOR, *ZERO, REPEATED]
 # Assertions on the wording of a message are tolerated (programs.py, released_tests.py). That is not enough where a test
 # waits for a message, counts it or branches on it, so these are translated in all versions.
 REWORDED = {
@@ -102,7 +111,7 @@ RESTATED = {
     '"executable?"': '"executable"',
     'assertIn("docs' '/acl.md"': 'assertIn("ACL"',  # in two parts, because that page no longer exists
     'assertIn("docs/operate/acl.md"': 'assertIn("ACL"',
-    'f"explains: {self.name}': 'f"NAME\'): {self.name}',
+    'f"explains: {self.name}': "f\"NAME'): {self.name}",
     "'co'; write run, ": "'co'; expected run, ",
     "--conflict-exit-code: '": "--conflict-exit-code: invalid exit code '",
     "--color: 'blue'": "--color: invalid value 'blue'",
@@ -185,14 +194,11 @@ ADAPTATIONS = {
         ),
     ],
 }
-# The tests of these versions need none of the changes above.
+# The tests of these versions need only IN_ALL_VERSIONS.
 UP_TO_DATE = ("c5f1f9e9", "ae3e9de6", "8de7b938")
 
 
-def adapted(version: str, file: Path, text: str) -> str:
-    """Returns the text of a released file with its changes."""
-    if version in UP_TO_DATE:
-        return text.replace(*FLOOR)
+def modernized(version: str, file: Path, text: str) -> str:
     for name, old, new in (ADOPTED, *ADAPTATIONS.get(version, [])):
         if file.match(name):
             if old not in text:
@@ -200,4 +206,13 @@ def adapted(version: str, file: Path, text: str) -> str:
             text = text.replace(old, new)
     for old, new in (REWORDED | RESTATED if file.suffix == ".py" else REWORDED).items():
         text = text.replace(old, new)
-    return text.replace(*FLOOR)
+    return text
+
+
+def adapted(version: str, file: Path, text: str) -> str:
+    """Returns the text of a released file with its changes."""
+    if version not in UP_TO_DATE:
+        text = modernized(version, file, text)
+    for old, new in IN_ALL_VERSIONS:
+        text = text.replace(old, new)
+    return text
