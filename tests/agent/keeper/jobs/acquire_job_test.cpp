@@ -142,6 +142,17 @@ TEST_F(AcquireJobTest, OnlyATokenThatBlocksFourAttemptsInARowCountsAsAHolder) {
   EXPECT_EQ(takes(), 4);
 }
 
+// Further takes would keep the holder's release waiting.
+TEST_F(AcquireJobTest, ATakeRecognizesItsAgentsLockBesideARivalsKey) {  // A1
+  for (const char* const rivals_node : {"0", "1"}) {
+    hold();
+    set_keys(rivals_node, kRival);
+    down("2");
+    before(2, [this] { down(""); });
+    EXPECT_EQ(acquire(), "take write: refused") << rivals_node;
+  }
+}
+
 TEST_F(AcquireJobTest, NodesThatRefuseWithoutAKeyShowNoHolder) {
   each_round = [this] { clock_ahead[0] = clock_ahead[1] += 1min; };
   before(11, [this] { each_round = nullptr; });
