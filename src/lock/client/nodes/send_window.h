@@ -81,7 +81,7 @@ class SendWindow {
   std::deque<Request> requests_;  // in flight, the oldest first
   std::optional<double> limit_;   // empty: the initial limit. Its fraction lets many clients grow slowly.
   std::optional<core::Instant> connected_at_;  // for the first time
-  bool was_idle_ = false;                      // the requests in flight began well after that
+  bool was_idle_ = false;                      // between connecting and sending the requests in flight
   std::optional<core::Instant> answered_at_;
   core::Instant full_at_;  // when an answer last found the limit reached
   core::Micros latency_{0};
