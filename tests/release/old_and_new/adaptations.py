@@ -12,11 +12,7 @@ EXPIRED = (
 TOLD = [
     ("tests/cli/test_errors.py", "wait for it (--wait), or see whose it is with 'redlock inspect'", "wait for it (--wait)"),
     ("tests/cli/test_errors.py", '"refused, held by another token", "redlock inspect"', '"held by somebody else", "(--wait)"'),
-    (
-        "tests/cli/test_errors.py",
-        "or somebody broke it; the command was killed; if it was slow nodes, a longer --ttl helps",
-        "break",
-    ),
+    ("tests/cli/test_errors.py", "or somebody broke it; the command was killed; if it was slow nodes, a longer --ttl helps", "break"),
 ]
 # Only a key with a holder's note is trimmed now, so the note must arrive before the clocks are set back.
 NOTED = (
@@ -111,7 +107,7 @@ RESTATED = {
     '"executable?"': '"executable"',
     'assertIn("docs' '/acl.md"': 'assertIn("ACL"',  # in two parts, because that page no longer exists
     'assertIn("docs/operate/acl.md"': 'assertIn("ACL"',
-    'f"explains: {self.name}': "f\"NAME'): {self.name}",
+    'f"explains: {self.name}': 'f"NAME\'): {self.name}',
     "'co'; write run, ": "'co'; expected run, ",
     "--conflict-exit-code: '": "--conflict-exit-code: invalid exit code '",
     "--color: 'blue'": "--color: invalid value 'blue'",
