@@ -64,7 +64,7 @@ Backlog::Item& Backlog::choose(core::Instant now) {
 
 // A large window is filled over several loop iterations, so that the nodes work while the client does.
 void Backlog::serve(const Handler& resume) {
-  constexpr int kMaxStarts = 128;
+  constexpr int kMaxStarts = 64;
   if (empty() || !window_.has_room()) return;
   const core::Instant now = scheduler_.now();
   is_serving_ = true;

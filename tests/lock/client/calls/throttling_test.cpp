@@ -176,7 +176,7 @@ TEST_F(Throttling, ALargeWindowFillsOverSeveralIterations) {
   burst(400);
   for (int i = 0; i < 3 * 250; ++i) nodes->answer(core::node_at(i % 3), kGranted);
   nodes->one_iteration_end();
-  EXPECT_EQ(in_flight(), 128U);
+  EXPECT_EQ(in_flight(), 64U);
   nodes->finish_iteration();
   EXPECT_EQ(in_flight(), 150U);
 }
