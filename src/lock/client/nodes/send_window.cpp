@@ -32,6 +32,12 @@ int SendWindow::initial_limit() const {
   return static_cast<int>(std::clamp<std::int64_t>(shortest_ttl_ / kTtlPerRequest, min_initial_limit_, kMax));
 }
 
+// In a flood, a higher limit first empties the backlog, and new calls then take a few round trips to reach
+// it.
+bool SendWindow::is_limiting(core::Instant now) const {
+  return !core::passed(full_at_ + std::max(target(true), 4 * latency_), now);
+}
+
 // The latency to aim for. Releases follow a round trip later and can double it, hence the third. While the
 // limit throttles no call, a rise is more likely the network's, so it may go on until calls fail or leases
 // are in danger.
@@ -57,13 +63,13 @@ void SendWindow::on_sent(core::NodeSet nodes, core::Instant now) {
   nodes.each([&](core::Node node) { ++unanswered_[node]; });
   if (majority_has_fewer_than(in_flight() + 1)) return;  // it was repeated for a minority
   // A full window also runs empty when its replies arrive together. That is no reason to forget anything.
-  const bool is_limited = is_limiting(now);
-  if (requests_.empty() && !is_limited && answered_at_ && failed_ != nodes_) {
+  if (requests_.empty() && core::passed(full_at_ + target(true), now) && answered_at_ && failed_ != nodes_) {
     if (limit() < initial_limit() || core::passed(*answered_at_ + target(true), now)) limit_.reset();
     round_trip_.reset();
+    full_at_ = {};
   }
   if (requests_.empty()) was_idle_ = connected_at_ && core::passed(*connected_at_ + kStartup, now);
-  requests_.push_back({now, in_flight() + 1, is_limited});
+  requests_.push_back({now, in_flight() + 1, limit(), is_limiting(now)});
 }
 
 void SendWindow::on_reply(core::Node node, const core::Reply& reply) {
@@ -113,8 +119,11 @@ void SendWindow::estimate_round_trip(const Request& request, core::Micros latenc
   const bool has_jumped = !request.is_limited && latency > 2 * latency_;
   if (!round_trip_ || latency < *round_trip_ || has_jumped) round_trip_ = latency;
   foreign_latency_ = std::min(foreign_latency_, latency);
-  // The first request of a batch has a low load, but waits for the whole batch.
-  if (!before_reduction_ || 4 * std::max(request.load, in_flight() + 1) > before_reduction_->load) return;
+  // An early request of a batch has a low load, but waits for the whole batch, which may reach the limit.
+  if (!before_reduction_ || 4 * std::max(request.load, request.limit) > before_reduction_->load) return;
+  // The first round at the lower load still waits behind the releases of the higher one.
+  if (!before_reduction_->quartered_at) before_reduction_->quartered_at = host_.now();
+  if (!core::passed(*before_reduction_->quartered_at, *request.sent)) return;
   if (latency >= before_reduction_->latency * 9 / 10) foreign_latency_ = std::min(latency, target(true));
   before_reduction_.reset();
 }

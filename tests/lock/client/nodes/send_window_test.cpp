@@ -212,6 +212,27 @@ TEST_F(SendWindowTest, AGradualRiseOfTheRoundTripThrottlesNoCall) {
   EXPECT_EQ(stream(600ms), 0);
 }
 
+TEST_F(SendWindowTest, AReductionIsJudgedOnlyByAWholeBatchThatFollowsTheReleases) {
+  fill(1, 20ms);
+  fill(2, 400ms);
+  EXPECT_NEAR(window.limit(), 500 / 4, 2) << "the middle of the second batch is no quarter of the first";
+  fill(2, 400ms);
+  EXPECT_NEAR(window.limit(), 500 / 16, 2) << "the last batch was the first with a quarter of the load";
+}
+
+TEST_F(SendWindowTest, AFloodThatBrieflyLeavesRoomKeepsTheStrictTarget) {
+  overload();
+  serve(in_flight() - 1, 4ms);
+  send(1);
+  serve(1, 4ms);
+  host.advance(100ms);
+  send(30);
+  serve(1);
+  host.advance(400ms);
+  serve(30);
+  EXPECT_EQ(window.limit(), 30 / 2 + 1);
+}
+
 TEST_F(SendWindowTest, AReductionThatDoesNotLowerTheLatencyIsUndone) {
   wait = 3s;
   fill(1, 20ms);
