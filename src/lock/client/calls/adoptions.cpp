@@ -76,7 +76,7 @@ expected<void, Error> Adoptions::ask_for_lock(CallId id, core::Millis wait) {
   if (auto why = admission_.refusal(request)) return unexpected<Error>(std::move(*why));
   auto call = admission_.acquire(
       request, [this, id](expected<Granted, Error> result) { on_lock(id, std::move(result)); },
-      events_for(id), {.order = admission_.next_order(), .keys = keys});
+      events_for(id), {.order = admission_.next_order(), .is_urgent = true, .keys = keys});
   if (!call) return unexpected<Error>(std::move(call.error()));
   adoption.lock = *call;
   return {};

@@ -78,7 +78,19 @@ void Lobby::set_in_use(const Member& member, int name, bool is_in_use) {
   if (!is_in_use) review_later(claim);
 }
 
+void Lobby::on_holder(const Member& member, core::Instant now) {
+  for (const auto one : member.claims) one->second.cause.on_holder(now);
+}
+
+bool Lobby::has_seen_holder(const Member& member, core::Instant now) {
+  return std::ranges::any_of(member.claims, [&](Claims::iterator one) {
+    return one->second.cause.cause(core::Sharing::exclusive, member.deadline.timeout(), now) ==
+           ErrorCode::contended;
+  });
+}
+
 void Lobby::leave(Member& member, bool was_served) {
+  if (was_served) on_holder(member, scheduler_.now());
   if (member.place) stop_waiting(member);
   for (const auto one : std::exchange(member.claims, {})) {
     Claim& claim = one->second;
@@ -100,7 +112,7 @@ void Lobby::stop_waiting(Member& member) {
 }
 
 // All clients wait for the same shared name first, so that calls for the same names do not each get a
-// different one.
+// different one. If only one name is shared, a call must not keep it idle just to learn that another is held.
 void Lobby::admit(Member& member, core::Instant now) {
   stop_waiting(member);
   claim(member, now);
@@ -108,7 +120,8 @@ void Lobby::admit(Member& member, core::Instant now) {
     return std::pair(!one->second.was_shared, std::string_view(one->first.str()));
   };
   const auto first = std::ranges::min_element(member.claims, {}, rank);
-  start_(member.slot, static_cast<int>(first - member.claims.begin()));
+  const auto shared = std::ranges::count_if(member.claims, [](auto one) { return one->second.was_shared; });
+  start_(member.slot, {static_cast<int>(first - member.claims.begin()), shared > 1});
 }
 
 // The oldest call must not starve, and one that times out learns the cause from the lock in its way. Both
@@ -119,7 +132,7 @@ void Lobby::on_timer(Member& member, core::Instant now) {
   if (!name) return admit(member, now);
   if (is_over || (waiting_.front() == &member && core::passed(first_since_ + patience(member), now))) {
     stop_waiting(member);
-    return start_(member.slot, *name);
+    return start_(member.slot, {*name});
   }
   set_timer(member, next_lapse(member, now), now);
 }

@@ -14,6 +14,7 @@
 #include <span>
 #include <vector>
 
+#include "lock/client/calls/wait_cause.h"
 #include "lock/client/nodes/context.h"
 
 namespace redlock::client {
@@ -28,6 +29,7 @@ class Lobby {
     bool is_in_use = false;     // the owner has the lock or is asking for it
     bool is_reserved = false;   // by `reserver_`
     core::Instant served_at{};  // when a call that had got all its locks last left
+    WaitCause cause{};          // has the holders that its members have met or been
   };
   using Claims = std::map<LockName, Claim>;
   struct Member {
@@ -37,8 +39,12 @@ class Lobby {
     std::vector<Claims::iterator> claims{};               // in the order of the call's names
     std::optional<std::list<Member*>::iterator> place{};  // set while it waits
   };
-  // Starts a call that has waited, which then waits for the lock `name` first.
-  using Start = std::function<void(std::uint32_t slot, int name)>;
+  // How a call begins that is known to have rivals for the lock `name`.
+  struct Rivalry {
+    int name = 0;
+    bool waits_first = true;  // for that lock, instead of attempting all
+  };
+  using Start = std::function<void(std::uint32_t slot, Rivalry)>;
 
   Lobby(Context& context, Start start) : context_(context), start_(std::move(start)) {}
 
@@ -48,6 +54,9 @@ class Lobby {
   void set_in_use(const Member& member, int name, bool is_in_use);
   void leave(Member& member, bool was_served);
   void on_timer(Member& member, core::Instant now);  // only while it waits
+  // A holder of one of a call's locks also delays the calls behind its other claims.
+  static void on_holder(const Member& member, core::Instant now);
+  [[nodiscard]] static bool has_seen_holder(const Member& member, core::Instant now);
   // Returns the call that has claimed this name of `member`, or null.
   [[nodiscard]] static const Member* owner_of(const Member& member, int name) {
     return member.claims.empty() ? nullptr : member.claims[static_cast<std::size_t>(name)]->second.owner;

@@ -34,16 +34,16 @@ expected<CallId, Error> MultiCalls::acquire(const core::LockRequest& request, Ac
   call.member = {entry.slot, call.deadline};
   if (is_try || lobby_.enter(call.member, call.names, call.began)) {
     const auto busy = std::ranges::find_if(
-        call.names, [&](const auto& one) { return admission_.has_queue(HashedName(one.str())); });
-    begin(entry,
-          is_try || busy == call.names.end() ? std::nullopt : std::optional<int>(busy - call.names.begin()));
+        call.names, [&](const auto& one) { return admission_.has_waiters(HashedName(one.str())); });
+    const Lobby::Rivalry rivalry{static_cast<int>(busy - call.names.begin())};
+    begin(entry, is_try || busy == call.names.end() ? std::nullopt : std::optional(rivalry));
   }
   return CallId{entry.slot | kMulti, entry.generation};
 }
 
 // The first step only starts parts, so the call cannot end before acquire() has returned its id. If the call
-// is known to have rivals, attempts would only get in their way, and its position counts from now.
-void MultiCalls::begin(CallEntry& entry, std::optional<int> waits_for) {
+// is known to have rivals, its position counts from now.
+void MultiCalls::begin(CallEntry& entry, std::optional<Lobby::Rivalry> rivalry) {
   MultiCall& call = entry.value;
   core::MultiAcquisition::Setup setup;
   setup.names = static_cast<int>(call.names.size());
@@ -51,16 +51,17 @@ void MultiCalls::begin(CallEntry& entry, std::optional<int> waits_for) {
   setup.give_up_at = call.deadline.at();
   setup.has_queue = context_.config.waiter != core::kNobody;
   setup.jitter = context_.host.random().jitter;
-  if (waits_for) {
+  if (rivalry) {
     setup.round_trip = sessions_.round_trip();
     call.began = scheduler_.now();
     call.order = admission_.next_order();
     call.has_waited = true;
     call.error = core::error(ErrorCode::contended);
-    name_lock(call.error, call, *waits_for);
+    name_lock(call.error, call, rivalry->name);
   }
   call.machine = core::MultiAcquisition(setup);
-  call.machine.begin(call.began, actions_, waits_for);
+  call.machine.begin(call.began, actions_,
+                     rivalry && rivalry->waits_first ? std::optional(rivalry->name) : std::nullopt);
   run(entry);
 }
 
@@ -217,11 +218,12 @@ void MultiCalls::fail(CallEntry& entry, ErrorCode why) {
 // Behind a claim, it has waited for whatever keeps the claim's owner waiting.
 bool MultiCalls::is_cut_short(const MultiCall& call, int name, const Error& why, core::Instant now) {
   if (why.code != ErrorCode::too_slow || !call.has_waited || !call.deadline.has_passed(now)) return false;
+  bool has_holder = Lobby::has_seen_holder(call.member, now);
   if (const Lobby::Member* const owner = Lobby::owner_of(call.member, name))
     each_part(calls_.at(owner->slot).value, [&](const PartEntry& part) {
-      if (!part.value.held && admission_.waits_for_holder(part.value.session)) holders_.on_holder(now);
+      has_holder = has_holder || (!part.value.held && admission_.waits_for_holder(part.value.session));
     });
-  return holders_.cause(core::Sharing::exclusive, call.deadline.timeout(), now) == ErrorCode::contended;
+  return has_holder;
 }
 
 void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {
@@ -231,7 +233,7 @@ void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {
   MultiCall& call = entry.value;
   const core::Instant now = scheduler_.now();
   const int name = part->value.name;
-  if (result || result.error().code == ErrorCode::contended) holders_.on_holder(now);
+  if (result || result.error().code == ErrorCode::contended) Lobby::on_holder(call.member, now);
   if (!result) {
     drop_part(*part);
     if (!is_cut_short(call, name, result.error(), now)) {

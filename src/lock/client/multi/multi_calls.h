@@ -110,7 +110,7 @@ class MultiCalls {
   }
 
   // ---- getting the locks
-  void begin(CallEntry& entry, std::optional<int> waits_for);
+  void begin(CallEntry& entry, std::optional<Lobby::Rivalry> rivalry);
   void remove(CallEntry& entry);
   void run(CallEntry& entry);
   [[nodiscard]] static CallSpec spec_of(const MultiCall& call, PartId part, const core::MultiAction& action);
@@ -142,8 +142,8 @@ class MultiCalls {
   Admission& admission_;
   Slots<MultiCall> calls_;
   Slots<Part> parts_;
-  WaitCause holders_;  // of any of these calls' locks, including the calls themselves
-  Lobby lobby_{context_, [this](std::uint32_t slot, int name) { begin(calls_.at(slot), name); }};
+  Lobby lobby_{context_,
+               [this](std::uint32_t slot, Lobby::Rivalry rivalry) { begin(calls_.at(slot), rivalry); }};
   core::MultiActions actions_;  // the actions of the current step
   core::Actions sends_;
 };

@@ -35,7 +35,7 @@ int SendWindow::initial_limit() const {
 // In a flood, a higher limit first empties the backlog, and new calls then take a few round trips to reach
 // it.
 bool SendWindow::is_limiting(core::Instant now) const {
-  return !core::passed(full_at_ + std::max(target(true), 4 * latency_), now);
+  return !core::passed(full_at_ + std::max(target(true), is_flooded_ ? 4 * latency_ : core::Micros{0}), now);
 }
 
 // The latency to aim for. Releases follow a round trip later and can double it, hence the third. While the
@@ -47,7 +47,7 @@ core::Micros SendWindow::target(bool is_limited) const {
   const core::Micros budget = std::min(wait, ttl / 2);
   const core::Micros strict = std::clamp(2 * foreign_latency_, budget / 3, budget * 2 / 3);
   const core::Micros lenient = round_trip_.value_or(core::Micros{0}) + std::max(wait, kNetworkRise);
-  return std::min(is_limited ? strict : lenient, ttl / 4);
+  return is_limited ? strict : std::max(strict, std::min(lenient, ttl / 4));
 }
 
 // Without a majority, all remaining nodes count, since the next majority will need them.
@@ -66,7 +66,7 @@ void SendWindow::on_sent(core::NodeSet nodes, core::Instant now) {
   if (requests_.empty() && core::passed(full_at_ + target(true), now) && answered_at_ && failed_ != nodes_) {
     if (limit() < initial_limit() || core::passed(*answered_at_ + target(true), now)) limit_.reset();
     round_trip_.reset();
-    full_at_ = {};
+    is_flooded_ = false;
   }
   if (requests_.empty()) was_idle_ = connected_at_ && core::passed(*connected_at_ + kStartup, now);
   requests_.push_back({now, in_flight() + 1, limit(), is_limiting(now)});
@@ -118,7 +118,8 @@ void SendWindow::set_failed(core::Node node, bool has_failed) {
 void SendWindow::estimate_round_trip(const Request& request, core::Micros latency) {
   const bool has_jumped = !request.is_limited && latency > 2 * latency_;
   if (!round_trip_ || latency < *round_trip_ || has_jumped) round_trip_ = latency;
-  foreign_latency_ = std::min(foreign_latency_, latency);
+  const bool was_alone = request.load == 1 && in_flight() == 0 && !request.is_limited;
+  foreign_latency_ = was_alone ? latency : std::min(foreign_latency_, latency);
   // An early request of a batch has a low load, but waits for the whole batch, which may reach the limit.
   if (!before_reduction_ || 4 * std::max(request.load, request.limit) > before_reduction_->load) return;
   // The first round at the lower load still waits behind the releases of the higher one.
@@ -144,12 +145,14 @@ void SendWindow::adapt(const Request& request, core::Instant now) {
     if (!before_reduction_ || request.load > before_reduction_->load)
       before_reduction_ = {request.load, latency};
     unthrottled_latency_ = foreign_latency_ = core::Micros{0};
+    is_flooded_ = is_limited;
     return;
   }
   const double fits = std::min(load_for(std::max(aim, base * 3 / 2)), 2.0 * request.load);
   if (fits > limit_.value_or(initial_limit())) limit_ = std::min<double>(fits, kMax);
   before_reduction_.reset();
   if (!is_limited) unthrottled_latency_ = latency;
+  is_flooded_ = is_flooded_ && is_limited;
 }
 
 }  // namespace redlock::client

@@ -99,10 +99,13 @@ TEST_F(CallOrder, ItTakesOverTheRequestOfALaterCall) {
   EXPECT_FALSE(later.lease);
 }
 
-TEST_F(CallOrder, ItAttemptsNothingWhileAnotherCallHasOneOfItsLocks) {
+TEST_F(CallOrder, ItAttemptsNothingWhileOthersWaitForOneOfItsLocks) {
   get("b");
   get("ab");
-  EXPECT_EQ(locks_in<AcquireRequest>(), "b");
+  EXPECT_EQ(locks_in<AcquireRequest>(), "ba");
+  EXPECT_EQ(locks_in<RemoveRequest>(), "a");
+  get("cb");
+  EXPECT_EQ(locks_in<AcquireRequest>(), "ba");
 }
 
 TEST_F(CallOrder, ALockThatAwaitsTheOthersIsExtendedWhateverTheOptionsSay) {

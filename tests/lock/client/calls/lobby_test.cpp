@@ -13,14 +13,14 @@ using core::EnterRequest;
 using InTheLobby = AnsweringNodes;
 
 TEST_F(InTheLobby, ACallAsksForNothingWhileAnotherHasOneOfItsNames) {
-  Caller& first = get("ab");
-  const Caller& second = get("cb");
+  Caller& first = get("abd");
+  const Caller& second = get("dcb");
   EXPECT_EQ(requests_for('c'), "");
   nodes->sent.clear();
   release(first);
   serve();
   EXPECT_TRUE(second.lease);
-  EXPECT_EQ(locks_in<AcquireRequest>(), "bc") << "it begins with the name that sorts first";
+  EXPECT_EQ(locks_in<AcquireRequest>(), "bdc") << "it begins with the shared name that sorts first";
 }
 
 TEST_F(InTheLobby, TriesAndSingleNamesDoNotWait) {
@@ -104,13 +104,13 @@ TEST_F(InTheLobby, OnlyTheOldestCallStartsRegardlessOnceItHasBeenTheOldestForASe
   taken = {'a'};
   const Caller& first = get("ab");
   const Caller& second = get("ac");
-  get("ad");
+  const Caller& third = get("ad");
   pass(1s);
   cancel(first);
   set_free('a');
   serve();
   EXPECT_TRUE(second.lease);
-  EXPECT_EQ(requests_for('d'), "");
+  EXPECT_FALSE(third.lease);
 }
 
 TEST_F(InTheLobby, ALargeCallKeepsSmallerOnesFromItsNames) {
@@ -175,6 +175,42 @@ TEST_F(InTheLobby, ATimeoutBehindAnUnusedNameHasTheCauseOfItsOwnersWait) {
   serve();
   pass(50ms);
   EXPECT_EQ(error_of(behind), ErrorCode::contended);
+}
+
+TEST_F(InTheLobby, OnHungNodesTheHolderOfAnotherNameIsNoCause) {
+  get("h");
+  start("ab", {.wait = 500ms});
+  const Caller& behind = start("ab", {.wait = 510ms});
+  hang();
+  nodes->advance(350ms);
+  EXPECT_EQ(error_of(start("hi", {.wait = 0s})), ErrorCode::contended);
+  for (int i = 0; i < 11; ++i) nodes->advance(10ms);
+  EXPECT_EQ(error_of(behind), ErrorCode::too_slow);
+}
+
+TEST_F(InTheLobby, ACallThatStartsTooLateBehindALongLeaseIsContended) {
+  Caller& first = get("ab");
+  const Caller& behind = get("bc", {.wait = 300ms});
+  pass(299ms);
+  release(first);
+  nodes->advance(1ms);
+  EXPECT_EQ(error_of(behind), ErrorCode::contended);
+}
+
+TEST_F(InTheLobby, ALeaseThatIsBeingReleasedIsNoRival) {
+  Caller& first = get("ab");
+  nodes->sent.clear();
+  first.release(TokenIs::revealed);
+  start("ac");
+  EXPECT_EQ(locks_in<AcquireRequest>(), "ac");
+}
+
+TEST_F(InTheLobby, CallsThatShareOneNameDoNotKeepItIdleInTurn) {
+  taken = {'p', 'q', 'r', 's', 't', 'u', 'v', 'w'};
+  for (const char busy : taken) get({'a', busy});
+  const Caller& behind = get("ab", {.wait = 4s});
+  for (int i = 0; i < 101; ++i) pass(10ms);
+  EXPECT_TRUE(behind.lease);
 }
 
 TEST_F(InTheLobby, WaitingCallsCountAsPendingAndCanBeCancelledOrClosed) {

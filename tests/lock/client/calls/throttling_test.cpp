@@ -172,6 +172,23 @@ TEST_F(Throttling, OnlyAcquisitionsTakeAndMakeRoom) {
   EXPECT_EQ(requests_for('b'), "");
 }
 
+TEST_F(Throttling, AnAdoptionPassesAFullWindow) {
+  fill_window();
+  core::LockRequest request = request_for("a");
+  request.adopted = {kForeignToken, {}};
+  call(request);
+  EXPECT_EQ(in_flight(), 33U);
+}
+
+TEST_F(Throttling, TriesForOneSharedLockFillTheWindowTwiceAtMost) {
+  const core::LockRequest request{*LockName::make("a"), {.ttl = 1280ms, .wait = 0s}, core::Sharing::readers};
+  for (int i = 0; i < 200; ++i) callers.emplace_back(std::make_unique<Caller>(*nodes))->acquire(request);
+  nodes->finish_iteration();
+  EXPECT_EQ(in_flight(), 64U);
+  serve();
+  EXPECT_EQ(std::ranges::count_if(callers, [](const auto& one) { return one->lease.has_value(); }), 200);
+}
+
 TEST_F(Throttling, ALargeWindowFillsOverSeveralIterations) {
   burst(400);
   for (int i = 0; i < 3 * 250; ++i) nodes->answer(core::node_at(i % 3), kGranted);

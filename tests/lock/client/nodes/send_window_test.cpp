@@ -233,6 +233,36 @@ TEST_F(SendWindowTest, AFloodThatBrieflyLeavesRoomKeepsTheStrictTarget) {
   EXPECT_EQ(window.limit(), 30 / 2 + 1);
 }
 
+TEST_F(SendWindowTest, ABurstWithoutAQueueLeavesNoStrictTarget) {
+  wait = 1s;
+  fill(1, 300ms);
+  for (const auto round_trip : {320ms, 320ms, 420ms}) {
+    send(100);
+    host.advance(round_trip / 2);
+    serve(in_flight() - 100);
+    send(1);
+    host.advance(round_trip / 2);
+    serve(100);
+  }
+  EXPECT_GE(window.limit(), kInitial);
+}
+
+TEST_F(SendWindowTest, ARoundTripOfNearlyAThirdOfTheTtlIsNoQueue) {
+  ttl = 1s;
+  fill(1, 300ms);
+  fill(20, 300ms);
+  EXPECT_GT(window.limit(), 32);
+}
+
+TEST_F(SendWindowTest, ALoneRequestShowsThatTheLatencyIsForeign) {
+  ttl = 1s;
+  host.advance(1s);
+  send(1);
+  serve(1, 300ms);
+  fill(1, 300ms);
+  EXPECT_GE(window.limit(), 32);
+}
+
 TEST_F(SendWindowTest, AReductionThatDoesNotLowerTheLatencyIsUndone) {
   wait = 3s;
   fill(1, 20ms);
