@@ -90,11 +90,13 @@ bool Lobby::has_seen_holder(const Member& member, core::Instant now) {
 }
 
 void Lobby::leave(Member& member, bool was_served) {
-  if (was_served) on_holder(member, scheduler_.now());
   if (member.place) stop_waiting(member);
   for (const auto one : std::exchange(member.claims, {})) {
     Claim& claim = one->second;
-    if (was_served) claim.served_at = scheduler_.now();
+    if (was_served) {
+      claim.served_at = scheduler_.now();
+      claim.cause.on_holder(claim.served_at);
+    }
     if (claim.owner == &member) {
       claim.owner = nullptr;
       claim.is_in_use = false;

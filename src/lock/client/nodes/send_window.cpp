@@ -69,7 +69,7 @@ void SendWindow::on_sent(core::NodeSet nodes, core::Instant now) {
     is_flooded_ = false;
   }
   if (requests_.empty()) was_idle_ = connected_at_ && core::passed(*connected_at_ + kStartup, now);
-  requests_.push_back({now, in_flight() + 1, limit(), is_limiting(now)});
+  requests_.push_back({now, in_flight() + 1, static_cast<std::int16_t>(limit()), is_limiting(now)});
 }
 
 void SendWindow::on_reply(core::Node node, const core::Reply& reply) {
@@ -121,7 +121,7 @@ void SendWindow::estimate_round_trip(const Request& request, core::Micros latenc
   const bool was_alone = request.load == 1 && in_flight() == 0 && !request.is_limited;
   foreign_latency_ = was_alone ? latency : std::min(foreign_latency_, latency);
   // An early request of a batch has a low load, but waits for the whole batch, which may reach the limit.
-  if (!before_reduction_ || 4 * std::max(request.load, request.limit) > before_reduction_->load) return;
+  if (!before_reduction_ || 4 * std::max<int>(request.load, request.limit) > before_reduction_->load) return;
   // The first round at the lower load still waits behind the releases of the higher one.
   if (!before_reduction_->quartered_at) before_reduction_->quartered_at = host_.now();
   if (!core::passed(*before_reduction_->quartered_at, *request.sent)) return;

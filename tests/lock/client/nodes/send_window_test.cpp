@@ -215,9 +215,9 @@ TEST_F(SendWindowTest, AGradualRiseOfTheRoundTripThrottlesNoCall) {
 TEST_F(SendWindowTest, AReductionIsJudgedOnlyByAWholeBatchThatFollowsTheReleases) {
   fill(1, 20ms);
   fill(2, 400ms);
-  EXPECT_NEAR(window.limit(), 500 / 4, 2) << "the middle of the second batch is no quarter of the first";
+  EXPECT_NEAR(window.limit(), 500.0 / 4, 2) << "the middle of the second batch is no quarter of the first";
   fill(2, 400ms);
-  EXPECT_NEAR(window.limit(), 500 / 16, 2) << "the last batch was the first with a quarter of the load";
+  EXPECT_NEAR(window.limit(), 500.0 / 16, 2) << "the last batch was the first with a quarter of the load";
 }
 
 TEST_F(SendWindowTest, AFloodThatBrieflyLeavesRoomKeepsTheStrictTarget) {
