@@ -6,7 +6,7 @@
 namespace redlock::client {
 namespace {
 
-core::Micros patience(const Lobby::Member& member) {
+core::Micros max_delay(const Lobby::Member& member) {
   constexpr core::Micros kMax{1000000};
   return member.deadline.at() ? std::min(member.deadline.timeout() / 2, kMax) : kMax;
 }
@@ -32,7 +32,7 @@ bool Lobby::enter(Member& member, std::span<const LockName> names, core::Instant
   member.place = waiting_.insert(waiting_.end(), &member);
   context_.unstarted_calls += member.claims.size();
   renew_reservation(now);
-  set_timer(member, now + patience(member), now);
+  set_timer(member, now + max_delay(member), now);
   scheduler_.arm();
   return false;
 }
@@ -45,7 +45,7 @@ void Lobby::set_timer(const Member& member, core::Instant at, core::Instant now)
 // A name that its owner is not using would stay idle, so such a claim lapses, like a reservation. New
 // ones do not prolong that wait unless calls get their locks, since all may be waiting for another client.
 std::optional<int> Lobby::obstacle(const Member& member, core::Instant now) const {
-  const auto is_recent = [&](core::Instant since) { return !core::passed(since + patience(member), now); };
+  const auto is_recent = [&](core::Instant since) { return !core::passed(since + max_delay(member), now); };
   const bool yields =
       reserver_ != nullptr && reserver_->claims.size() > member.claims.size() && is_recent(reserved_at_);
   std::optional<int> found;
@@ -68,7 +68,7 @@ void Lobby::set_in_use(const Member& member, int name, bool is_in_use) {
   if (member.claims.empty()) return;
   Claim& claim = member.claims[static_cast<std::size_t>(name)]->second;
   const auto has_lapsed = [&](const Member& owner) {
-    return core::passed(owner.since + patience(owner), scheduler_.now());
+    return core::passed(owner.since + max_delay(owner), scheduler_.now());
   };
   if (is_in_use && !claim.is_in_use && claim.owner != &member &&
       (claim.owner == nullptr || has_lapsed(*claim.owner)))
@@ -132,7 +132,7 @@ void Lobby::on_timer(Member& member, core::Instant now) {
   const auto name = obstacle(member, now);
   const bool is_over = member.deadline.has_passed(now);
   if (!name) return admit(member, now);
-  if (is_over || (waiting_.front() == &member && core::passed(first_since_ + patience(member), now))) {
+  if (is_over || (waiting_.front() == &member && core::passed(first_since_ + max_delay(member), now))) {
     stop_waiting(member);
     return start_(member.slot, {*name});
   }
@@ -141,9 +141,9 @@ void Lobby::on_timer(Member& member, core::Instant now) {
 
 // A lapse is no event that would cause a review.
 core::Instant Lobby::next_lapse(const Member& member, core::Instant now) const {
-  core::Instant next = now + patience(member);
+  core::Instant next = now + max_delay(member);
   const auto consider = [&](core::Instant since) {
-    if (const auto lapse = since + patience(member); !core::passed(lapse, now))
+    if (const auto lapse = since + max_delay(member); !core::passed(lapse, now))
       next = core::sooner(next, lapse, now);
   };
   for (const auto one : member.claims) {
@@ -165,11 +165,11 @@ void Lobby::reserve(Member* member) {
 // smaller ones from its names. The newest has the most time, unless it waits for a lock that is held for
 // long.
 void Lobby::renew_reservation(core::Instant now) {
-  if (waiting_.empty() || (reserver_ != nullptr && !core::passed(reserved_at_ + patience(*reserver_), now)))
+  if (waiting_.empty() || (reserver_ != nullptr && !core::passed(reserved_at_ + max_delay(*reserver_), now)))
     return;
   Member& newest = *waiting_.back();
   const auto is_stuck = [&](Claims::iterator one) {
-    return one->second.is_in_use && core::passed(one->second.owner->since + patience(newest), now);
+    return one->second.is_in_use && core::passed(one->second.owner->since + max_delay(newest), now);
   };
   reserve(std::ranges::any_of(newest.claims, is_stuck) ? nullptr : &newest);
   reserved_at_ = now;

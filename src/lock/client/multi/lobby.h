@@ -3,7 +3,7 @@
 //
 // A call that has started *claims* its names until it fails or releases them. Later calls for any of these
 // wait here, holding nothing. The lobby only delays calls, and each delay is limited by the call's
-// *patience*.
+// *maximum delay*.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +29,7 @@ class Lobby {
     bool is_in_use = false;     // the owner has the lock or is asking for it
     bool is_reserved = false;   // by `reserver_`
     core::Instant served_at{};  // when a call that had got all its locks last left
-    WaitCause cause{};          // has the holders that its members have met or been
+    WaitCause cause{};          // when its members last held a lock, or waited for a holder
   };
   using Claims = std::map<LockName, Claim>;
   struct Member {
