@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,6 +26,7 @@ struct SessionSlot {
   // another caller, so that the former holder's id finds nothing.
   std::uint32_t tag_generation = 0;
   Messages messages;
+  std::unique_ptr<const Error> fault;  // set if a fault ended the attempt before the current one
   bool awaits_hand_over = false;  // the request waits in the nodes' queues
   KeySpec keys;
   Backlog::Item item;           // throttled if its next attempt or heartbeat waits for the send window
@@ -74,6 +76,7 @@ struct SessionSlot {
   // Resets what the next session may not set. Keeps the memory that the texts have allocated.
   void recycle() {
     messages.clear();
+    fault.reset();
     awaits_hand_over = false;
     queue = nullptr;
     holder = {};

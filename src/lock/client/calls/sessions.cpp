@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
 #include <string>
 #include <utility>
 #include <variant>
@@ -75,9 +76,12 @@ Granted Sessions::pass_on(SessionEntry& entry, Call& next, core::Instant now) {
   return grant(entry, now);
 }
 
+// A call may end during a retry. Until the nodes have answered that, their earlier answers explain the error.
 Error Sessions::error_of(const SessionEntry* entry, ErrorCode why) const {
   if (entry == nullptr) return core::error(why);
-  return context_.reporter.error(why, entry->value.session.votes(), entry->value.messages);
+  const SessionSlot& slot = entry->value;
+  if (slot.fault && slot.fault->code == why && !slot.session.obstacle()) return *slot.fault;
+  return context_.reporter.error(why, slot.session.votes(), slot.messages);
 }
 
 core::Arrival Sessions::arrival_at(core::Instant then) const {
@@ -289,6 +293,7 @@ void Sessions::step(Entry& entry, const core::Event& event) {
 // (rule S2 in docs/internals/protocol.md). Getting random bits takes time. Do it before T0, since after T0 it
 // would shorten the lease.
 void Sessions::attempt(Entry& entry) {
+  if (entry.value.session.round() != core::Round{}) remember_fault(entry);
   notes_.on_ended(entry.value);  // deletes the note of the previous attempt's token
   if (!in_queue_.empty()) in_queue_.erase(entry.value.session.token());
   const Random random = context_.host.random();
@@ -306,6 +311,12 @@ void Sessions::attempt(Entry& entry) {
   }
   entry.value.messages.clear();
   step(entry, event);
+}
+
+void Sessions::remember_fault(Entry& entry) {
+  const core::Finding finding = entry.value.session.finding();
+  const bool is_fault = finding.kind == core::Finding::Kind::fault;
+  entry.value.fault = is_fault ? std::make_unique<const Error>(error_of(&entry, finding.code)) : nullptr;
 }
 
 core::Micros Sessions::wall_for_attempt() {

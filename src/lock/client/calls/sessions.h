@@ -137,6 +137,7 @@ class Sessions {
 
   [[nodiscard]] bool throttle(SessionSlot& slot);
   void attempt(Entry& entry);
+  void remember_fault(Entry& entry);
   [[nodiscard]] core::Micros wall_for_attempt();
   // Carry out what the session's last step decided: either all of actions_, or the single `action`. `now` is
   // the time of that step.

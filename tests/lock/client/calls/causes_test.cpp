@@ -35,6 +35,20 @@ TEST_F(Causes, AHolderThatTheNodesHaveJustReportedOutweighsAStall) {
   EXPECT_EQ(error_of(waiter), ErrorCode::contended);
 }
 
+TEST_F(Causes, AWaitThatEndsDuringARetryReportsTheAnswersBeforeIt) {
+  for (const Cause cause : {Cause::read_only, Cause::out_of_memory, Cause::not_connected}) {
+    make({});
+    alter = [&](const Sent& /*one*/, core::Reply& reply) { reply = {core::ReplyKind::unknown, cause}; };
+    text = "the server's reason";
+    const Caller& waiter = get("x", {.wait = 1s});
+    while (!waiter.error) nodes->advance(1ms);
+    ASSERT_GT(nodes->outstanding(core::node_at(0)), 0U);
+    EXPECT_EQ(error_of(waiter), ErrorCode::no_quorum);
+    EXPECT_EQ(waiter.error->nodes.at(0).cause, cause);
+    EXPECT_EQ(waiter.error->nodes.at(0).text, text);
+  }
+}
+
 TEST_F(Causes, ARefusalCountsUntilTheNextAttempt) {
   make_without_queues();
   taken = {'x'};

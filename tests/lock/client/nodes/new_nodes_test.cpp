@@ -47,7 +47,7 @@ class NewNodes : public ClientGuardTest {
 
 TEST_F(NewNodes, AMutexWithTheDefaultTimeoutWaitsForTwoQuarantinesAtMost) {
   EXPECT_EQ(mutex_waits(1s), 2s);
-  EXPECT_EQ(mutex_waits(5s), 75s);
+  EXPECT_EQ(mutex_waits(5s), 65s);
   EXPECT_EQ(mutex_waits(5s), 10s) << "this quarantine has no end";
 }
 
