@@ -27,7 +27,7 @@ struct SessionSlot {
   std::uint32_t tag_generation = 0;
   Messages messages;
   std::unique_ptr<const Error> fault;  // set if a fault ended the attempt before the current one
-  bool awaits_hand_over = false;  // the request waits in the nodes' queues
+  bool awaits_hand_over = false;       // the request waits in the nodes' queues
   KeySpec keys;
   Backlog::Item item;           // throttled if its next attempt or heartbeat waits for the send window
   Call* call = nullptr;         // whom the request serves; null once it has been answered
