@@ -7,6 +7,7 @@
 #include "lock/client/calls/call_spec.h"
 #include "lock/client/interface/types.h"
 #include "lock/client/loop/slots.h"
+#include "lock/client/nodes/backlog.h"
 
 namespace redlock::client {
 
@@ -32,9 +33,11 @@ struct Call {
   LocalQueue* queue = nullptr;      // null for an adoption, and for a try that shares the lock
   Call* previous = nullptr;         // in that queue
   Call* following = nullptr;
+  Backlog::Item item{Backlog::Item::Kind::call};  // only a try for a share is ever throttled by itself
 
   [[nodiscard]] bool may_be_passed_over() const { return spec.time_needed > core::Micros{0}; }
   [[nodiscard]] bool waits() const { return setup.mode == core::CallMode::wait; }
+  [[nodiscard]] bool tries_for_share() const { return !waits() && setup.sharing != core::Sharing::exclusive; }
 
   // Resets what the next call may not set. Keeps the memory that the texts have allocated.
   void recycle() {

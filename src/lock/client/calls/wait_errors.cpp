@@ -31,6 +31,7 @@ Error why_waiting(const Call& call, const Sessions& sessions, const Scheduler& s
     const auto obstacle = call.session->value.session.obstacle();
     return sessions.error_of(call.session, obstacle ? obstacle->code : ErrorCode::too_slow);
   }
+  if (call.tries_for_share() && call.session == nullptr) return never_sent();
   if (call.queue->is_held()) return held_locally();
 
   const SessionEntry* const request = call.queue->session();

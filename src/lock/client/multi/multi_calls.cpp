@@ -60,8 +60,9 @@ void MultiCalls::begin(CallEntry& entry, std::optional<Lobby::Rivalry> rivalry) 
     name_lock(call.error, call, rivalry->name);
   }
   call.machine = core::MultiAcquisition(setup);
-  call.machine.begin(call.began, actions_,
-                     rivalry && rivalry->waits_first ? std::optional(rivalry->name) : std::nullopt);
+  // Throttled attempts would start one by one, and the first lock would be idle until the last one's turn.
+  const bool waits_first = rivalry && (rivalry->waits_first || !admission_.has_room());
+  call.machine.begin(call.began, actions_, waits_first ? std::optional(rivalry->name) : std::nullopt);
   run(entry);
 }
 

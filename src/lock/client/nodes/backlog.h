@@ -1,6 +1,6 @@
 // Everything that waits for room in the send window (docs/internals/waiting.md, "The send window"): calls
-// that have not started, local queues that need a new request, and sessions or releases that would ask the
-// nodes again.
+// that have not started, local queues that need a new request, tries for a share that need their own, and
+// sessions or releases that would ask the nodes again.
 //
 // Items with similar waits share a *lane*. The lanes take turns, so that a batch job does not block urgent
 // calls. Within a lane, the earliest deadline comes first. But under lasting overload, that call is always
@@ -24,7 +24,7 @@ class Backlog {
  public:
   // It is a part of its owner, which must remove it before it ends.
   struct Item {
-    enum class Kind : std::uint8_t { ticket, queue, session, release };
+    enum class Kind : std::uint8_t { ticket, queue, call, session, release };
     [[nodiscard]] bool is_throttled() const { return next != nullptr; }
 
     Kind kind = Kind::session;

@@ -5,31 +5,12 @@
 #include <map>
 #include <string>
 #include <tuple>
+#include <vector>
 
-#include "tests/lock/client/calls/answering_nodes.h"
+#include "tests/lock/client/calls/throttling.h"
 
 namespace redlock::client::test {
 namespace {
-
-class Throttling : public AnsweringNodes {
- protected:
-  // Requests new names in one loop iteration.
-  void burst(int calls, const AcquireOptions& options = {}) {
-    for (int i = 0; i < calls; ++i) {
-      const std::string name = std::to_string(callers.size()) + "-";
-      callers.emplace_back(std::make_unique<Caller>(*nodes))->acquire(name, options);
-    }
-    nodes->finish_iteration();
-  }
-  // With this TTL, the initial limit is 32.
-  void fill_window() { burst(32, {.ttl = 1280ms}); }
-  [[nodiscard]] std::size_t in_flight() const { return nodes->outstanding(core::node_at(0)); }
-  // The locks that have been requested since the window was filled.
-  [[nodiscard]] std::string asked() const {
-    const std::string all = locks_in<core::AcquireRequest>();
-    return all.substr(all.rfind('-') + 1);
-  }
-};
 
 TEST_F(Throttling, CallsStartInOrderAsRepliesMakeRoom) {
   fill_window();
@@ -90,16 +71,6 @@ TEST_F(Throttling, ACallThatHasMostlyWaitedForAHolderReportsThat) {
   nodes->advance(110ms);
   EXPECT_EQ(error_of(early), ErrorCode::contended);
   EXPECT_EQ(error_of(late), ErrorCode::too_slow);
-}
-
-TEST_F(Throttling, OnlyAFewReadersJoinWhileTheWindowIsFull) {
-  for (int i = 0; i < 40; ++i) read();
-  fill_window();
-  nodes->sent.clear();
-  core::Reply share = kGranted;
-  share.share = core::Share::reader;
-  each(share);
-  EXPECT_EQ(sent<core::JoinRequest>().size(), 16U);
 }
 
 TEST_F(Throttling, CallsWithDifferentWaitsTakeTurns) {
@@ -180,13 +151,17 @@ TEST_F(Throttling, AnAdoptionPassesAFullWindow) {
   EXPECT_EQ(in_flight(), 33U);
 }
 
-TEST_F(Throttling, TriesForOneSharedLockFillTheWindowTwiceAtMost) {
-  const core::LockRequest request{*LockName::make("a"), {.ttl = 1280ms, .wait = 0s}, core::Sharing::readers};
-  for (int i = 0; i < 200; ++i) callers.emplace_back(std::make_unique<Caller>(*nodes))->acquire(request);
-  nodes->finish_iteration();
-  EXPECT_EQ(in_flight(), 64U);
-  serve();
-  EXPECT_EQ(std::ranges::count_if(callers, [](const auto& one) { return one->lease.has_value(); }), 200);
+TEST_F(Throttling, ACallFromTheLobbyKeepsNoLockIdleWhileItsOthersAreThrottled) {
+  Caller& first = get("ab");
+  const Caller& second = start("bc", {.wait = 100ms});
+  fill_window();
+  release(first);
+  nodes->advance(60ms);
+  each(kGranted);
+  for (int i = 0; i < 100; ++i) burst(1, {.wait = 100ms});
+  answer_round();
+  answer_round();
+  EXPECT_TRUE(second.lease);
 }
 
 TEST_F(Throttling, ALargeWindowFillsOverSeveralIterations) {
