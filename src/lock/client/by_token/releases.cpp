@@ -39,7 +39,7 @@ void Releases::on_reply(core::Node node, RequestTag tag, const core::Reply& repl
   Entry* entry = slots_.find(tag.slot, tag.generation);
   if (entry == nullptr) return;
   if (reply.kind != core::ReplyKind::unknown && reply.kind != core::ReplyKind::failed) ++confirmed_;
-  note(entry->value.messages, node, text);
+  note(entry->value.messages, node, reply, text);
   const core::Instant now = scheduler_.now();
   entry->value.release.on_reply(node, tag.round, reply, now, actions_);
   run(*entry, now);

@@ -35,7 +35,7 @@ void TokenExtensions::on_reply(core::Node node, RequestTag tag, const core::Repl
                                std::string_view text) {
   Entry* entry = slots_.find(tag.slot, tag.generation);
   if (entry == nullptr) return;
-  note(entry->value.messages, node, text);
+  note(entry->value.messages, node, reply, text);
   entry->value.unanswered.remove(node);
   // A voting node without the key may have seen the release by the next holder (L3).
   if (entry->value.is_detached && reply.cause == Cause::missing) entry->value.restorable.remove(node);

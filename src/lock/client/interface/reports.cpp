@@ -15,6 +15,12 @@ void note(Messages& messages, core::Node node, std::string_view text) {
   }
 }
 
+void note(Messages& messages, core::Node node, const core::Reply& reply, std::string_view text) {
+  if (reply.kind == core::ReplyKind::granted)
+    std::erase_if(messages, [&](const auto& item) { return item.first == node; });
+  note(messages, node, text);
+}
+
 std::vector<NodeReport> Reports::list() const {
   std::vector<NodeReport> out;
   if (!labels_) return out;

@@ -22,6 +22,8 @@ using Messages = std::vector<std::pair<core::Node, std::string>>;
 // Stores the message of a node, and replaces its previous one. Otherwise a call that waits for days would
 // collect too many.
 void note(Messages& messages, core::Node node, std::string_view text);
+// The same for a reply. A vote may follow a timeout, whose message then no longer applies.
+void note(Messages& messages, core::Node node, const core::Reply& reply, std::string_view text);
 
 class Reports {
  public:

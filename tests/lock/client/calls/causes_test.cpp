@@ -114,6 +114,17 @@ TEST_F(Causes, AnErrorHasNoMessagesOfAnEarlierAttempt) {
   EXPECT_EQ(waiter.error.value().nodes.at(0).text, "");
 }
 
+TEST_F(Causes, AVoteThatComesAfterAllHasNoMessageOfItsTimeout) {
+  std::vector<NodeReport> reports;
+  const auto on_granted = [&](expected<Granted, Error> result) { reports = result.value().nodes.list(); };
+  ASSERT_TRUE(nodes->client->acquire(request_for("x"), on_granted, {}));
+  nodes->finish_iteration();
+  nodes->answer(core::node_at(0), kTimedOut, "no replica has confirmed");
+  serve();
+  EXPECT_EQ(reports.at(0).vote, Vote::granted);
+  EXPECT_EQ(reports.at(0).text, "");
+}
+
 TEST_F(Causes, AWaiterKeepsTheMessagesOfEarlierHeartbeats) {
   taken = {'x'};
   refuse<core::EnterRequest>('x', {core::ReplyKind::failed, Cause::read_only});
