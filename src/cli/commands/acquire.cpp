@@ -85,11 +85,13 @@ extern const Command kAcquireCommand{
         "\n\n  [ \"${1-}\" = --locked ] && shift ||"
         "\n    exec redlock run deploy -- \"$(realpath \"$0\")\" --locked \"$@\"",
     .footer =
-        "To acquire, extend and release a lock step by step:"
+        "In the next example, ./deploy must finish within the TTL, and 'redlock extend' fails if it has not. "
+        "Do not release the lock in a trap, because the step may still be running after a signal."
         "\n\n  token=$(redlock acquire --ttl 30s deploy) || exit"
-        "\n  trap 'redlock release deploy \"$token\"' EXIT"
-        "\n  trap 'exit 1' HUP INT TERM"
-        "\n  ./deploy && redlock extend deploy \"$token\"  # fails if the lock has expired",
+        "\n  code=0"
+        "\n  ./deploy && redlock extend deploy \"$token\" || code=$?"
+        "\n  redlock release deploy \"$token\""
+        "\n  exit $code",
     .prepare = prepare_acquire};
 
 }  // namespace redlock::cli

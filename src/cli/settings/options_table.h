@@ -184,8 +184,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "than the highest it has seen."},
   {.name = "fence", .commands = "acquire", .field = "AcquireOptions::fencing",
    .help = "request a fencing token, a number that increases with each holder, and print it after the lock token",
-   .more = "Store the token in the protected resource before you read from it. With --json, the token is in the "
-           "fencing_token field."},
+   .more = "Store the token in the protected resource before you read from it. Both tokens are on one line, so split them "
+           "before you extend or release the lock. With --json, the fencing token is in the fencing_token field."},
   {.name = "note", .kind = Kind::text, .value = "TEXT", .commands = "run acquire",
    .default_text = "none", .field = "AcquireOptions::note",
    .help = "description of the holder, shown by 'redlock inspect' and 'redlock list'",

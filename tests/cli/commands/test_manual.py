@@ -1,6 +1,7 @@
 """Types the commands of the manual's pages for starting and using into a shell, as a reader would."""
 
 import os
+import itertools
 import re
 import signal
 import socket
@@ -128,13 +129,18 @@ class Using(ProgramTest):
                     self.assertEqual(self.acquire_recipe(options, **{step: "exit 3"}), 3)
                     self.assertNotEqual(self.acquire_recipe(options, **{step: expire}), 0)
 
-    def test_the_acquire_recipe_keeps_its_lock_until_an_interrupted_step_has_ended(self) -> None:
-        manual.stand_in(Path(self.directory), "prepare.sh", "kill $PPID; sleep 0.5; redlock inspect --held deploy && touch held")
-        for shell in ("sh", "bash"):
-            command = [shell, "-c", manual.ACQUIRE.block().code]
-            self.expect(subprocess.run(command, cwd=self.directory, env=self.env(PATH=PATH), capture_output=True, text=True), 1)
-            Path(self.path("held")).unlink()
-            self.assert_free("deploy")
+    def test_the_acquire_recipe_keeps_its_lock_while_an_interrupted_step_runs(self) -> None:
+        for shell, name, target in itertools.product(("sh", "bash"), ("TERM", "USR1"), ("$script", "0")):
+            with self.subTest(shell=shell, signal=name, target=target):
+                work = f"trap '' {name}; kill -{name} {target}; sleep 0.5"
+                manual.stand_in(Path(self.directory), "prepare.sh", f"script=$PPID; ({work}); true")
+                command, env = [shell, "-c", manual.ACQUIRE.block().code], self.env(PATH=PATH)
+                done = subprocess.run(
+                    command, cwd=self.directory, env=env, stdout=subprocess.PIPE, timeout=LIMIT, start_new_session=True
+                )
+                self.assertNotEqual(done.returncode, 0)
+                self.assertIsNotNone(self.cluster.holder("deploy"))
+                self.expect(self.redlock("break", "--now", "--yes", "deploy"), 0)
 
     def test_the_cron_job_of_kubernetes_reports_success_only_for_work_that_is_done(self) -> None:
         words = re.findall(r"command: \[(.*)\]", manual.text("deploy/helm/examples/cronjob.yaml"))[0].replace('"', "").split(", ")
