@@ -121,9 +121,9 @@ TEST_F(SharedLocks, ReadersThatOverlapDoNotStarveAWriter) {
   for (int i = 0; i < 4; ++i) managers.push_back(manager());
   std::vector<std::jthread> readers;
   for (int i = 0; i < 3; ++i)
-    readers.emplace_back([&, i] {
+    readers.emplace_back([&, i](const std::stop_token& stop) {
       SharedMutex mutex(managers[static_cast<std::size_t>(i)], "a");
-      while (!written) {
+      while (!written && !stop.stop_requested()) {
         const std::shared_lock lock(mutex);
         ++reading;
         // Keep the lock until another reader has it, too. No reader can join while the writer waits, so stop
