@@ -80,8 +80,10 @@ Granted Sessions::pass_on(SessionEntry& entry, Call& next, core::Instant now) {
 Error Sessions::error_of(const SessionEntry* entry, ErrorCode why) const {
   if (entry == nullptr) return core::error(why);
   const SessionSlot& slot = entry->value;
-  if (slot.fault && slot.fault->code == why && !slot.session.obstacle()) return *slot.fault;
-  return context_.reporter.error(why, slot.session.votes(), slot.messages);
+  const core::Votes& votes = slot.session.votes();
+  if (slot.fault && slot.fault->code == why && votes.tally().verdict() != core::Verdict::lost)
+    return *slot.fault;
+  return context_.reporter.error(why, votes, slot.messages);
 }
 
 core::Arrival Sessions::arrival_at(core::Instant then) const {
@@ -227,7 +229,7 @@ void Sessions::on_reply(core::Node node, RequestTag tag, const core::Reply& repl
   if (reply.node_time != core::Micros{0})
     if (const auto t0 = slot.session.t0_of(tag.round))
       node_clocks_.sample(node, *t0, scheduler_.now(), reply.node_time);
-  if (tag.round == slot.session.round()) note(slot.messages, node, reply, text);
+  if (awaits(tag)) note(slot.messages, node, reply, text);
   core::Event event;
   event.kind = EventKind::reply;
   event.node = node;

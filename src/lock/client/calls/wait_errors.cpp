@@ -28,10 +28,10 @@ Error never_sent() {
 // knows better, they have waited for what kept the one before it.
 Error why_waiting(const Call& call, const Sessions& sessions, const Scheduler& scheduler) {
   if (call.queue == nullptr) {
+    if (call.session->value.session.round() == core::Round{}) return never_sent();
     const auto obstacle = call.session->value.session.obstacle();
     return sessions.error_of(call.session, obstacle ? obstacle->code : ErrorCode::too_slow);
   }
-  if (call.tries_for_share() && call.session == nullptr) return never_sent();
   if (call.queue->is_held()) return held_locally();
 
   const SessionEntry* const request = call.queue->session();

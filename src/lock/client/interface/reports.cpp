@@ -16,7 +16,7 @@ void note(Messages& messages, core::Node node, std::string_view text) {
 }
 
 void note(Messages& messages, core::Node node, const core::Reply& reply, std::string_view text) {
-  if (reply.kind == core::ReplyKind::granted)
+  if (reply.kind != core::ReplyKind::unknown && reply.kind != core::ReplyKind::failed)
     std::erase_if(messages, [&](const auto& item) { return item.first == node; });
   note(messages, node, text);
 }

@@ -45,7 +45,31 @@ TEST_F(Throttling, TriesForAShareStartAsRepliesMakeRoomWhateverTheirQueueDoes) {
   }
 }
 
+TEST_F(Throttling, ATryForAShareOfALockThatThisClientHoldsNeedsNoRoom) {
+  get("a");
+  fill_window();
+  const Caller& reader = call({*LockName::make("a"), {.wait = 0s}, core::Sharing::readers});
+  EXPECT_EQ(error_of(reader), ErrorCode::contended);
+}
+
+TEST_F(Throttling, ThrottledTriesForAShareCanBeCancelledOrClosed) {
+  taken = {'a'};
+  get("a");
+  fill_window();
+  const core::LockRequest request{*LockName::make("a"), {.wait = 0s}, core::Sharing::readers};
+  const Caller& cancelled = call(request);
+  const Caller& closed = call(request);
+  cancel(cancelled);
+  nodes->client->close();
+  serve();
+  EXPECT_EQ(error_of(cancelled), ErrorCode::cancelled);
+  EXPECT_EQ(error_of(closed), ErrorCode::closed);
+  EXPECT_EQ(locks_in<core::JoinRequest>(), "");
+  EXPECT_TRUE(is_idle());
+}
+
 TEST_F(Throttling, TriesForAShareTakeTurnsWithOtherCallsAndTheNewestGoFirstUnderOverload) {
+  taken = {'a'};
   get("a");
   fill_window();
   const core::LockRequest request{
