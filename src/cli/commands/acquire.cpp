@@ -86,11 +86,11 @@ extern const Command kAcquireCommand{
         "\n    exec redlock run deploy -- \"$(realpath \"$0\")\" --locked \"$@\"",
     .footer =
         "In the next example, ./deploy must finish within the TTL, and 'redlock extend' fails if it has not. "
-        "Do not release the lock in a trap, because the step may still be running after a signal."
+        "After a signal, the work may still be running, so the lock is left to expire."
         "\n\n  token=$(redlock acquire --ttl 30s deploy) || exit"
         "\n  code=0"
         "\n  ./deploy && redlock extend deploy \"$token\" || code=$?"
-        "\n  redlock release deploy \"$token\""
+        "\n  [ $code -gt 128 ] || redlock release deploy \"$token\" || true"
         "\n  exit $code",
     .prepare = prepare_acquire};
 

@@ -99,8 +99,7 @@ class HelpExamples(OwnNodesTest):
             for step, exit_code in steps.items():
                 with self.subTest(options=options, step=step):
                     self.program("deploy", step)
-                    # Under `set -e`, the exit code of a release that finds no lock comes last.
-                    self.shell(code, 1 if exit_code == 76 and "e" in options else exit_code, options)
+                    self.shell(code, exit_code, options)
                     self.assert_free("deploy")
 
     def test_locks_are_found_and_broken(self) -> None:

@@ -130,7 +130,7 @@ class Using(ProgramTest):
                     self.assertNotEqual(self.acquire_recipe(options, **{step: expire}), 0)
 
     def test_the_acquire_recipe_keeps_its_lock_while_an_interrupted_step_runs(self) -> None:
-        for shell, name, target in itertools.product(("sh", "bash"), ("TERM", "USR1"), ("$script", "0")):
+        for shell, name, target in itertools.product(("sh", "bash"), ("TERM", "USR1"), ("$script", "$$", "0")):
             with self.subTest(shell=shell, signal=name, target=target):
                 work = f"trap '' {name}; kill -{name} {target}; sleep 0.5"
                 manual.stand_in(Path(self.directory), "prepare.sh", f"script=$PPID; ({work}); true")
