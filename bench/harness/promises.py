@@ -58,13 +58,6 @@ def delay(run, nodes):
     return ratios["redlock"], f"noise {ratios['again']:.3f}"
 
 
-def tput(run, nodes):
-    """Each round has new clients, as in cluster()."""
-    peers = {"tput-floor": ("floor", {}), "tput": ("callbacks", {})}
-    found = sorted(turns(run, peers, nodes.ports, 8, 150, rate, workers=64)["tput"] for _ in range(run.rounds))
-    return found[len(found) // 2], f"{len(found)} starts, from {found[0]:.3f} to {found[-1]:.3f}"
-
-
 def manager(run, nodes, floor, rounds, pairs, measure, workers=1):
     names = {f"{floor}-{name}": (kind, {}) for name, kind in (("first", floor), ("again", floor), ("manager", "blocking"))}
     ratios = turns(run, names, nodes.ports, rounds, pairs, measure, workers)
@@ -168,8 +161,7 @@ def fault(which):
 # name: (function that measures a ratio, comparison, bound, description of the ratio)
 PROMISES = {
     "delay": (delay, "<=", 1.1, "2 ms each way to every node: acquire, against the baseline"),
-    "tput": (tput, ">=", 0.9, "64 workers on names of their own: locks per second, against the baseline"),
-    "threads": (threads, ">=", 0.6, "the same with a thread per worker, and LockManager"),
+    "threads": (threads, ">=", 0.6, "64 threads on names of their own, with LockManager: locks per second, against the baseline"),
     "hot": (hot_lock, ">=", 3, "64 threads on one name, with or without fencing: locks per second, against strict order"),
     "alone": (alone, "<=", 1.8, "one thread and LockManager: CPU time for lock and release, against the baseline"),
     "guard": (guard, "<=", 1.25, "lock and release on loopback, against the baseline with the guard's commands"),

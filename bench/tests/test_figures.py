@@ -182,7 +182,7 @@ class Arguments(unittest.TestCase):
         self.refused("fast")
         self.refused("quick", "--rounds", "0")
         self.refused("promises", "--only", "world")
-        self.refused("quick", "--only", "tput")
+        self.refused("quick", "--only", "threads")
         self.refused("core", "--out", __file__)
 
     def test_missing_build_is_reported(self):

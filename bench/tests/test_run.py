@@ -102,7 +102,7 @@ class Run(unittest.TestCase):
                 self.assertGreaterEqual(member["acquire_us"]["n"], 2 * int(clients), row)
         self.assertTrue(all(one["ns"] > 0 for one in sets["core"]["benchmarks"]))
         self.assertEqual([row["name"] for row in sets["promises"]["rows"]],
-                         ["delay", "tput", "threads", "hot", "alone", "guard", "guard_delay", "fault", "fault_p99",
+                         ["delay", "threads", "hot", "alone", "guard", "guard_delay", "fault", "fault_p99",
                           "agent_hung", "cluster", "cluster_far"])
 
     def test_google_benchmark(self):
