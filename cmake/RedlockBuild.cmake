@@ -22,6 +22,8 @@ else()
   target_compile_options(redlock_flags INTERFACE -Wall -Wextra -Wpedantic $<$<BOOL:${REDLOCK_WERROR}>:-Werror>)
   # g++ 12 with -O3 warns of overlaps in "text" + std::string that do not exist (GCC bug 105651).
   target_compile_options(redlock_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
+  # g++ 12 with -Os warns of the constructor of libstdc++'s own stop_source, wherever that is inlined.
+  target_compile_options(redlock_flags INTERFACE $<$<AND:$<CXX_COMPILER_ID:GNU>,$<CONFIG:MinSizeRel>>:-Wno-maybe-uninitialized>)
   # g++ 14 warns of the code for more than 16 elements in std::sort(), which our arrays of at most 15 nodes never reach.
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 14)
     target_compile_options(redlock_flags INTERFACE -Wno-array-bounds)

@@ -32,11 +32,6 @@ int print_leader(const ClientOptions& client, const LockName& name, Output& outp
   return output.finish(leader_line(name, result, output.json), *result ? Exit::ok : Exit::not_held);
 }
 
-// With -Os, g++ 12 warns about the constructor of libstdc++'s own stop_source.
-#if defined(__GNUC__) && !defined(__clang__)
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
-#endif
 int print_leaders(const ClientOptions& client, const LockName& name, Signals& signals, Output& output) {
   std::stop_source stop;
   const auto print = [&](const LeaderResult& result) {
@@ -51,9 +46,6 @@ int print_leaders(const ClientOptions& client, const LockName& name, Signals& si
   if (!watched) return output.fail(failure(client, watched.error(), name.str()));
   return signal != 0 ? service_exit_code(signals, signal) : number(Exit::internal);
 }
-#if defined(__GNUC__) && !defined(__clang__)
-#pragma GCC diagnostic pop
-#endif
 
 Action prepare_leader(const Input& input) {
   return input.line.has("watch") ? action(print_leaders, input.lock_name())

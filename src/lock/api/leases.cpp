@@ -25,11 +25,6 @@ bool LeaseRecord::is_in_last_millisecond() const {
          core::remaining(valid_until_, os::read_clocks()) > core::kSignalMargin;
 }
 
-// With -Os, g++ 12 warns about the constructor of libstdc++'s own stop_source.
-#if defined(__GNUC__) && !defined(__clang__)
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
-#endif
 std::stop_token LeaseRecord::lost_token(std::chrono::milliseconds valid_for, bool has_loop) const {
   // Afterwards, the lease has either ended or been extended, so the token and valid_for() agree.
   if (valid_for.count() == 0 && has_loop && is_in_last_millisecond()) {
@@ -43,9 +38,6 @@ std::stop_token LeaseRecord::lost_token(std::chrono::milliseconds valid_for, boo
   expired.request_stop();
   return expired.get_token();
 }
-#if defined(__GNUC__) && !defined(__clang__)
-#pragma GCC diagnostic pop
-#endif
 
 void HeldLeases::add(LeaseRecord& lease, client::Granted&& grant) {
   lease.grant = std::move(grant);

@@ -75,19 +75,11 @@ std::stop_token Lease::lost() const {
   return state_ ? state_->lost_token(valid_for(), state_->core->in_own_process()) : std::stop_token{};
 }
 
-// With -Os, g++ 12 warns about the constructor of libstdc++'s own stop_source.
-#if defined(__GNUC__) && !defined(__clang__)
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
-#endif
 std::stop_token Lease::given_up() const {
   if (!state_) return {};
   if (!state_->on_give_up.stop_possible()) state_->on_give_up = std::stop_source();
   return state_->on_give_up.get_token();
 }
-#if defined(__GNUC__) && !defined(__clang__)
-#pragma GCC diagnostic pop
-#endif
 
 expected<std::chrono::milliseconds, Error> Lease::extend(std::optional<std::chrono::milliseconds> ttl) {
   if (!state_) return detail::empty_lease();

@@ -91,11 +91,6 @@ std::size_t ThreadLeases::size() const {
   return held_.size();
 }
 
-// With -Os, g++ 12 warns about the constructor of libstdc++'s own stop_source.
-#if defined(__GNUC__) && !defined(__clang__)
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
-#endif
 std::stop_token ThreadLeases::lost() const {
   const std::lock_guard lock(guard_);
   if (const Lease* own = find()) return own->lost();
@@ -105,9 +100,6 @@ std::stop_token ThreadLeases::lost() const {
   if (!any_lost_) any_lost_.emplace();
   return any_lost_->get_token();
 }
-#if defined(__GNUC__) && !defined(__clang__)
-#pragma GCC diagnostic pop
-#endif
 
 milliseconds ThreadLeases::valid_for() const {
   const std::lock_guard lock(guard_);
