@@ -1,7 +1,7 @@
 """Types the commands of the manual's pages for starting and using into a shell, as a reader would."""
 
-import os
 import itertools
+import os
 import re
 import signal
 import socket
