@@ -15,6 +15,7 @@ TEST(ValueRequest, KeepsEveryFieldAsAGuestRequest) {
                              .shortens = true,
                              .sets_key = true,
                              .unconfirmed = true,
+                             .is_replay = true,
                              .tombstone = true,
                              .announces = true,
                              .version = {{3, 4, 5}, 6},

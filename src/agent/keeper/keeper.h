@@ -9,6 +9,7 @@
 
 #include "agent/keeper/locks/leases.h"
 #include "agent/keeper/locks/locks.h"
+#include "agent/keeper/locks/replay_log.h"
 #include "agent/keeper/nodes/nodes.h"
 
 namespace redlock::keeper {
@@ -20,7 +21,10 @@ struct Keeper {
   // `leases`.
   Keeper(client::Client& client, std::function<std::string(const std::string&)> noted_value,
          const Leases::Lost& lost)
-      : nodes(client), locks({nodes, std::move(noted_value), lost}), leases(nodes, locks, lost) {
+      : nodes(client),
+        locks({nodes, std::move(noted_value), lost}),
+        leases(nodes, locks, lost),
+        replay_log(nodes) {
     nodes.clock_stopped = [this] {
       leases.lose_all("this machine's clock was paused");
       locks.distrust();
@@ -30,6 +34,7 @@ struct Keeper {
   Nodes nodes;
   Locks locks;
   Leases leases;
+  ReplayLog replay_log;
 };
 
 }  // namespace redlock::keeper

@@ -19,7 +19,10 @@ struct ValueExecution {
   const core::ValueRequest& request;
   Millis now;
 
-  [[nodiscard]] bool is_refused() const { return context.record && context.record->refuses(request.version); }
+  [[nodiscard]] bool is_refused() const {
+    if (!request.is_replay) return context.record && context.record->refuses(request.version);
+    return !context.settling || (context.record && context.record->version > request.version);
+  }
 
   [[nodiscard]] bool is_counter() const { return context.counter_ttl > Millis{0}; }
 
@@ -133,7 +136,9 @@ struct ValueExecution {
   }
 
   void store(Millis key_end) {
-    context.record = {request.version.epoch, key_end, request.version, request.texts->body};
+    const core::Epoch promised = context.record ? context.record->promised : core::Epoch{};
+    context.record = {std::max(promised, request.version.epoch), key_end, request.version,
+                      request.texts->body};
   }
 };
 

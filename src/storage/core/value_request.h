@@ -51,6 +51,9 @@ struct ValueRequest {
   // For a write that no majority has confirmed yet: a node that settles refuses to lengthen the key's TTL, or
   // to refresh a long lock.
   bool unconfirmed = false;
+  // write, release: the node's former master has accepted this request, so no promise can refuse it. The node
+  // accepts it only while it settles, since afterwards a client may have seen the lock without it.
+  bool is_replay = false;
   bool tombstone = false;  // release: the record stays, and refuses earlier writes
   bool announces = false;  // index: the node notes that an agent is running, and drops expired entries
   Version version{};
@@ -63,8 +66,9 @@ struct ValueRequest {
   Millis max_ttl{0};
   const ValueTexts* texts = nullptr;  // for write and release
 
-  // True if the request is about all long locks, and so is no vote.
+  // True if the request is about all long locks.
   [[nodiscard]] constexpr bool is_listing() const { return step == Step::overdue || step == Step::index; }
+  [[nodiscard]] constexpr bool is_vote() const { return !is_listing() && !is_replay; }
   // NOLINTNEXTLINE(google-explicit-constructor): it can be sent like any other request
   operator GuestRequest() const;
   friend constexpr bool operator==(const ValueRequest&, const ValueRequest&) = default;

@@ -52,12 +52,14 @@ void append_value(const core::GuestRequest& guest, const Target& to) {
           request.sets_key ? Text(Digits(request.sets_until)) : Text(), stay, request.texts->body,
           request.texts->note, bucket_of(request), request.listing == Listing::add ? core::hex(to.name) : "",
           Digits(core::refresh_overdue(request.max_ttl)), flag(request.unconfirmed), Digits(request.rest),
-          request.rest > core::Millis{0} ? version + ' ' + core::escape_key(to.name) : "");
+          request.rest > core::Millis{0} ? version + ' ' + core::escape_key(to.name) : "",
+          flag(request.is_replay));
     case ValueStep::release:
       return append_script(to, script, token, to.excluded(core::kNobody), Digits(request.proposal),
                            Digits(request.max_ttl),
                            Text(request.hand_over == core::HandOver::ours ? "2" : "0"), version,
-                           request.tombstone ? Text(request.texts->body) : Text(), stay, bucket_of(request));
+                           request.tombstone ? Text(request.texts->body) : Text(), stay, bucket_of(request),
+                           flag(request.is_replay));
     case ValueStep::lengthen:
       return append_script(to, script, token, Digits(request.ttl), stay);
     case ValueStep::index:

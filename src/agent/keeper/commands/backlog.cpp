@@ -149,7 +149,7 @@ void Backlog::run_entries(const std::string& name, std::size_t count,
     Entry& entry = *queue.entries[at];
     if (entry.is_over) continue;
     auto& seen = entry.peeks[name];
-    const bool is_new = !seen || !is_same(seen->state, peek->state) || seen->is_decided != peek->is_decided;
+    const bool is_new = !seen || !is_same(seen->state, peek->state) || seen->is_final() != peek->is_final();
     if (is_new && entry.number > queue.sealed)
       entry.earlier.insert(entry.earlier.end(), peek->sightings.begin(), peek->sightings.end());
     if (runs >= kRunsInAPass) {
@@ -193,9 +193,9 @@ bool Backlog::run(Entry& entry) {
   const bool runs = is_shown && failed.sent.changes.empty();
   const FailedProgram::Effects effects = runs ? effects_of(entry) : failed.sent;
   const bool changes = std::ranges::any_of(effects.changes, concerns_a_held_lock);
-  const bool is_decided = all_peeks([](const Peek& peek) { return peek.is_decided; });
+  const bool is_final = all_peeks([](const Peek& peek) { return peek.is_final(); });
   // Pollers send too many programs to keep them.
-  entry.is_over = changes || is_decided || failed.acquires;
+  entry.is_over = changes || is_final || failed.acquires;
   if (entry.is_over)
     for (const Change& change : effects.changes)
       if (concerns_a_held_lock(change)) defer(entry, change, effects);

@@ -33,7 +33,7 @@ KeyState DeferredChange::applied_to(KeyState state, Instant at) const {
 }
 
 void DeferredChange::advance(Nodes& nodes, Store& store, const Peek& peek, const Done& done) {
-  if (peek.state.token != change.token) return done(peek.is_decided ? Result::closed : Result::open);
+  if (peek.state.token != change.token) return done(peek.is_final() ? Result::closed : Result::open);
   if (clock_stops == nodes.clock_stops() && peek.state.value == change.before) {
     if (peek.unchanged_for > core::elapsed(received, nodes.now())) bases.insert(peek.state.change);
     if (peek.unchanged_for == Millis{0} && peek.is_likely && !peek.votes) predates_restart = true;
@@ -55,7 +55,7 @@ void DeferredChange::advance(Nodes& nodes, Store& store, const Peek& peek, const
 }
 
 void DeferredChange::release(Nodes& nodes, Store& store, const Peek& peek, const Done& done) const {
-  if (!peek.is_decided) return done(Result::open);
+  if (!peek.is_final()) return done(Result::open);
   const bool applies = bases.contains(peek.state.change);
   if (!applies && !peek.votes) return done(Result::open);
   if (!applies || (has_latch && !peek.has_first_value)) {

@@ -107,7 +107,12 @@ void Tentative::ask(const std::string& name, const core::ValueRequest& request, 
 
 void Tentative::peek(const std::string& name, Token expected, Peeked done) {
   ask(name, {.step = core::ValueRequest::Step::read}, nodes_.all(),
-      [expected, done = std::move(done)](const Round& round) { done(peek_in(round, expected)); });
+      [this, expected, done = std::move(done)](const Round& round) {
+        Peek peek = peek_in(round, expected);
+        const NodeSet promoted = nodes_.states().failed_over_since(round.t0 - nodes_.config().max_ttl);
+        peek.awaits_replays = !peek.votes && !(promoted & round.settling).empty();
+        done(std::move(peek));
+      });
 }
 
 void Tentative::make(const Change& change, Made done) {

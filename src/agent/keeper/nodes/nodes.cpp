@@ -6,7 +6,6 @@
 
 #include "agent/keeper/state/drift.h"
 #include "lock/client/loop/scheduler.h"
-#include "lock/client/nodes/node_states.h"
 #include "lock/client/nodes/reporter.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/core/vote/quorum.h"
@@ -76,7 +75,7 @@ NodeSet Nodes::open_to_takes() const {
 
 void Nodes::ask(const SharedRound& round, NodeSet nodes, const Setting& setting) {
   if (closed_ || nodes.empty()) return;
-  const bool votes = !round->request.is_listing();
+  const bool votes = round->request.is_vote();
   if (votes) client_.stay_in_use(config().max_ttl);
   round->request.max_ttl = config().max_ttl;
   round->request.texts = &round->texts;
@@ -90,8 +89,10 @@ void Nodes::ask(const SharedRound& round, NodeSet nodes, const Setting& setting)
   nodes.each([&](Node node) {
     if ((link(node).bytes += size_of(*round)) > kMaxWaitingBytes)
       return later([=, this] { on_reply(node, tag, {ReplyKind::unknown, Cause::backlog}, {}); });
-    request.sets_key = setting.nodes.has(node);
-    request.sets_until = request.sets_key ? on_clock_of(node, setting.until) : Millis{0};
+    if (votes) {
+      request.sets_key = setting.nodes.has(node);
+      request.sets_until = request.sets_key ? on_clock_of(node, setting.until) : Millis{0};
+    }
     hosting_.host.link(node).send(tag, round->plain_request.value_or(request), round->key,
                                   core::longest_node_timeout(config().max_ttl));
   });
@@ -112,10 +113,10 @@ void Nodes::record(Round& round, Node node, const core::Reply& reply, std::strin
     link(node).clock = reply.node_time;
     link(node).received = now();
   }
-  const bool is_list = round.request.is_listing();
   round.settling.set(node, reply.cause == Cause::settling);
   const bool counts = reply.counted() || (round.trusts_settling && round.settling.has(node));
-  if (reply.kind == ReplyKind::unknown || reply.kind == ReplyKind::failed || !counts || is_list) {
+  if (reply.kind == ReplyKind::unknown || reply.kind == ReplyKind::failed || !counts ||
+      !round.request.is_vote()) {
     answer.text = text;
     return;
   }
@@ -144,6 +145,7 @@ void Nodes::on_reply(Node node, client::RequestTag tag, const core::Reply& reply
   record(*round, node, reply, text);
   if (written && !round->plain_request && round->request.step == core::ValueRequest::Step::write)
     written(*round, node);
+  if (granted && reply.kind == ReplyKind::granted && reply.counted()) granted(*round, node);
   round->silent.remove(node);
   if (reply.final()) {
     round->open.remove(node);

@@ -12,6 +12,7 @@
 #include "agent/keeper/nodes/round.h"
 #include "lock/client/client.h"
 #include "lock/client/loop/slots.h"
+#include "lock/client/nodes/node_states.h"
 
 namespace redlock::keeper {
 
@@ -28,6 +29,7 @@ class Nodes final : public client::Guest {
   [[nodiscard]] client::Client& client() { return client_; }
   [[nodiscard]] client::Host& host() const { return hosting_.host; }
   [[nodiscard]] const client::ClientConfig& config() const { return hosting_.config; }
+  [[nodiscard]] const client::NodeStates& states() const { return hosting_.states; }
   [[nodiscard]] NodeSet all() const { return NodeSet::first(static_cast<int>(config().node_labels.size())); }
   [[nodiscard]] Instant now() const { return hosting_.host.now(); }
   [[nodiscard]] Micros wall() const { return hosting_.host.wall(); }
@@ -70,6 +72,7 @@ class Nodes final : public client::Guest {
   [[nodiscard]] std::uint32_t clock_stops() const { return clock_stops_; }
   std::function<void()> clock_stopped;              // called if this machine's clock stood still
   std::function<void(const Round&, Node)> written;  // called for each reply to a write
+  std::function<void(const Round&, Node)> granted;  // called if a voting node grants a write or a release
 
   // Calls a function at a time. Destroy it before the Nodes.
   class Alarm {

@@ -29,7 +29,7 @@ constexpr core::Version next_version(const core::Version& version) {
 struct NodeAnswer {
   core::Reply reply{};
   core::Found found{};
-  std::string text{};  // why the answer does not count; for a listing, the list
+  std::string text{};  // why the answer does not count; if the request is no vote, the node's own text
 };
 
 struct Round {

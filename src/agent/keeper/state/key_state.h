@@ -107,6 +107,8 @@ struct Peek {
   bool votes = false;         // a majority has answered and does not settle
   bool is_on_voters = false;  // a majority has the key and does not settle
   bool is_complete = false;   // all nodes have answered
+  // A node has just failed over, so an agent may still replay a later state (locks/replay_log.h).
+  bool awaits_replays = false;
   // ---- if `state` has a value
   bool is_on_majority = false;        // a majority has this very change
   bool is_likely = false;             // a majority, of which some nodes settle, has this value
@@ -114,6 +116,8 @@ struct Peek {
   std::vector<Sighting> sightings{};  // of each node with the key
   Millis shortest_ttl{0};             // of these keys
   Millis unchanged_for{0};            // no client has changed the lock for at least so long
+
+  [[nodiscard]] bool is_final() const { return is_decided && !awaits_replays; }
 };
 
 // For errors, which are logged. A very long key probably contains an access token.

@@ -3,6 +3,8 @@
 // follows that vote.
 #pragma once
 
+#include <utility>
+
 #include "lock/client/nodes/role_watch.h"
 #include "lock/core/base/node.h"
 #include "lock/core/base/time.h"
@@ -24,6 +26,7 @@ class NodeStates {
     up_.remove(node);
     down_.add(node);
     voting_.remove(node);
+    quarantined_.remove(node);
   }
   // A node that has yet to begin settling may be refusing writes. Only a real attempt shows its error.
   void on_verdict(core::Node node, const core::NodeVerdict& verdict, const core::Reading& check) {
@@ -36,10 +39,15 @@ class NodeStates {
     const core::Reading& reading = found.reading;
     on_refusal(node, verdict);
     strangers_.set(node, found.may_be_stranger());
+    quarantined_.set(node, reading.settling && (verdict == Cause::settling || verdict == Cause::own_clock));
     if (reading.failed != Cause::none) return;
     masters_.set(node, reading.master);
     with_replicas_.set(node, reading.replicas > 0);
+    replicated_ = replicated_ | with_replicas_;
     promoted_.set(node, reading.was_replica && !reading.from_snapshot);
+    if (!reading.master || std::exchange(history_[node], reading.history) == reading.history) return;
+    failed_over_.set(node, promoted_.has(node));
+    changed_at_[node] = reading.received;
   }
   void on_reply(core::Node node, const core::Reply& reply) {
     reply.is_vote() && reply.counted() ? former_masters_.remove(node) : on_refusal(node, reply.cause);
@@ -58,6 +66,16 @@ class NodeStates {
   [[nodiscard]] core::NodeSet absent(core::Instant now) const {
     return down_ | former_masters_ | settling(now);
   }
+
+  // ---- failovers
+  // The nodes that have had replicas, so that a failover can lose their latest writes.
+  [[nodiscard]] core::NodeSet replicated() const { return replicated_; }
+  // The nodes whose master is a promoted replica that this client has first seen since that time.
+  [[nodiscard]] core::NodeSet failed_over_since(core::Instant at) const {
+    return failed_over_.where([&](core::Node node) { return core::passed(at, changed_at_[node]); });
+  }
+  // The promoted replicas that are connected, and that settle under our mark.
+  [[nodiscard]] core::NodeSet successors() const { return failed_over_ & quarantined_; }
 
   // ---- for the advice in errors
   [[nodiscard]] bool lacks_sentinels() const { return !strangers_.empty(); }
@@ -81,11 +99,17 @@ class NodeStates {
   bool have_voted_ = false;
   core::NodeSet settling_;
   core::PerNode<core::Instant> settles_until_{};
+  core::NodeSet
+      quarantined_;  // by the latest verification; unlike `settling_`, even if our clock is in doubt
   core::NodeSet former_masters_;  // since their last vote, so a new connection probably does not help
   core::NodeSet masters_;
   core::NodeSet with_replicas_;
+  core::NodeSet replicated_;
   core::NodeSet promoted_;
-  core::NodeSet strangers_;  // empty servers that too few Sentinels name (S19)
+  core::PerNode<core::ServerId> history_{};  // of the latest master
+  core::PerNode<core::Instant> changed_at_{};
+  core::NodeSet failed_over_;  // a promotion has caused that change
+  core::NodeSet strangers_;    // empty servers that too few Sentinels name (S19)
 };
 
 }  // namespace redlock::client

@@ -16,12 +16,13 @@ local WAIT = ARGV[11]
 local UNCONFIRMED = ARGV[12]  -- "1": no majority has confirmed this write, so a settling node refuses a long or longer TTL
 local REST = ARGV[13]  -- the part of TTL after the record's key_end. Unless it is 0, a repeated write lengthens the key
 local INDEXED = ARGV[14]
+local IS_REPLAY = ARGV[15]  -- "1": a former master has accepted this write, so a settling node takes it despite promises
 local CLOCK_TOLERANCE = 2
 --include storage/redis/scripts/parts/record.lua
 
 local token = TOKEN
 local owner, record_key, record, now = read_lock(token)
-if refuses(record, VERSION) or owner and owner ~= token then return found(token, owner, record, now) end
+if refuses(record, VERSION, IS_REPLAY == '1') or owner and owner ~= token then return found(token, owner, record, now) end
 local is_first_version = tonumber(VERSION) == 1
 if is_first_version and redis.call('PTTL', INCR_MARKER_KEY) > NO_SUCH_KEY then return found(token, owner, record, now) end
 
@@ -46,7 +47,7 @@ else
 end
 
 local key_end, kept = string.format('%013.0f', math.max(now + left - REST, 0)), record_ttl(left, STAY)
-redis.call('SET', record_key, string.sub(VERSION, 1, EPOCH_SIZE) .. key_end .. VERSION .. BODY, 'PX', kept)
+redis.call('SET', record_key, promised(record, VERSION) .. key_end .. VERSION .. BODY, 'PX', kept)
 if NOTE == '' then
   redis.call('PEXPIRE', NOTE_PREFIX .. token, kept)
 else

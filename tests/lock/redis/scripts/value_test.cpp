@@ -29,6 +29,7 @@ class ServerValues : public QueueFixture {
     request.shortens = below(2) == 0;
     request.sets_key = below(3) != 0;
     request.unconfirmed = below(2) == 0;
+    request.is_replay = below(4) == 0;
     request.tombstone = below(2) == 0;
     request.version = {{below(3), 4'000'000'000U, below(2)}, 1 + below(3)};
     request.ttl = kLongTtl * (1 + below(3));

@@ -28,9 +28,16 @@ local function read_lock(token)
   return owner, record_key, record, time[1] * 1000 + math.floor(time[2] / 1000)
 end
 
-local function refuses(record, version)
-  return record and (string.sub(record, 1, EPOCH_SIZE) > string.sub(version, 1, EPOCH_SIZE) or
-    string.sub(record, VERSION_FROM, VERSION_TO) > version)
+-- The epoch that the record promises once it has this version.
+local function promised(record, version)
+  local epoch, before = string.sub(version, 1, EPOCH_SIZE), record and string.sub(record, 1, EPOCH_SIZE)
+  return before and before > epoch and before or epoch
+end
+
+local function refuses(record, version, is_replay)
+  if record and string.sub(record, VERSION_FROM, VERSION_TO) > version then return true end
+  if is_replay then return redis.call('PTTL', SETTLING_KEY) == NO_SUCH_KEY end
+  return record and string.sub(record, 1, EPOCH_SIZE) > string.sub(version, 1, EPOCH_SIZE)
 end
 
 -- How long to keep the record of a key with this TTL: for `stay`, or that much beyond a long key.

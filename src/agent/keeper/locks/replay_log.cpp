@@ -1,0 +1,128 @@
+#include "agent/keeper/locks/replay_log.h"
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <vector>
+
+#include "agent/keeper/state/drift.h"
+
+namespace redlock::keeper {
+namespace {
+
+constexpr Micros kReplayInterval{500'000};
+constexpr std::size_t kBytesOfAnEntry = 384;
+
+// The first write of an acquisition may lack the full TTL. No client relies on it then.
+bool concerns_a_long_lock(const core::ValueRequest& request) {
+  const bool is_preliminary = request.version == kTaken && request.rest == Millis{0};
+  return request.listing != core::ValueRequest::Listing::none && !is_preliminary;
+}
+
+}  // namespace
+
+// ---- the entries
+
+std::size_t ReplayLog::Entry::bytes() const {
+  return kBytesOfAnEntry + key.size() + texts.body.size() + texts.note.size();
+}
+
+// The node had no release of the token when it answered this round. The tombstone of a later one lasts for
+// max_ttl, and a client that knows no records leaves only the record's `key_end`. No key may be set after
+// them.
+void ReplayLog::Entry::allow_keys_after(const Round& round) {
+  const Millis time = without_drift(request.rest > Millis{0} ? request.ttl - request.rest : request.max_ttl);
+  request.sets_until = std::chrono::floor<Millis>(round.at(node).reply.node_time) + time;
+  end = round.t0 + time;
+}
+
+ReplayLog::ReplayLog(Nodes& nodes) : nodes_(nodes), alarm_(nodes) {
+  nodes_.granted = std::bind_front(&ReplayLog::record, this);
+}
+
+void ReplayLog::record(const Round& round, Node node) {
+  const core::ValueRequest& request = round.request;
+  if (!concerns_a_long_lock(request) || !nodes_.states().replicated().has(node)) return;
+  if (const auto earlier = positions_.find({request.token, node}); earlier != positions_.end()) {
+    if ((*earlier->second)->request.version >= request.version) return;
+    erase(earlier->second);
+  }
+  const auto entry = std::make_shared<Entry>(Entry{node, round.key, request, round.texts, round.t0});
+  entry->allow_keys_after(round);
+  positions_[{request.token, node}] = entries_.insert(entries_.end(), entry);
+  bytes_ += entry->bytes();
+  while (bytes_ > kMaxBytes) erase(entries_.begin());
+  if (!is_checking_) check_later();
+}
+
+ReplayLog::Position ReplayLog::erase(Position at) {
+  Entry& entry = **at;
+  entry.is_over = true;  // the batch may still have it
+  bytes_ -= entry.bytes();
+  positions_.erase({entry.request.token, entry.node});
+  return entries_.erase(at);
+}
+
+// ---- replays
+
+void ReplayLog::check_later() {
+  is_checking_ = !entries_.empty();
+  if (is_checking_) alarm_.set(nodes_.now() + kReplayInterval, [this] { check(); });
+}
+
+void ReplayLog::check() {
+  const Instant now = nodes_.now();
+  std::vector<RepairBatch::Task> tasks;  // the batch begins with the last, which is the newest
+  for (auto at = entries_.begin(); at != entries_.end();) {
+    const SharedEntry& entry = *at;
+    if (entry->is_over || core::passed(entry->end, now)) {
+      at = erase(at);
+      continue;
+    }
+    if (nodes_.states().successors().empty()) break;
+    if (is_due(*entry)) tasks.emplace_back(std::bind_front(&ReplayLog::replay, this, entry));
+    ++at;
+  }
+  batch_.run(std::move(tasks), [this] { check_later(); });
+}
+
+bool ReplayLog::is_due(const Entry& entry) const {
+  const client::NodeStates& states = nodes_.states();
+  return !entry.is_over && (states.successors() & states.failed_over_since(entry.sent)).has(entry.node);
+}
+
+void ReplayLog::replay(const SharedEntry& entry, const RepairBatch::Done& done) {
+  if (!is_due(*entry)) return nodes_.later(done);
+  const Instant now = nodes_.now();
+  const auto round = std::make_shared<Round>(
+      Round{.key = entry->key, .request = entry->request, .texts = entry->texts, .t0 = now});
+  core::ValueRequest& request = round->request;
+  const Millis age = without_drift(std::chrono::floor<Millis>(core::elapsed(entry->sent, now)));
+  // Even a write that has expired must refuse the earlier ones, which may last longer.
+  request.ttl = std::max(request.ttl - age, Millis{1});
+  request.is_replay = request.sets_key = request.tombstone = true;
+  request.shortens = request.unconfirmed = false;
+  request.hand_over = core::HandOver::nobody;
+  round->watch = [entry, done](const Round& answered, Node /*node*/) {
+    if (!answered.open.empty()) return;
+    on_replayed(*entry, answered);
+    done();
+  };
+  nodes_.ask(round, NodeSet::of(entry->node));
+}
+
+void ReplayLog::on_replayed(Entry& entry, const Round& round) {
+  const NodeAnswer& answer = round.at(entry.node);
+  const auto found = core::read_found(answer.text);
+  if (answer.reply.kind != core::ReplyKind::granted && !found) return;
+  const core::Version stored = found && found->record ? found->record->version : core::Version{};
+  const bool is_release = entry.request.step == core::ValueRequest::Step::release;
+  if (!found || is_release || stored >= entry.request.version) {
+    entry.is_over = true;
+  } else if (stored == core::Version{} && found->owner != Token{} &&
+             answer.reply.node_time <= entry.request.sets_until) {
+    entry.allow_keys_after(round);  // the key in the way may last longer than the entry would
+  }
+}
+
+}  // namespace redlock::keeper

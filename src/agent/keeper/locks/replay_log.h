@@ -1,0 +1,68 @@
+// Keeps long locks through a failover (rule A8 in docs/internals/agent-protocol.md). A promoted replica may
+// lack the last writes that its master has acknowledged. The quarantine outlasts ordinary locks, but not long
+// ones. So each agent remembers its recent writes and releases of long locks, and sends them again while the
+// successor settles.
+//
+// Versions order the writes of one token, whichever agent replays first. If another token has the key, its
+// release was lost too, so a write is repeated until that release has been replayed or that key has expired.
+//
+// Replays are no votes, and only the node's clock limits them. So they also go out while the guard doubts our
+// clock, as it does if the successor's clock is ahead of its former master's.
+#pragma once
+
+#include <cstddef>
+#include <list>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "agent/keeper/locks/repair_batch.h"
+#include "agent/keeper/nodes/nodes.h"
+
+namespace redlock::keeper {
+
+class ReplayLog {
+ public:
+  // Beyond this, the oldest entries are dropped. They are the least likely to be lost.
+  static constexpr std::size_t kMaxBytes = 32U << 20U;
+
+  explicit ReplayLog(Nodes& nodes);
+
+  [[nodiscard]] std::size_t size() const { return entries_.size(); }
+
+ private:
+  // The latest write or release of a token that one node has granted.
+  struct Entry {
+    Node node{};
+    std::string key;
+    core::ValueRequest request;
+    core::ValueTexts texts;
+    Instant sent;
+    Instant end{};  // roughly the `sets_until` of the request, by our clock
+    bool is_over = false;
+
+    [[nodiscard]] std::size_t bytes() const;
+    void allow_keys_after(const Round& round);
+  };
+  using SharedEntry = std::shared_ptr<Entry>;
+  using Position = std::list<SharedEntry>::iterator;
+
+  void record(const Round& round, Node node);
+  Position erase(Position at);
+  void check_later();
+  void check();
+  [[nodiscard]] bool is_due(const Entry& entry) const;
+  void replay(const SharedEntry& entry, const RepairBatch::Done& done);
+  static void on_replayed(Entry& entry, const Round& round);
+
+  Nodes& nodes_;
+  Nodes::Alarm alarm_;
+  bool is_checking_ = false;  // the alarm is set, or the batch runs
+  RepairBatch batch_;
+  std::list<SharedEntry> entries_;  // the oldest first
+  std::map<std::pair<Token, Node>, Position> positions_;
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace redlock::keeper

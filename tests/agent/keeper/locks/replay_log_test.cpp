@@ -1,0 +1,240 @@
+// Agents send their recent writes of long locks again after a failover (rule A8). All three nodes fail over.
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "tests/agent/keeper/program_driver.h"
+
+namespace redlock::keeper {
+namespace {
+
+class Replays : public ProgramDriver {
+ protected:
+  static constexpr NodeSet kAll = NodeSet::first(kNodes);
+  static constexpr Millis kQuarantine{43'000};
+
+  Replays() { show_masters({&first, &second}); }
+
+  void show_masters(const std::vector<Agent*>& agents) {
+    for (Agent* agent : agents)
+      kAll.each([&](Node node) {
+        core::Verification found;
+        core::Reading& reading = found.reading;
+        reading.sent = reading.received = agent->host.now();
+        reading.master = true;
+        reading.history = {history, 1};
+        reading.replicas = 2;
+        reading.was_replica = is_promoted;
+        reading.settling = settling.has(node);
+        // These clients have no guard, so the test plays it.
+        auto& states = const_cast<client::NodeStates&>(agent->keeper->nodes.states());
+        states.on_verified(node, reading.settling ? verdict : Cause::none, found);
+      });
+  }
+  // Later writes reach no replica.
+  void promote() { successors_ = nodes; }
+  // The agents find the successors only with show_masters().
+  void switch_over() {
+    pass(1ms);
+    nodes = successors_;
+    ++history;
+    settling = kAll;
+    for (auto& node : nodes) node.data.settles_until = std::chrono::floor<Millis>(now()) + kQuarantine;
+  }
+  void fail_over() {
+    is_promoted = true;
+    switch_over();
+    show_masters({&first, &second});
+  }
+  void settle() {
+    pass(kQuarantine + 1ms);
+    settling = {};
+    show_masters({&first, &second});
+    pass(1s);
+  }
+  void acquire(Agent& agent, const std::string& value, const std::string& seconds = "3600") {
+    ASSERT_EQ(ask(agent, {"SET", "n", value, "NX", "EX", seconds}), Reply::ok());
+  }
+  void unlock(Agent& agent) { ASSERT_EQ(ask(agent, {"DEL", "n"}), Reply::integer(1)); }
+  Reply value() { return ask(second, {"GET", "n"}); }
+
+  std::uint64_t history = 1;
+  Cause verdict = Cause::settling;
+  bool is_promoted = false;
+
+ private:
+  std::vector<sim::RedisModel> successors_;
+};
+
+TEST_F(Replays, ALostLockComesBackWithItsRemainingTtl) {
+  promote();
+  acquire(first, "me");
+  pass(5s);
+  fail_over();
+  EXPECT_EQ(copies(), 0);
+  settle();
+  EXPECT_EQ(value(), Reply::bulk("me"));
+  EXPECT_NEAR(static_cast<double>(ask(second, {"TTL", "n"}).number), 3600 - 49, 1);
+}
+
+TEST_F(Replays, ALostExtensionAndALostReleaseTakeEffect) {
+  acquire(first, "me", "10");
+  promote();
+  ASSERT_EQ(ask(second, {"EXPIRE", "n", "3600"}), Reply::integer(1));
+  fail_over();
+  settle();
+  EXPECT_EQ(value(), Reply::bulk("me"));
+  promote();
+  unlock(first);
+  fail_over();
+  settle();
+  EXPECT_EQ(value(), Reply::nil());
+}
+
+TEST_F(Replays, TheLastHolderWinsWhicheverAgentReplaysFirst) {
+  is_promoted = true;
+  for (Agent* early : {&first, &second}) {
+    promote();
+    acquire(first, "former");
+    unlock(second);
+    acquire(second, "last");
+    switch_over();
+    show_masters({early});
+    pass(2s);
+    show_masters({&first, &second});
+    settle();
+    EXPECT_EQ(value(), Reply::bulk("last"));
+    unlock(first);
+  }
+}
+
+TEST_F(Replays, AWriteOutlastsAShortLockWhoseReleaseWasLost) {
+  acquire(second, "short", "29");
+  for (auto& node : nodes) node.data.keys.at(kKey).expires += 1s;  // as the library's TTL of 30 s
+  promote();
+  unlock(second);
+  acquire(first, "long");
+  fail_over();
+  settle();
+  EXPECT_EQ(value(), Reply::bulk("long"));
+}
+
+TEST_F(Replays, APromiseOfTheSuccessorRefusesNoReplayAndStays) {
+  promote();
+  const Token token = take(first, "me", 1h).token;
+  fail_over();
+  const core::Epoch epoch{7, 7, 7};
+  for (auto& node : nodes)
+    node.execute_value(
+        now(),
+        {.token = token, .step = core::ValueRequest::Step::promise, .version = {epoch, 0}, .max_ttl = 30s},
+        kKey);
+  pass(1s);
+  EXPECT_EQ(keys_of(token), 3);
+  EXPECT_EQ(nodes[0].data.values.at(token).record.promised, epoch);
+}
+
+TEST_F(Replays, NoLockComesBackOnceItsTombstoneMayHaveExpired) {
+  acquire(first, "me");
+  unlock(second);
+  pass(20s);
+  promote();
+  fail_over();
+  clock_ahead.fill(15s);  // or the agent's clock has stood still
+  second.unreachable = kAll;
+  pass(5s);
+  EXPECT_EQ(copies(), 0);
+}
+
+TEST_F(Replays, AFailedReleaseThroughAnotherAgentAwaitsTheReplay) {
+  promote();
+  acquire(first, "me");
+  pass(200ms);  // so that its timestamp is provably older than the release (A6)
+  is_promoted = true;
+  switch_over();
+  show_masters({&second});
+  EXPECT_TRUE(ask(second, if_owner("me", {"DEL", "n"})).is_error(WireError::no_quorum));
+  pass(2s);
+  show_masters({&first});
+  settle();
+  EXPECT_EQ(value(), Reply::nil());
+}
+
+// The successor shows one level of a reentrant lock that has two.
+TEST_F(Replays, AFailedCommandDoesNotReleaseAnOutdatedState) {
+  acquire(first, "1");
+  pass(1s);
+  promote();
+  ASSERT_EQ(ask(first, if_owner("1", {"SET", "n", "2", "XX", "EX", "3600"})), Reply::ok());
+  is_promoted = true;
+  switch_over();
+  show_masters({&second});
+  EXPECT_TRUE(ask(second, if_owner("1", {"DEL", "n"})).is_error(WireError::no_quorum));
+  pass(2s);
+  show_masters({&first});
+  settle();
+  EXPECT_EQ(value(), Reply::bulk("2"));
+}
+
+TEST_F(Replays, DoubtsAboutOurClockStopNoneButAnotherDeploymentsMarkDoes) {
+  promote();
+  acquire(first, "me");
+  verdict = Cause::mismatch;
+  fail_over();
+  pass(2s);
+  EXPECT_EQ(copies(), 0);
+  verdict = Cause::own_clock;
+  show_masters({&first});
+  pass(1s);
+  EXPECT_EQ(copies(), 3);
+}
+
+TEST_F(Replays, ASuccessorThatVotesAcceptsNone) {
+  promote();
+  acquire(first, "me");
+  fail_over();
+  for (auto& node : nodes) node.data.settles_until.reset();
+  pass(2s);
+  EXPECT_EQ(copies(), 0);
+}
+
+TEST_F(Replays, AServerThatRestartedEmptyGetsNone) {
+  promote();
+  acquire(first, "me");
+  switch_over();
+  show_masters({&first, &second});
+  pass(5s);
+  EXPECT_EQ(copies(), 0);
+}
+
+TEST_F(Replays, OnlyRecentLongLocksAreRemembered) {
+  acquire(first, "me", "10");
+  unlock(first);
+  EXPECT_EQ(first.keeper->replay_log.size(), 0U);
+  acquire(first, "me");
+  unlock(first);
+  EXPECT_EQ(first.keeper->replay_log.size(), 3U);
+  pass(31s);
+  EXPECT_EQ(first.keeper->replay_log.size(), 0U);
+}
+
+TEST_F(Replays, TheirMemoryIsLimited) {
+  const std::string large(Value::kMaxBytes, 'x');
+  const std::size_t limit = ReplayLog::kMaxBytes / large.size();
+  for (std::size_t i = 0; i < limit / 2; ++i)
+    ASSERT_TRUE(make(first, {Change::Kind::take, "n" + std::to_string(i), large, 1h}));
+  EXPECT_LE(first.keeper->replay_log.size(), limit);
+  EXPECT_GE(first.keeper->replay_log.size(), limit / 4);  // the holder's note has the value too
+}
+
+TEST_F(KeeperDriver, NothingIsRememberedForNodesWithoutReplicas) {
+  take(first, "me", 1h);
+  EXPECT_EQ(first.keeper->replay_log.size(), 0U);
+}
+
+}  // namespace
+}  // namespace redlock::keeper
