@@ -32,6 +32,7 @@ GroundTruth::GroundTruth(World& world, const std::vector<std::unique_ptr<Server>
   world.on_request = [this](int node, int process, const std::string& key) {
     if (key != kPrefix) on_request(static_cast<std::size_t>(node), process, key);
   };
+  if (world.swarm.replication == Swarm::Replication::planned) return;  // no loss is excused (A8)
   world.on_data_loss = [this](int node) { on_data_loss(static_cast<std::size_t>(node)); };
 }
 

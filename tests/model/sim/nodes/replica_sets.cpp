@@ -24,7 +24,7 @@ void ReplicaSets::begin() {
   }
   if (swarm.replication == Swarm::Replication::healthy) return;
   plan_failovers();
-  if (swarm.sentinels > 0) disturb_sentinels();
+  if (swarm.sentinels > 0 && swarm.replication == Swarm::Replication::failing) disturb_sentinels();
   world_.queue.at(swarm.faults_stop + 1us, [this] { end_faults(); });  // after the last promotion
 }
 
@@ -68,11 +68,12 @@ void ReplicaSets::plan_failovers() {
     const int only = dice_.chance(200000) ? static_cast<int>(dice_.below(nodes_.size())) : -1;
     const Dice common = dice_;
     const bool is_alike = dice_.coin();
+    const bool is_planned = world_.swarm.replication == Swarm::Replication::planned;
     for (int node = 0; node < world_.swarm.nodes; ++node) {
       if (is_alike) dice_ = common;
-      if (only < 0 || node == only) fail_over(node);
+      if (only < 0 || node == only) is_planned ? fail_over_as_planned(node) : fail_over(node);
     }
-    plan_failovers();
+    if (!is_planned) plan_failovers();
   });
 }
 
@@ -96,10 +97,20 @@ void ReplicaSets::fail_over(int node) {
   if (until_calm(demote_after) == demote_after) world_.queue.after(demote_after, [=, this] { demote(node); });
 }
 
+// The master keeps its other replicas for up to a second after the promotion, so it grants locks that its
+// successor lacks.
+void ReplicaSets::fail_over_as_planned(int node) {
+  world_.trace(world_.queue.now(), "node", node, "fails over as planned");
+  promote(node, world_.swarm.nodes + node);
+  world_.queue.after(dice_.between(0us, 1100ms), [=, this] { at(node).replicas().leave(false); });
+  world_.queue.after(8s, [=, this] { demote(node); });
+}
+
 // The successor refuses writes until a replica follows it.
 void ReplicaSets::promote(int node, int successor) {
   Node& now = state(node);
-  at(successor).replace(at(now.master), dice_.coin());
+  const bool is_planned = world_.swarm.replication == Swarm::Replication::planned;
+  at(successor).replace(at(now.master), !is_planned && dice_.coin());
   at(successor).replicas().attach({});
   now.former = std::exchange(now.master, successor);
   now.is_split = dice_.chance(700000);
@@ -111,7 +122,8 @@ void ReplicaSets::promote(int node, int successor) {
   soon([this](Node& later) { at(later.master).replicas().attach(draw_round_trips()); });
   soon([](Node& later) { later.named = later.master; });
   for (std::size_t i = 0; i < now.sentinels.size(); ++i)
-    if (dice_.chance(700000)) soon([i](Node& later) { later.sentinels[i].names = later.master; });
+    if (is_planned || dice_.chance(700000))
+      soon([i](Node& later) { later.sentinels[i].names = later.master; });
 }
 
 // The next failover waits until the successor has its replicas.

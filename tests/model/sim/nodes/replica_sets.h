@@ -7,6 +7,8 @@
 //
 // In healthy runs nothing fails over. Replicas are distant, loading or hidden, WAIT may be denied, and the
 // Sentinels may tie until the end.
+//
+// In planned runs, each node fails over once, as with SENTINEL FAILOVER, and nothing else happens.
 #pragma once
 
 #include <memory>
@@ -55,6 +57,7 @@ class ReplicaSets {
   void begin_healthy(int node);
   void plan_failovers();
   void fail_over(int node);
+  void fail_over_as_planned(int node);
   void promote(int node, int successor);
   void demote(int node);
   void disturb_sentinels();

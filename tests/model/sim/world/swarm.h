@@ -143,13 +143,14 @@ struct Swarm {
   void use_one_shard(std::uint64_t seed);
 
   // ---- nodes that consist of a master and its replicas: see replica_sets.h
-  enum class Replication : std::uint8_t { none, healthy, failing };
+  enum class Replication : std::uint8_t { none, healthy, failing, planned };
   Replication replication = Replication::none;
   int sentinels = 0;  // of each node; 0: clients reach it by a name
   core::Micros failover_every{0};
   core::Micros replica_round_trip_max{0};
   core::Millis longer_grace{0};  // if set, every other process has this one
   void use_replicas(std::uint64_t seed);
+  void use_planned_failovers(std::uint64_t seed);
   [[nodiscard]] bool has_replicas() const { return replication != Replication::none; }
 
   // ---- holders while nodes settle

@@ -46,7 +46,34 @@ void add_client_faults(const Swarm& drawn, Swarm& s) {
 
 }  // namespace
 
+// Agents change long locks all the time, and nothing else fails. They need the real max_ttl to find the
+// successor.
+void Swarm::use_planned_failovers(std::uint64_t seed) {
+  Dice dice(seed ^ 0x91A22EDULL);
+  Swarm s = with_healthy_network(*this);
+  s.replication = Replication::planned;
+  s.nodes = dice.chance(750000) ? 1 : 3;
+  s.sentinels = dice.coin() ? 3 : 0;
+  s.replica_round_trip_max = 10ms;
+  s.grace = 12s;
+  s.ttl_high = s.max_ttl = 30s;
+  s.ttl_low = 15s;  // no lock expires while the former master still answers reads
+  s.failover_every = 3s;
+  s.faults_stop = 65s;
+  s.processes = static_cast<int>(dice.between(2, 3));
+  s.actors = 2;
+  s.names = 6;
+  s.calls_per_actor = 500;
+  s.think_max = 2s;
+  s.hold_max = dice.coin() ? 1s : 4s;
+  s.long_per_million = 800000;
+  s.foreign_per_million = foreign_per_million;
+  s.expire_per_million = 600000;
+  *this = s;
+}
+
 void Swarm::use_replicas(std::uint64_t seed) {
+  if (agents && seed % 4 == 3) return use_planned_failovers(seed);
   Dice dice(seed ^ 0x2E911CA5ULL);
   Swarm s = with_healthy_network(*this);
   s.nodes = dice.chance(750000) ? 1 : 3;
