@@ -2,7 +2,6 @@
 second after its replica was promoted. The judge checks that nobody else gets these locks after the quarantine."""
 
 import asyncio
-import itertools
 from contextlib import AsyncExitStack
 from typing import Any
 
@@ -16,6 +15,7 @@ from .faults import planned_failover
 from .node import TIMEOUT_S, SiteServer
 
 PAUSE_S = 0.02
+LOOPS = 4  # so that many steps fit into the former master's last second
 
 
 async def has_master(servers: list[SiteServer]) -> bool:
@@ -35,7 +35,8 @@ class LongJobs:
         self.released: list[str] = []
 
     async def work(self) -> None:
-        for number in itertools.count():
+        while True:
+            number = len(self.names)
             self.names.append(name := f"job-{number}")
             await asyncio.sleep(PAUSE_S)
             if await self.passing.send("SET", name, "passing", "NX", "EX", 600) != "OK":
@@ -57,14 +58,15 @@ async def fail_over_with_long_locks(c: Any) -> None:
         for agent in agents:
             await agent.start()
             running.push_async_callback(agent.terminate)
-        work = asyncio.create_task(jobs.work())
+        work = asyncio.gather(*(jobs.work() for _ in range(LOOPS)))
         running.callback(work.cancel)
         await c.sleep(1)
         failover = asyncio.create_task(once(planned_failover(c, [node])))
         await poll_async(lambda: has_master(replicas), TIMEOUT_S, interval=PAUSE_S)
-        replicated = len(jobs.held) + 1
+        replicated = len(jobs.held) + LOOPS
         await asyncio.sleep(3)
         work.cancel()
+        await asyncio.gather(work, return_exceptions=True)
         if len(jobs.held) <= replicated:
             c.problem("the former master granted no lock after the promotion")
         await failover

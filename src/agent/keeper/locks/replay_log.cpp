@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "agent/keeper/state/drift.h"
+#include "lock/core/guard/guard_facts.h"
 
 namespace redlock::keeper {
 namespace {
@@ -15,7 +16,8 @@ constexpr std::size_t kBytesOfAnEntry = 384;
 
 // The first write of an acquisition may lack the full TTL. No client relies on it then.
 bool concerns_a_long_lock(const core::ValueRequest& request) {
-  const bool is_preliminary = request.version == kTaken && request.rest == Millis{0};
+  const bool is_preliminary = request.step == core::ValueRequest::Step::write && request.version <= kSeen &&
+                              request.rest == Millis{0};
   return request.listing != core::ValueRequest::Listing::none && !is_preliminary;
 }
 
@@ -27,13 +29,14 @@ std::size_t ReplayLog::Entry::bytes() const {
   return kBytesOfAnEntry + key.size() + texts.body.size() + texts.note.size();
 }
 
-// The node had no release of the token when it answered this round. The tombstone of a later one lasts for
-// max_ttl, and a client that knows no records leaves only the record's `key_end`. No key may be set after
-// them.
+// The node had no release of the token when it answered this round. A later release stops a replay only for a
+// limited time: for max_ttl by its tombstone, or until the record's `key_end` if it has only deleted the key.
 void ReplayLog::Entry::allow_keys_after(const Round& round) {
   const Millis time = without_drift(request.rest > Millis{0} ? request.ttl - request.rest : request.max_ttl);
   request.sets_until = std::chrono::floor<Millis>(round.at(node).reply.node_time) + time;
-  end = round.t0 + time;
+  // By then, every ordinary lock whose release was lost has expired.
+  const Instant latest = sent + core::max_key_lifetime(request.max_ttl) + 4 * kReplayInterval;
+  end = core::sooner(round.t0 + time, latest, round.t0);
 }
 
 ReplayLog::ReplayLog(Nodes& nodes) : nodes_(nodes), alarm_(nodes) {
@@ -88,7 +91,8 @@ void ReplayLog::check() {
 
 bool ReplayLog::is_due(const Entry& entry) const {
   const client::NodeStates& states = nodes_.states();
-  return !entry.is_over && (states.successors() & states.failed_over_since(entry.sent)).has(entry.node);
+  if (entry.is_over || core::passed(entry.end, nodes_.now())) return false;
+  return (states.successors() & states.failed_over_since(entry.sent)).has(entry.node);
 }
 
 void ReplayLog::replay(const SharedEntry& entry, const RepairBatch::Done& done) {
@@ -101,7 +105,8 @@ void ReplayLog::replay(const SharedEntry& entry, const RepairBatch::Done& done) 
   // Even a write that has expired must refuse the earlier ones, which may last longer.
   request.ttl = std::max(request.ttl - age, Millis{1});
   request.is_replay = request.sets_key = request.tombstone = true;
-  request.shortens = request.unconfirmed = false;
+  request.shortens = request.shortens && request.rest == Millis{0};
+  request.unconfirmed = false;
   request.hand_over = core::HandOver::nobody;
   round->watch = [entry, done](const Round& answered, Node /*node*/) {
     if (!answered.open.empty()) return;

@@ -1,6 +1,6 @@
 // What the client knows about each node: its connection, the guard's latest verdict, and its role. Only the
-// nodes' events change it. It yields hints and advice; whether a vote counts is decided by the check that
-// follows that vote.
+// nodes' events change it. It yields hints and advice, and tells the agent of failovers. Whether a vote
+// counts is decided by the check that follows that vote.
 #pragma once
 
 #include <utility>

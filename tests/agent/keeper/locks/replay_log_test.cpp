@@ -123,6 +123,31 @@ TEST_F(Replays, AWriteOutlastsAShortLockWhoseReleaseWasLost) {
   EXPECT_EQ(value(), Reply::bulk("long"));
 }
 
+TEST_F(Replays, ALostShorteningMakesRoomForTheNextHolder) {
+  acquire(first, "former");
+  promote();
+  ASSERT_EQ(ask(first, {"PEXPIRE", "n", "100"}), Reply::integer(1));
+  pass(1s);
+  acquire(second, "last");
+  pass(15s);
+  fail_over();
+  settle();
+  EXPECT_EQ(value(), Reply::bulk("last"));
+}
+
+TEST_F(Replays, AWriteThatStaysBlockedEndsBeforeTheQuarantine) {
+  acquire(second, "former");
+  promote();
+  unlock(second);
+  acquire(first, "last");
+  second.unreachable = kAll;
+  fail_over();
+  pass(29s);
+  EXPECT_EQ(first.keeper->replay_log.size(), 3U);
+  pass(5s);
+  EXPECT_EQ(first.keeper->replay_log.size(), 0U);
+}
+
 TEST_F(Replays, APromiseOfTheSuccessorRefusesNoReplayAndStays) {
   promote();
   const Token token = take(first, "me", 1h).token;
@@ -158,6 +183,22 @@ TEST_F(Replays, AFailedReleaseThroughAnotherAgentAwaitsTheReplay) {
   switch_over();
   show_masters({&second});
   EXPECT_TRUE(ask(second, if_owner("me", {"DEL", "n"})).is_error(WireError::no_quorum));
+  pass(2s);
+  show_masters({&first});
+  settle();
+  EXPECT_EQ(value(), Reply::nil());
+}
+
+TEST_F(Replays, AFailedReleaseIsNotSpentOnThePreviousHolder) {
+  acquire(first, "1");
+  promote();
+  unlock(first);
+  acquire(first, "1");
+  pass(200ms);
+  is_promoted = true;
+  switch_over();
+  show_masters({&second});
+  EXPECT_TRUE(ask(second, {"DEL", "n"}).is_error(WireError::no_quorum));
   pass(2s);
   show_masters({&first});
   settle();
