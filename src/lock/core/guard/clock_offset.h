@@ -47,6 +47,7 @@ class ClockOffset {
     known_ = true;
     return skew;
   }
+  constexpr void allow_gain(Micros gain) { range_.high += gain; }
 
   template <class V>
   constexpr void visit(V&& v) {

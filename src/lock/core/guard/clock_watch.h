@@ -39,12 +39,17 @@ class ClockWatch {
   // An inquiry ends after this time even if some nodes have not answered. A clock that is already known to be
   // wrong causes at most one inquiry in this time.
   static constexpr Micros kInquiryTimeout{1000000};
+  // The clock of a promoted replica may be so far ahead of its former master's. That equals the drift that is
+  // allowed between two verifications, so it does not matter how quickly the client finds the successor.
+  static constexpr Micros kMaxSuccessorLead{10000};
 
   ClockWatch() = default;
   // `quarantine` is how long a wrong clock is distrusted: until all leases that it may have affected are
   // over. A clock may fall behind by `max_loss` if it is the only node's.
   ClockWatch(int nodes, Micros quarantine, Micros max_loss = {});
 
+  // Call this before the first sample of a server that may have replaced the node's master.
+  void expect_successor(Node node) { at(node).offset.allow_gain(kMaxSuccessorLead); }
   void add(Node node, const ClockSample& sample, Instant now);
   // While this is true, call investigate() after each sample and at the deadline.
   [[nodiscard]] bool has_doubts() const { return inquiry_ || !suspects_.empty() || nodes_disagree_; }

@@ -22,6 +22,21 @@ class ClockSetBack : public GuardTest {
     obey();
     return check(0) == kCounts;
   }
+  // Returns whether the client keeps its leases.
+  bool reconnect(Micros lead) {
+    guard.disconnected(node_at(0), now);
+    now = now + 2ms;
+    nodes[0].clock += lead;
+    connect(0);
+    obey();
+    return stops == 0;
+  }
+  bool fail_over(Micros lead) {
+    ++nodes[0].run_id.low;
+    ++nodes[0].history.low;
+    nodes[0].was_replica = true;
+    return reconnect(lead);
+  }
 };
 
 TEST_F(ClockSetBack, ASmallStepCostsNothing) {
@@ -62,6 +77,18 @@ TEST_F(ClockSetBack, AClockThatReturnsMayHaveDroppedKeys) {
 TEST_F(ClockSetBack, NoGainIsTolerated) {
   EXPECT_FALSE(step(20ms));
   EXPECT_TRUE(nodes[0].settling);
+}
+
+TEST_F(ClockSetBack, ASuccessorMayBeTenMillisecondsAhead) {
+  EXPECT_TRUE(fail_over(10ms));
+  EXPECT_FALSE(fail_over(13ms));
+}
+
+TEST_F(ClockSetBack, ASuccessorThatVotesMayGainNoMore) {
+  ASSERT_TRUE(fail_over(0ms));
+  nodes[0].settling = false;
+  ASSERT_TRUE(step(0ms));
+  EXPECT_FALSE(reconnect(5ms));
 }
 
 TEST_F(ClockSetBack, TheLossProlongsTheGrace) {
