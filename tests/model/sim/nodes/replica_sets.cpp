@@ -113,7 +113,7 @@ void ReplicaSets::promote(int node, int successor) {
   at(successor).replace(at(now.master), !is_planned && dice_.coin());
   at(successor).replicas().attach({});
   now.former = std::exchange(now.master, successor);
-  now.is_split = dice_.chance(700000);
+  now.is_split = !world_.swarm.replicas_keep_leases() && dice_.chance(700000);
   const auto soon = [this, node, successor](const std::function<void(Node&)>& change) {
     world_.queue.after(until_calm(dice_.skewed(3s)), [this, node, successor, change] {
       if (state(node).master == successor) change(state(node));

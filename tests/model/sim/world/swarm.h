@@ -148,9 +148,13 @@ struct Swarm {
   int sentinels = 0;  // of each node; 0: clients reach it by a name
   core::Micros failover_every{0};
   core::Micros replica_round_trip_max{0};
-  core::Millis longer_grace{0};  // if set, every other process has this one
+  core::Micros servers_apart{1000};  // how far the clocks of masters and replicas differ
+  core::Millis longer_grace{0};      // if set, every other process has this one
   void use_replicas(std::uint64_t seed);
   void use_planned_failovers(std::uint64_t seed);
+  [[nodiscard]] bool replicas_keep_leases() const {
+    return replication == Replication::healthy || (replication == Replication::planned && !agents);
+  }
   [[nodiscard]] bool has_replicas() const { return replication != Replication::none; }
 
   // ---- holders while nodes settle
@@ -283,7 +287,8 @@ struct Swarm {
   // The order of the wait queues is only as exact as the clocks, so runs that measure it have good ones. So
   // do those with replicas, since a successor with another clock would stop clients before any proof has to.
   [[nodiscard]] core::Micros max_apart() const {
-    const bool has_good_clocks = overload || is_flood() || is_routine || has_replicas();
+    if (has_replicas()) return servers_apart;
+    const bool has_good_clocks = overload || is_flood() || is_routine;
     return has_good_clocks ? core::Micros{1000} : core::Micros{max_ttl} * apart_percent / 100;
   }
 

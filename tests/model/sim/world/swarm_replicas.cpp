@@ -44,36 +44,49 @@ void add_client_faults(const Swarm& drawn, Swarm& s) {
   s.split_per_million = drawn.split_per_million;
 }
 
+// Agents change long locks all the time. They may doubt their clocks when they find the successor.
+void add_long_locks(const Swarm& drawn, Dice& dice, Swarm& s) {
+  s.nodes = dice.chance(750000) ? 1 : 3;
+  if (dice.coin()) s.servers_apart = 50ms;
+  s.ttl_low = 15s;  // no lock expires while the former master still answers reads
+  s.actors = 2;
+  s.names = 6;
+  s.calls_per_actor = 500;
+  s.hold_max = dice.coin() ? 1s : 4s;
+  s.long_per_million = 800000;
+  s.foreign_per_million = drawn.foreign_per_million;
+  s.expire_per_million = 600000;
+}
+
 }  // namespace
 
-// Agents change long locks all the time, and nothing else fails. They need the real max_ttl to find the
-// successor.
+// Nothing else fails. Clients need the real max_ttl to find the successor in time.
 void Swarm::use_planned_failovers(std::uint64_t seed) {
   Dice dice(seed ^ 0x91A22EDULL);
   Swarm s = with_healthy_network(*this);
   s.replication = Replication::planned;
-  s.nodes = dice.chance(750000) ? 1 : 3;
   s.sentinels = dice.coin() ? 3 : 0;
   s.replica_round_trip_max = 10ms;
   s.grace = 12s;
-  s.ttl_high = s.max_ttl = 30s;
-  s.ttl_low = 15s;  // no lock expires while the former master still answers reads
+  s.ttl_low = s.ttl_high = s.max_ttl = 30s;
   s.failover_every = 3s;
   s.faults_stop = 65s;
   s.processes = static_cast<int>(dice.between(2, 3));
-  s.actors = 2;
-  s.names = 6;
-  s.calls_per_actor = 500;
   s.think_max = 2s;
-  s.hold_max = dice.coin() ? 1s : 4s;
-  s.long_per_million = 800000;
-  s.foreign_per_million = foreign_per_million;
-  s.expire_per_million = 600000;
+  s.nodes = 1;
+  s.servers_apart = 9ms;
+  if (agents) {
+    add_long_locks(*this, dice, s);
+  } else {
+    s.wait_queue = false;  // a lock that was just handed over has too short a TTL
+    s.hold_max = 60s;
+    s.watchdog_per_million = 1000000;
+  }
   *this = s;
 }
 
 void Swarm::use_replicas(std::uint64_t seed) {
-  if (agents && seed % 4 == 3) return use_planned_failovers(seed);
+  if (agents ? seed % 4 == 3 : seed % 16 == 15) return use_planned_failovers(seed);
   Dice dice(seed ^ 0x2E911CA5ULL);
   Swarm s = with_healthy_network(*this);
   s.nodes = dice.chance(750000) ? 1 : 3;
