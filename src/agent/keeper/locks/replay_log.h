@@ -4,7 +4,8 @@
 // successor settles.
 //
 // Versions order the writes of one token, whichever agent replays first. If another token has the key, its
-// release was lost too, so a write is repeated until that release has been replayed or that key has expired.
+// release was lost too, so a write is repeated until that release has been replayed or that key has expired,
+// but not much longer than max_ttl.
 //
 // Replays are no votes, and only the node's clock limits them. So they also go out while the guard doubts our
 // clock, as it does if the successor's clock is ahead of its former master's.
@@ -39,7 +40,7 @@ class ReplayLog {
     core::ValueRequest request;
     core::ValueTexts texts;
     Instant sent;
-    Instant end{};  // roughly the `sets_until` of the request, by our clock
+    Instant end{};  // it is not replayed after this time
     bool is_over = false;
 
     [[nodiscard]] std::size_t bytes() const;

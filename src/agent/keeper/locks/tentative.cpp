@@ -110,8 +110,7 @@ void Tentative::peek(const std::string& name, Token expected, Peeked done) {
       [this, expected, done = std::move(done)](const Round& round) {
         Peek peek = peek_in(round, expected);
         const NodeSet promoted = nodes_.states().failed_over_since(round.t0 - nodes_.config().max_ttl);
-        peek.awaits_replays =
-            !peek.votes && !(promoted & nodes_.states().replicated() & round.settling).empty();
+        peek.awaits_replays = !peek.votes && !(promoted & round.settling).empty();
         done(std::move(peek));
       });
 }

@@ -47,7 +47,9 @@ class ClockOffset {
     known_ = true;
     return skew;
   }
-  constexpr void allow_gain(Micros gain) { range_.high += gain; }
+  constexpr void allow_gain(Micros gain) {
+    if (known_) range_.high += gain;
+  }
 
   template <class V>
   constexpr void visit(V&& v) {

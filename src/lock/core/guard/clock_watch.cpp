@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "lock/core/vote/quorum.h"
 
@@ -64,6 +65,11 @@ std::size_t ClockWatch::pair_index(Node a, Node b) {
 }
 
 // ---- samples ---------------------------------------------------------------------------------------------
+
+void ClockWatch::set_server(Node node, ServerId server) {
+  NodeClock& clock = at(node);
+  if (std::exchange(clock.server, server) != server) clock.offset.allow_gain(kMaxSuccessorLead);
+}
 
 void ClockWatch::add(Node node, const ClockSample& sample, Instant now) {
   NodeClock& clock = at(node);

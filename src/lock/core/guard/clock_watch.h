@@ -17,6 +17,7 @@
 #include "lock/core/base/node.h"
 #include "lock/core/guard/clock_loss.h"
 #include "lock/core/guard/clock_offset.h"
+#include "lock/core/guard/guard_facts.h"
 
 namespace redlock::core {
 
@@ -39,7 +40,7 @@ class ClockWatch {
   // An inquiry ends after this time even if some nodes have not answered. A clock that is already known to be
   // wrong causes at most one inquiry in this time.
   static constexpr Micros kInquiryTimeout{1000000};
-  // The clock of a promoted replica may be so far ahead of its former master's. That equals the drift that is
+  // The clock of a node's new server may be so far ahead of the former one's. That equals the drift that is
   // allowed between two verifications, so it does not matter how quickly the client finds the successor.
   static constexpr Micros kMaxSuccessorLead{10000};
 
@@ -48,8 +49,8 @@ class ClockWatch {
   // over. A clock may fall behind by `max_loss` if it is the only node's.
   ClockWatch(int nodes, Micros quarantine, Micros max_loss = {});
 
-  // Call this before the first sample of a server that may have replaced the node's master.
-  void expect_successor(Node node) { at(node).offset.allow_gain(kMaxSuccessorLead); }
+  // Call this before the samples of a server.
+  void set_server(Node node, ServerId server);
   void add(Node node, const ClockSample& sample, Instant now);
   // While this is true, call investigate() after each sample and at the deadline.
   [[nodiscard]] bool has_doubts() const { return inquiry_ || !suspects_.empty() || nodes_disagree_; }
@@ -73,6 +74,7 @@ class ClockWatch {
 
  private:
   struct NodeClock {
+    ServerId server;
     ClockSample last;
     ClockOffset offset;      // from our CLOCK_BOOTTIME, at `last.received`
     Skew skew = Skew::none;  // against our clocks, as long as nobody has taken the blame

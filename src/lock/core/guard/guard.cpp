@@ -12,12 +12,6 @@ bool is_marked_ahead(const Reading& reading, ServerId server) {
          is_from_later_epoch(reading.mark.lost, reading.ownership->epoch);
 }
 
-// A replica may be about to be promoted. A promoted one counts only until its settling is over.
-bool may_be_successor(const Reading& reading) {
-  return !reading.master ||
-         (reading.was_replica && (reading.settling || reading.mark.history != reading.history));
-}
-
 }  // namespace
 
 void Guard::connected(Node node, ServerId server, Instant now) {
@@ -100,8 +94,9 @@ void Guard::not_verified(Node node, Instant now) {
 void Guard::verified(Node node, const Verification& found, Instant now, GuardCommands& out, bool listed) {
   not_verified(node, now);
   NodeState& state = at(node);
-  const bool was_verified = std::exchange(state.verified, found.reading.failed == Cause::none);
+  state.verified = found.reading.failed == Cause::none;
   state.missing = found.missing;
+  if (found.server.known()) clocks_.set_server(node, found.server);
   if (!state.verified) return follow_migration(node, found, now, out);
   state.verified_at = found.reading.sent;
   if (state.server != found.server) identify(node, found.server, now);
@@ -114,7 +109,6 @@ void Guard::verified(Node node, const Verification& found, Instant now, GuardCom
   // Without a replication id, nothing shows later that the server was a replica.
   if (!found.reading.master && found.reading.history == kHiddenHistory) require_settling(state);
   note_settings(node, found.reading);
-  if (!was_verified && may_be_successor(found.reading)) clocks_.expect_successor(node);
   clock_read(node, found.reading, now, out);
   if (found.reading.master && !state.mismatched) order_if_needed(node, found, listed, now, out);
   judge_and_record(node, found.reading, now);

@@ -84,10 +84,8 @@ TEST_F(ClockSetBack, ASuccessorMayBeTenMillisecondsAhead) {
   EXPECT_FALSE(fail_over(13ms));
 }
 
-TEST_F(ClockSetBack, ASuccessorThatVotesMayGainNoMore) {
+TEST_F(ClockSetBack, ANewConnectionToTheSameServerAllowsNoGain) {
   ASSERT_TRUE(fail_over(0ms));
-  nodes[0].settling = false;
-  ASSERT_TRUE(step(0ms));
   EXPECT_FALSE(reconnect(5ms));
 }
 
