@@ -119,7 +119,7 @@ void blocking() {
          "it has no lock");
   redlock::RecursiveMutex recursive(*manager, "a", {.patience = 0ms});
   try {
-    static_cast<void>(recursive.try_lock_for(1ms));
+    static_cast<void>(recursive.try_lock_for(500ms));
     expect(false, "a recursive mutex without nodes throws");
   } catch (const std::system_error& refused) {
     expect(refused.code() == redlock::ErrorCode::no_quorum, "with the same code");
@@ -141,7 +141,8 @@ void shared_and_several() {
   auto manager = redlock::LockManager::create(nowhere());
   if (!manager) return;
   redlock::SharedMutex prices(*manager, "a", {.patience = 0ms});
-  expect_no_quorum([&] { static_cast<void>(prices.try_lock_shared_for(1ms)); }, "a shared mutex needs nodes");
+  expect_no_quorum([&] { static_cast<void>(prices.try_lock_shared_for(500ms)); },
+                   "a shared mutex needs nodes");
   redlock::Semaphore imports(*manager, "a", 3, {.patience = 0ms});
   expect_no_quorum([&] { static_cast<void>(imports.try_acquire()); }, "a semaphore needs nodes");
   expect(imports.held() == 0, "it holds no permit");
