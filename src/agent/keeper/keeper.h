@@ -9,8 +9,8 @@
 
 #include "agent/keeper/locks/leases.h"
 #include "agent/keeper/locks/locks.h"
-#include "agent/keeper/locks/replay_log.h"
 #include "agent/keeper/nodes/nodes.h"
+#include "agent/keeper/nodes/replay_log.h"
 
 namespace redlock::keeper {
 

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "agent/keeper/jobs/lock.h"
-#include "agent/keeper/locks/repair_batch.h"
+#include "agent/keeper/nodes/repair_batch.h"
 #include "storage/core/long_index.h"
 
 namespace redlock::keeper {

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "agent/keeper/locks/repair_batch.h"
 #include "agent/keeper/nodes/nodes.h"
+#include "agent/keeper/nodes/repair_batch.h"
 
 namespace redlock::keeper {
 

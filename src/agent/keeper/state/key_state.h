@@ -107,7 +107,7 @@ struct Peek {
   bool votes = false;         // a majority has answered and does not settle
   bool is_on_voters = false;  // a majority has the key and does not settle
   bool is_complete = false;   // all nodes have answered
-  // A node has just failed over, so an agent may still replay a later state (locks/replay_log.h).
+  // A node has just failed over, so an agent may still replay a later state (nodes/replay_log.h).
   bool awaits_replays = false;
   // ---- if `state` has a value
   bool is_on_majority = false;        // a majority has this very change

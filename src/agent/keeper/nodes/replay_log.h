@@ -18,8 +18,8 @@
 #include <string>
 #include <utility>
 
-#include "agent/keeper/locks/repair_batch.h"
 #include "agent/keeper/nodes/nodes.h"
+#include "agent/keeper/nodes/repair_batch.h"
 
 namespace redlock::keeper {
 

@@ -1,4 +1,4 @@
-#include "agent/keeper/locks/replay_log.h"
+#include "agent/keeper/nodes/replay_log.h"
 
 #include <algorithm>
 #include <chrono>
