@@ -32,8 +32,11 @@ GroundTruth::GroundTruth(World& world, const std::vector<std::unique_ptr<Server>
   world.on_request = [this](int node, int process, const std::string& key) {
     if (key != kPrefix) on_request(static_cast<std::size_t>(node), process, key);
   };
-  if (world.swarm.replication == Swarm::Replication::planned) return;  // no loss is excused (A8)
-  world.on_data_loss = [this](int node) { on_data_loss(static_cast<std::size_t>(node)); };
+  const bool is_planned = world.swarm.replication == Swarm::Replication::planned;
+  world.on_data_loss = [this, is_planned](int node) {
+    const auto server = static_cast<std::size_t>(node);
+    is_planned ? on_planned_promotion(server) : on_data_loss(server);
+  };
 }
 
 GroundTruth::Copy GroundTruth::stored(std::size_t node, const std::string& key) const {
@@ -215,6 +218,18 @@ void GroundTruth::on_data_loss(std::size_t node) {
         copy.is_long && copy.token != before.token && count_copies(lock, copy, false) >= quorum;
     if (is_lost || is_revived) note_data_loss(key, lock);
   }
+}
+
+// No change of a long lock is excused (A8). But agents do not replay the release of an ordinary lock, so a
+// client that extends it after its release brings it back. A lock that is hardly longer than max_ttl soon
+// becomes an ordinary one.
+void GroundTruth::on_planned_promotion(std::size_t successor) {
+  const core::Micros now = world_.queue.now();
+  const core::Millis longest = world_.swarm.max_ttl + core::refresh_due(world_.swarm.max_ttl);
+  const auto& values = servers_[successor]->redis().data.values;
+  for (const auto& [key, lock] : locks_)
+    if (const Copy copy = stored(successor, key); values.contains(copy.token) && copy.end <= now + longest)
+      data_losses_.push_back({key.substr(kPrefix.size()), now, {values.at(copy.token).record.body}});
 }
 
 void GroundTruth::note_data_loss(const std::string& key, const LockFacts& lock) {

@@ -91,6 +91,7 @@ class GroundTruth {
   void note_split_votes(const std::string& key);
   void on_request(std::size_t node, int process, const std::string& key);
   void on_data_loss(std::size_t node);
+  void on_planned_promotion(std::size_t successor);
   void note_data_loss(const std::string& key, const LockFacts& lock);
   void check_majority(LockFacts& lock);
 
