@@ -140,10 +140,13 @@ bool GroundTruth::were_votes_split(const std::string& name, core::Micros from, c
 
 std::optional<std::string> GroundTruth::holder_of(const std::string& key) const {
   std::map<Token, std::vector<std::pair<core::Version, std::size_t>>> copies;
-  for (std::size_t node = 0; node < servers_.size(); ++node)
+  for (std::size_t node = 0; node < servers_.size(); ++node) {
+    // A former master keeps its outdated data in this model.
+    const bool was_replaced = world_.swarm.has_replicas() && servers_[node]->demoted();
     if (const Copy copy = stored(node, key);
-        copy.token != Token{} && changes_.is_member(static_cast<int>(node)))
+        copy.token != Token{} && changes_.is_member(static_cast<int>(node)) && !was_replaced)
       copies[copy.token].emplace_back(copy.version, node);
+  }
   for (const auto& [token, versions] : copies) {
     if (std::ssize(versions) < core::quorum_of(world_.swarm.nodes)) continue;
     const auto& values = servers_[std::ranges::max(versions).second]->redis().data.values;
