@@ -223,9 +223,9 @@ void GroundTruth::on_data_loss(std::size_t node) {
   }
 }
 
-// No change of a long lock is excused (A8). But agents do not replay the release of an ordinary lock, so a
-// client that extends it after its release brings it back. A lock that is hardly longer than max_ttl soon
-// becomes an ordinary one.
+// No grant after the promotion is excused (A8). But agents do not replay the release of an ordinary lock, so
+// a client that extends it after its release brings it back. A lock that is hardly longer than max_ttl soon
+// becomes an ordinary one. The earlier grants of such a name are checked only for max_ttl.
 void GroundTruth::on_planned_promotion(std::size_t successor) {
   const core::Micros now = world_.queue.now();
   const core::Millis longest = world_.swarm.max_ttl + core::refresh_due(world_.swarm.max_ttl);
