@@ -313,6 +313,7 @@ void Observer::check_leftovers(const std::vector<std::unique_ptr<Server>>& serve
   for (const auto& token : world_.very_late) leftovers.excuse(id(token));
   for (const auto& server : servers) {
     for (const auto& [key, stored] : server->redis().live_tokens(world_.queue.now())) {
+      if (world_.very_late.contains(stored)) continue;  // a reservation is excused by its own token
       const Token reserver = record::reservation_of(stored);
       const Token token = leases_.contains(reserver) ? reserver : stored;
       if (is_known(token)) leftovers.found("node" + std::to_string(server->index()), key, id(token));
