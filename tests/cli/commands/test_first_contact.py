@@ -192,6 +192,8 @@ class Advice(FirstContactTest):
         master, *replicas = self.cluster.nodes
         for replica in replicas:
             replica.command("REPLICAOF", "127.0.0.1", master.port)
+        # Redis 6.0 takes up to a second to connect to its master.
+        eventually(lambda: "connected_slaves:2" in master.command("INFO", "replication"), "the master knows its replicas")
         for count in (2, 3):
             said = self.redlock("--nodes", self.urls(count=count), "acquire", "--wait", "2s", "job").stderr
             self.assertIn("without its replicas", said.splitlines()[-1])
