@@ -40,7 +40,7 @@ class Failovers(DocumentedSentinelTest):
         former.restart()
         self.master.wait_for_replicas(*self.replicas)
         (node,) = json.loads(self.redlock("status", "--json").stdout)["nodes"]
-        (probe,) = runbook_step(heading, 4, "redlock")
+        (probe,) = runbook_step(heading, 4, "redlock probe")
         self.assert_succeeds(self.start(*(node["node"] if word == "NODE" else word for word in probe[1:])))
         self.expect(self.redlock("run", "--try", "held", "--", "true"), 75)
         self.assert_succeeds(holder)
