@@ -1,13 +1,16 @@
-"""Failovers of the deployment in docs/operate/sentinel.md. Each test waits for a whole quarantine."""
+"""Failovers of the deployment in docs/operate/sentinel.md. Most tests wait for a whole quarantine."""
 
 import json
+import subprocess
 import time
 from typing import Any
 
-from documented_servers import DocumentedSentinelTest, runbook_step
+from documented_servers import DocumentedSentinelTest, password_of, runbook_step
 from support import main
 
 from shared.redis_cluster import wait_until
+from shared.redis_server import HOST
+from shared.resp import RedisError
 
 SLACK = 5  # seconds by which the measured pause may differ
 
@@ -44,6 +47,23 @@ class Failovers(DocumentedSentinelTest):
         self.assert_succeeds(self.start(*(node["node"] if word == "NODE" else word for word in probe[1:])))
         self.expect(self.redlock("run", "--try", "held", "--", "true"), 75)
         self.assert_succeeds(holder)
+
+    def test_a_paused_master_accepts_no_write_during_a_planned_failover(self) -> None:
+        (words,) = runbook_step("Restart the servers behind Sentinel", 2, "redis-cli")
+        ours = {
+            "redis-cli": "redis-cli --user admin",
+            "MASTER": f"{HOST} -p {self.master.port}",
+            "SENTINEL -p 26379": f"{HOST} -p {self.sentinels[0].port}",
+        }
+        line = " ".join(words)
+        for placeholder, value in ours.items():
+            self.assertIn(placeholder, line)
+            line = line.replace(placeholder, value)
+        subprocess.run(line, shell=True, check=True, capture_output=True, env=self.env(REDISCLI_AUTH=password_of("admin")))
+        with self.assertRaisesRegex(RedisError, "NOREPLICAS|READONLY"):
+            self.master.call("SET", "late", 1)
+        self.follow_failover()
+        self.master.wait_for_replicas(*self.replicas)
 
     def test_a_crash_keeps_a_lease_and_costs_what_doctor_forecasts(self) -> None:
         forecast = self.forecast()
