@@ -75,7 +75,7 @@ class Simulation {
     replica_sets_.excuse_unreachable_keys();
     observer_.check_leftovers(servers_);
     observer_.check_history();
-    if (world_.swarm.replicas_keep_leases() && world_.lost_leases > 0)
+    if (world_.swarm.replicas_keep_leases() && !observer_.liveness().kept_leases(agent_history_.exemptions))
       observer_.violation("L9: a lease was lost, although its master and replicas are healthy");
     for (auto& violation : observer_.liveness().violations(truth_, agent_history_.exemptions))
       observer_.violation(std::move(violation));

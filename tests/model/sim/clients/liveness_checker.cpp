@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "lock/core/vote/validity.h"
 #include "tests/model/sim/clients/process.h"
 #include "tests/model/sim/nodes/ground_truth.h"
 
@@ -30,7 +31,8 @@ void LivenessChecker::granted(Id id, const Process& process, core::Instant valid
   call.granted = process.truth();
   // A key that is handed over for 4 s is first extended after 250 ms.
   const Micros delay = world_.swarm.wait_queue && call.options.ttl > 4s ? 250ms : 0ms;
-  call.is_short = process.clocks().when(valid_until) - process.truth() < delay + world_.swarm.lag_max;
+  const Micros extension = std::max(world_.swarm.lag_max, 2 * world_.swarm.delay_max + core::kSignalMargin);
+  call.is_short = process.clocks().when(valid_until) - process.truth() < delay + extension;
 }
 
 void LivenessChecker::extended(Id id) {
@@ -130,6 +132,18 @@ std::pair<Micros, Micros> LivenessChecker::waited_in_vain(const Call& call) cons
     free_since = std::max(free_since, to);
   }
   return longest;
+}
+
+// A distant replica may confirm a grant so late that no time is left to extend it.
+bool LivenessChecker::kept_leases(Exemptions& exemptions) const {
+  int excused = 0;
+  for (const Call& call : calls_) {
+    if (!call.granted) continue;
+    const bool was_too_short = call.is_lost && call.is_short;
+    exemptions.count(Exemption::short_grant, was_too_short ? 1 : 0);
+    excused += was_too_short ? 1 : 0;
+  }
+  return world_.lost_leases <= excused;
 }
 
 std::vector<std::string> LivenessChecker::violations(const GroundTruth& truth, Exemptions& exemptions) const {

@@ -34,6 +34,8 @@ class LivenessChecker {
   // way.
   void replaced_connection(const Process& process);
 
+  // Whether no lease was lost, except those that were granted for less than a round trip.
+  [[nodiscard]] bool kept_leases(Exemptions& exemptions) const;
   [[nodiscard]] std::vector<std::string> violations(const GroundTruth& truth, Exemptions& exemptions) const;
 
  private:
