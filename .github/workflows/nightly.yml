@@ -22,14 +22,17 @@ jobs:
       options: --privileged --init
     steps:
       - name: Install what the checkout needs
-        run: apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git curl bzip2 libicu72
+        run: apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git curl bzip2 libatomic1 libicu72
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the released versions are built from their commits
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2 # for MySQL, other Redis versions, zig, helm and actionlint
         with:
           init-shell: none

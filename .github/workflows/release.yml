@@ -28,7 +28,7 @@ jobs:
       - uses: azure/setup-helm@v5
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - uses: mlugg/setup-zig@v2
         with:
           version: 0.15.2

@@ -322,7 +322,7 @@ class Lines(Worker):
         result = subprocess.run(["/bin/bash", script, self.series], env={"PATH": "/nonexistent"}, capture_output=True, text=True,
                                 timeout=LIMIT, check=False)
         self.assertEqual(result.returncode, 69)
-        self.assertEqual(result.stderr, "npm-redlock: there is no node; on Debian: apt-get install nodejs npm\n")
+        self.assertEqual(result.stderr, "npm-redlock: there is no node; install Node.js 26 or later\n")
 
 
 class Refused(Worker):

@@ -68,8 +68,12 @@ part_chaos() {
   done
   # scripts/test all runs the other controls, with the same seed.
   for series in plain-one-node broken-quorum broken-drift broken-overload; do in_containers 1 "$series"; done
-  step --after build-dev other npm-adapter chaos/adapters/npm-redlock/run --install-only build/dev/chaos/adapters/npm-redlock
-  step --after npm-adapter containers chaos-agent-npm chaos_suite SEED agent-npm
+  if [[ $(node --version 2>/dev/null) =~ ^v([0-9]+) ]] && ((BASH_REMATCH[1] >= 26)); then
+    step --after build-dev other npm-adapter chaos/adapters/npm-redlock/run --install-only build/dev/chaos/adapters/npm-redlock
+    step --after npm-adapter containers chaos-agent-npm chaos_suite SEED agent-npm
+  else
+    step other chaos-agent-npm say 'SKIPPED: it needs Node.js 26'
+  fi
   if ((EUID == 0)); then in_containers SEED names; else step other chaos-names say 'SKIPPED: it needs root'; fi
   in_processes other SEED rotation redis-8.0
 }

@@ -6,6 +6,7 @@
 import contextlib
 import http.client
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -71,7 +72,9 @@ def ask(port: int, method: str, path: str) -> tuple[int, str]:
 class Contracts(support.ProgramTest):
     def test_all(self) -> None:
         os.environ.update(QUIET, REDLOCK_NODES=self.cluster.urls())
-        registry.install("NuGet", ["dotnet", "test", Path(__file__).parent, "--artifacts-path", ROOT / "build/nuget/tests"])
+        place = ROOT / "build/nuget/tests"
+        registry.install("NuGet", ["dotnet", "build", Path(__file__).parent, "--artifacts-path", place])
+        subprocess.run(["dotnet", place / "bin/Tests/debug/Tests.dll"], check=True)
 
 
 class NewUser(support.OwnNodesTest):
@@ -120,6 +123,15 @@ class NewUser(support.OwnNodesTest):
 
     def test_on_linux(self) -> None:
         self.assert_locks(self.serve("dotnet", self.publish(manual.DOTNET_PROGRAM.block().code) / "Shop.dll"))
+
+    def test_a_project_for_dotnet_8_with_its_own_health_checks(self) -> None:
+        """Released versions supported such projects. This one runs on the installed runtime."""
+        self.project = Path(shutil.copytree(self.project, self.path("Shop"), ignore=shutil.ignore_patterns("bin", "obj")))
+        file = self.project / "Shop.csproj"
+        file.write_text(re.sub(r">net\d+\.0<", ">net8.0<", file.read_text(encoding="utf-8")), encoding="utf-8")
+        self.shell("dotnet add package Microsoft.Extensions.Diagnostics.HealthChecks --version 8.0.11", self.project)
+        app = self.publish(manual.DOTNET_PROGRAM.block().code)
+        self.assert_locks(self.serve("dotnet", "--roll-forward", "Major", app / "Shop.dll"))
 
     def test_the_leader_and_the_password_callback(self) -> None:
         token = 'var objectId = "default"; Task<string> GetTokenAsync(CancellationToken _) => Task.FromResult("any");\n'

@@ -20,7 +20,7 @@ else
     services.AddQuorumLock(redis, options => (options.Settings["prefix"], options.WaitAtStartup) = ("", TimeSpan.FromMinutes(1)));
     services.AddHostedService<Leader>();
 }
-services.AddQuartz(quartz => quartz.ScheduleJob<Work>(trigger => trigger.WithSimpleSchedule(each => each.WithIntervalInSeconds(1).RepeatForever())));
+services.AddQuartz(quartz => quartz.ScheduleJob<Work>(trigger => trigger.WithSimpleSchedule(each => each.WithInterval(TimeSpan.FromSeconds(1)).RepeatForever())));
 services.AddQuartzHostedService().AddTransient<Work>();
 services.AddHangfire(hangfire => hangfire.UseInMemoryStorage()).AddHangfireServer(server => server.ShutdownTimeout = Work.Step);
 
@@ -57,7 +57,7 @@ public sealed class Work(IDistributedLockProvider locks) : IJob
         }
     }
 
-    public Task Execute(IJobExecutionContext context) => this.RunAsync("quartz");
+    public async ValueTask Execute(IJobExecutionContext context, CancellationToken cancellationToken) => await this.RunAsync("quartz");
 
     public async Task RunAsync(string name)
     {

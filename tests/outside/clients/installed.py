@@ -55,8 +55,8 @@ PHPREDIS = "errors=unavailable"
 DOTNET3 = "dotnet/bin/clients3/release/clients3.dll"
 FUSION_CACHE = "ZiggyCreatures.FusionCache.Locking.Distributed.Redis"
 CLIENTS = {
-    "npm-ioredis": Library(NPM, "`ioredis` 5.11.1", npm("ioredis"), NO_END),
-    "npm-redis": Library(NPM, "`redis` 5.12.5", npm("redis"), NO_END),
+    "npm-ioredis": Library(NPM, "`ioredis` 6.2.0", npm("ioredis"), NO_END),
+    "npm-redis": Library(NPM, "`redis` 6.4.0", npm("redis"), NO_END),
     "npm-redlock4": Library(NPM, "`redlock` 4.2.0", npm("redlock4")),
     "npm-redlock5": Library(NPM, "`redlock` 5.0.0-beta.2", npm("redlock5")),
     "npm-sesamecare": Library(NPM, "`@sesamecare-oss/redlock` 1.4.0", npm("sesamecare")),
@@ -64,13 +64,13 @@ CLIENTS = {
     "npm-kit": Library(NPM, "`@redis-kit/lock` 0.1.0-3", npm("kit")),
     "npm-redisson": Library(NPM, "`node-redisson` 1.0.4", npm("redisson"), 30, renews=True),
     "npm-simple": Library(NPM, "`simple-redis-mutex` 3.0.0", npm("simple"), 30),
-    "npm-medusa": Library(NPM, "`@medusajs/locking-redis` 2.21.2", npm("medusa"), NO_END),
+    "npm-medusa": Library(NPM, "`@medusajs/locking-redis` 2.23.1", npm("medusa"), NO_END),
     "npm-mutex": Library(NPM, "`redis-semaphore` 5.8.0 (`Mutex`)", npm("mutex"), 10, renews=True),
     "npm-semaphore": Library(NPM, "`redis-semaphore` 5.8.0 (`Semaphore`)", npm("semaphore"), instead=ACQUIRE),
     "npm-multi": Library(NPM, "`redis-semaphore` 5.8.0 (`MultiSemaphore`)", npm("multi"), instead=ACQUIRE),
     "npm-medusa-all": Library(NPM, "", npm("medusaAll"), NO_END),
-    "dotnet-stackexchange": Library(NUGET, "`StackExchange.Redis` 2.8.41 (`LockTake`)", dotnet("stackexchange")),
-    "dotnet-stackexchange3": Library(NUGET, "`StackExchange.Redis` 3.4.35 (`LockTake`)", ["dotnet", str(PACKAGES / DOTNET3)]),
+    "dotnet-stackexchange": Library(NUGET, "`StackExchange.Redis` 2.13.26 (`LockTake`)", dotnet("stackexchange")),
+    "dotnet-stackexchange3": Library(NUGET, "`StackExchange.Redis` 3.6.0 (`LockTake`)", ["dotnet", str(PACKAGES / DOTNET3)]),
     "dotnet-redlocknet": Library(NUGET, "`RedLock.net` 2.3.2", dotnet("redlocknet"), renews=True),
     "dotnet-distributedlock": Library(NUGET, "`DistributedLock.Redis` 1.1.1", dotnet("distributedlock"), 30, renews=True),
     "dotnet-semaphore": Library(NUGET, "`DistributedLock.Redis` 1.1.1 (semaphore)", dotnet("semaphore"), instead=ACQUIRE),
@@ -109,8 +109,8 @@ CLIENTS = {
         REPLAYED, "portalocker (`RedisLock`)", script("replayed_refused.py", "portalocker"), instead=ACQUIRE
     ),
 }
-# The oldest version of a program with which its clients work.
-OLDEST = {"node": 18, "dotnet": 10}
+# The oldest version of a program with which its clients are tested.
+OLDEST = {"node": 26, "dotnet": 11}
 # The restored packages must be those of packages.lock.json.
 DOTNET_OPTIONS = ["-c", "Release", "-v", "quiet", "--nologo", "--disable-build-servers", "-p:RestoreLockedMode=true"]
 
@@ -128,7 +128,7 @@ def left_out(kind: str) -> str:
         return f"{program} is not installed"
     if program not in OLDEST:
         return ""
-    needed = 20 if kind.startswith(("npm-universal", "npm-medusa")) else OLDEST[program]
+    needed = OLDEST[program]
     version = subprocess.run([program, "--version"], capture_output=True, text=True, check=True).stdout.strip()
     return "" if int(version.lstrip("v").split(".")[0]) >= needed else f"it needs {program} {needed}, and this is {version}"
 

@@ -11,7 +11,7 @@ from shared import registry
 from shared.polling import eventually
 from shared.ports import free_port, listens
 
-VERSION = "2.2.13"
+VERSION = "2.2.16"
 TOOLS = Path(os.environ["REDLOCK_CLIENTS_DIR"]) / f"garnet-{VERSION}"
 
 
