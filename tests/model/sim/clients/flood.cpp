@@ -2,6 +2,9 @@
 
 #include <string>
 #include <utility>
+#include <variant>
+
+#include "lock/core/vote/quorum.h"
 
 namespace redlock::sim {
 
@@ -12,7 +15,7 @@ namespace {
 
 constexpr Micros kFloodBegins = 1s;
 constexpr Micros kMeasuredFor = 3s;          // at the end of the flood
-constexpr int kMinPercent = 80;              // of the nodes' capacity that must become grants
+constexpr int kMinPercent = 80;              // of the nodes' capacity that must go to served calls
 constexpr int kMinPercentWithNewcomer = 50;  // it takes the others' queue for the round trip at first
 constexpr Micros kRecovery = 500ms;          // after the last call of the flood has timed out
 
@@ -70,6 +73,11 @@ void Flood::plan() {
                twist_);
 
   for (const auto& server : servers_) server->service_time = world_.swarm.service_time;
+  for (std::size_t i = 0; i < servers_.size(); ++i)
+    servers_[i]->on_executed = [this, node = core::node_at(static_cast<int>(i))](int, const Flight& flight,
+                                                                                 const Answer&) {
+      count_release(node, flight.request);
+    };
   if (has_slow_node) {
     servers_.front()->service_time *= 2;
     world_.queue.at(ends_, [this] { servers_.front()->service_time /= 20; });
@@ -111,6 +119,10 @@ void Flood::plan_outage(Process& process) {
   });
 }
 
+bool Flood::is_measured(Micros at) const {
+  return at >= ends_ - kMeasuredFor && at < ends_;
+}
+
 // Each lock is acquired and released. A pair also raises one fencing counter to that of the other.
 Micros Flood::time_per_order() const {
   const int for_a_pair = world_.swarm.fenced_per_million > 0 ? 5 : 4;
@@ -149,8 +161,8 @@ void Flood::call(Process& process, const core::LockRequest& request, Micros hold
                            request.options.try_timeout.value_or(request.options.wait.value_or(wait_)), began,
                            now);
     }
-    if (now >= ends_ - kMeasuredFor && now < ends_) ++served_;
-    if (now >= ends_ - kMeasuredFor && now < ends_ && &process == newcomer_) ++newcomer_served_;
+    if (is_measured(now)) ++served_;
+    if (is_measured(now) && &process == newcomer_) ++newcomer_served_;
     tokens->assign(grant->tokens().begin(), grant->tokens().end());
     for (std::size_t i = 0; i < tokens->size(); ++i)
       observer_.granted(process, request.names()[i].str(),
@@ -158,6 +170,7 @@ void Flood::call(Process& process, const core::LockRequest& request, Micros hold
                         request.options.min_validity, request.sharing);
     process.post(now + hold, [this, &process, tokens, lease = grant->call] {
       for (const Token token : *tokens) observer_.release_called(process, token);
+      releases_.try_emplace(tokens->front());
       process.client().release(lease, nullptr);
       --busy_;
     });
@@ -173,6 +186,15 @@ void Flood::call(Process& process, const core::LockRequest& request, Micros hold
   if (process.acquire(request, done, std::move(events))) ++busy_;
 }
 
+void Flood::count_release(core::Node node, const core::Request& request) {
+  const auto release = releases_.find(core::token_of(request));
+  if (release == releases_.end() || !std::holds_alternative<core::RemoveRequest>(request)) return;
+  release->second.add(node);
+  if (release->second.count() < core::quorum_of(world_.swarm.nodes)) return;
+  releases_.erase(release);
+  if (is_measured(world_.queue.now())) ++released_;
+}
+
 void Flood::check_failure(ErrorCode why, Micros wait, Micros began, Micros now) {
   const auto report = [&](const std::string& rule) {
     observer_.violation(rule + ": a call of " + verify::seconds(began) + " for a free lock failed with " +
@@ -185,12 +207,13 @@ void Flood::check_failure(ErrorCode why, Micros wait, Micros began, Micros now) 
 
 void Flood::check() {
   if (!world_.swarm.is_flood()) return;
-  const auto percent = 100 * served_ * time_per_order() / kMeasuredFor;
+  // A release is half of a call's work. Behind a long queue, the nodes execute it seconds after the grant.
+  const auto percent = 100 * (served_ + released_) * time_per_order() / 2 / kMeasuredFor;
   world_.trace(world_.queue.now(), "flood served percent", percent);
   // A batch must be served within its wait instead. Removals are repeated for a TTL after a broken
   // connection.
   if (percent < (newcomer_ != nullptr ? kMinPercentWithNewcomer : kMinPercent) && !is_batch())
-    observer_.violation("L14: the grants used " + std::to_string(percent) + "% of the nodes' capacity");
+    observer_.violation("L14: the served calls used " + std::to_string(percent) + "% of the nodes' capacity");
   if (newcomer_ != nullptr && newcomer_served_ == 0) observer_.violation("L14: the new process got no locks");
 }
 

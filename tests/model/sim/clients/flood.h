@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -37,11 +38,13 @@ class Flood {
   void plan_outage(Process& process);
 
   [[nodiscard]] bool is_batch() const { return twist_ == Twist::batch || twist_ == Twist::outage; }
+  [[nodiscard]] bool is_measured(core::Micros at) const;
   [[nodiscard]] core::Micros time_per_order() const;
   [[nodiscard]] LockName new_name();
   [[nodiscard]] core::LockRequest draw_order();
   void plan_orders(Process& process, core::Micros from, core::Micros until, core::Micros mean_gap);
   void call(Process& process, const core::LockRequest& request, core::Micros hold);
+  void count_release(core::Node node, const core::Request& request);
   void check_failure(ErrorCode why, core::Micros wait, core::Micros began, core::Micros now);
 
   World& world_;
@@ -58,8 +61,11 @@ class Flood {
   bool mixes_waits_ = false;
   core::Micros ends_{0};
   int names_ = 0;
-  int busy_ = 0;    // calls that wait for their locks or have them
-  int served_ = 0;  // while the flood is measured
+  int busy_ = 0;  // calls that wait for their locks or have them
+  // For the first lock of each served call: the nodes that have executed its release, until a majority has.
+  std::map<Token, core::NodeSet> releases_;
+  int served_ = 0;    // while the flood is measured
+  int released_ = 0;  // likewise
   const Process* newcomer_ = nullptr;
   int newcomer_served_ = 0;  // likewise
 };
