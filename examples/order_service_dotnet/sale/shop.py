@@ -43,7 +43,7 @@ def build_native_library() -> None:
 
 def build(folder: Path, project: Path = PROJECT) -> list[str | Path]:
     """Returns the words that start the service."""
-    dotnet = need("dotnet", "install it: apt-get install dotnet-sdk-10.0")
+    dotnet = need("dotnet", "install the .NET 11 SDK")
     options = ["-c", "Release", "--nologo", "--disable-build-servers", "-p:RestoreLockedMode=true"]
     output([dotnet, "build", project, *options, "--artifacts-path", folder / "build"], timeout=None)
     return [dotnet, folder / "build/bin/OrderService/release/OrderService.dll"]

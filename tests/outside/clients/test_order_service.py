@@ -93,7 +93,7 @@ class ManualTest(ShopTest):
     def test_the_lock_class_works_alone_as_the_manual_shows(self) -> None:
         head = "using OrderService.Locks;\nusing StackExchange.Redis;\nvar cancel = CancellationToken.None;\n"
         sell = "static Task SellAsync(long fence, CancellationToken lost) => "
-        sell += 'Console.Out.WriteAsync($"{fence} {lost.IsCancellationRequested}");'
+        sell += 'Console.Out.WriteAsync($"{fence} {lost.IsCancellationRequested}", CancellationToken.None);'
         shown = manual.DOTNET_LOCK.block().code.replace("6380", str(self.port))
         program = build_with_lock_class(Path(self.directory), head + shown + sell)
         self.assertRegex(subprocess.run(program, capture_output=True, text=True, check=True).stdout, r"^[1-9]\d+ False$")
