@@ -17,6 +17,7 @@ constexpr Micros kFloodBegins = 1s;
 constexpr Micros kMeasuredFor = 3s;          // at the end of the flood
 constexpr int kMinPercent = 80;              // of the nodes' capacity that must go to served calls
 constexpr int kMinPercentWithNewcomer = 50;  // it takes the others' queue for the round trip at first
+constexpr int kMinPercentGranted = 50;       // of the grants that the capacity allows
 constexpr Micros kRecovery = 500ms;          // after the last call of the flood has timed out
 
 }  // namespace
@@ -207,13 +208,16 @@ void Flood::check_failure(ErrorCode why, Micros wait, Micros began, Micros now) 
 
 void Flood::check() {
   if (!world_.swarm.is_flood()) return;
-  // A release is half of a call's work. Behind a long queue, the nodes execute it seconds after the grant.
+  // A release is about half of a call's work. Behind a long queue, the nodes execute it seconds after the
+  // grant.
   const auto percent = 100 * (served_ + released_) * time_per_order() / 2 / kMeasuredFor;
   world_.trace(world_.queue.now(), "flood served percent", percent);
   // A batch must be served within its wait instead. Removals are repeated for a TTL after a broken
   // connection.
   if (percent < (newcomer_ != nullptr ? kMinPercentWithNewcomer : kMinPercent) && !is_batch())
     observer_.violation("L14: the served calls used " + std::to_string(percent) + "% of the nodes' capacity");
+  if (100 * served_ * time_per_order() / kMeasuredFor < kMinPercentGranted && !is_batch())
+    observer_.violation("L14: the nodes granted only " + std::to_string(served_) + " calls");
   if (newcomer_ != nullptr && newcomer_served_ == 0) observer_.violation("L14: the new process got no locks");
 }
 
