@@ -133,6 +133,12 @@ class NewUser(support.OwnNodesTest):
         app = self.publish(manual.DOTNET_PROGRAM.block().code)
         self.assert_locks(self.serve("dotnet", "--roll-forward", "Major", app / "Shop.dll"))
 
+    def test_a_project_keeps_its_earlier_version_of_the_health_checks(self) -> None:
+        project = Path(shutil.copytree(self.project, self.path("Shop"), ignore=shutil.ignore_patterns("bin", "obj")))
+        file = project / "Shop.csproj"
+        file.write_text(file.read_text(encoding="utf-8").replace("Sdk.Web", "Sdk"), encoding="utf-8")
+        self.shell("dotnet add package Microsoft.Extensions.Diagnostics.HealthChecks --version 8.0.11 && dotnet restore", project)
+
     def test_the_leader_and_the_password_callback(self) -> None:
         token = 'var objectId = "default"; Task<string> GetTokenAsync(CancellationToken _) => Task.FromResult("any");\n'
         source = manual.DOTNET_PROGRAM.block().code.replace("var app", "builder.Services.AddHostedService<Outbox>();\nvar app")
