@@ -135,7 +135,7 @@ async function offer(client, times) {
     await client.release(lock);
   };
   for (const [i, at] of times.entries()) {
-    while (at > now()) await sleep((at - now()) / 1e3);
+    for (let left = at - now(); left > 0; left = at - now()) await sleep(left / 1e3);
     if (i < times.length - 1) request(at, i).catch(() => {}); // a refused request is not a grant
   }
   return found;
