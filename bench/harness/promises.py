@@ -85,7 +85,7 @@ def hot_lock(run, nodes):
 def guard(run, nodes):
     """Most of the guard's cost on loopback is the time that the servers take for INFO, and its share depends on the
     machine. So the limit is relative to a baseline that sends the same commands. The ratio varies by a few percent from one
-    start of the clients to the next, which is more than its distance from the limit, so this takes the median of many."""
+    start of the clients to the next, so this takes the median of many."""
     peers = {f"guard-{kind}": (kind, {}) for kind in ("floor-checked", "callbacks", "unguarded")}
     starts = [turns(run, peers, nodes.ports, 60, 100, pair) for _ in range(5 * run.rounds)]
     ratios = sorted(starts, key=lambda start: start["guard-callbacks"])[len(starts) // 2]
