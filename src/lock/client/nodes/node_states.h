@@ -43,7 +43,7 @@ class NodeStates {
     if (reading.failed != Cause::none) return;
     masters_.set(node, reading.master);
     with_replicas_.set(node, reading.replicas > 0);
-    replicated_ = replicated_ | with_replicas_;
+    if (may_have_replicas(reading)) replicated_.add(node);
     promoted_.set(node, reading.was_replica && !reading.from_snapshot);
     if (!reading.master || std::exchange(history_[node], reading.history) == reading.history) return;
     failed_over_.set(node, promoted_.has(node));
@@ -68,7 +68,7 @@ class NodeStates {
   }
 
   // ---- failovers
-  // The nodes that have had replicas, so that a failover can lose their latest writes.
+  // The nodes that may have replicas, so that a failover can lose their latest writes.
   [[nodiscard]] core::NodeSet replicated() const { return replicated_; }
   // The nodes whose master is a promoted replica that this client has first seen since that time.
   [[nodiscard]] core::NodeSet failed_over_since(core::Instant at) const {
@@ -88,6 +88,11 @@ class NodeStates {
   [[nodiscard]] bool may_have_failed_over() const { return !(with_replicas_ | promoted_).empty(); }
 
  private:
+  // A master does not list a replica whose link is down, although that replica can still be promoted.
+  static bool may_have_replicas(const core::Reading& reading) {
+    const bool is_in_cluster = reading.ownership.has_value();
+    return reading.replicas > 0 || reading.replication.has_minimum || is_in_cluster;
+  }
   void on_refusal(core::Node node, Cause cause) {
     if (RoleWatch::suggests_failover(cause)) former_masters_.add(node);
   }

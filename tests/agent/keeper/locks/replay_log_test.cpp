@@ -12,22 +12,19 @@
 namespace redlock::keeper {
 namespace {
 
-class Replays : public ProgramDriver {
+class FailingOver : public ProgramDriver {
  protected:
   static constexpr NodeSet kAll = NodeSet::first(kNodes);
   static constexpr Millis kQuarantine{43'000};
-
-  Replays() { show_masters({&first, &second}); }
 
   void show_masters(const std::vector<Agent*>& agents) {
     for (Agent* agent : agents)
       kAll.each([&](Node node) {
         core::Verification found;
-        core::Reading& reading = found.reading;
+        core::Reading& reading = found.reading = master;
         reading.sent = reading.received = agent->host.now();
         reading.master = true;
         reading.history = {history, 1};
-        reading.replicas = 2;
         reading.was_replica = is_promoted;
         reading.settling = settling.has(node);
         // These clients have no guard, so the test plays it.
@@ -62,12 +59,21 @@ class Replays : public ProgramDriver {
   void unlock(Agent& agent) { ASSERT_EQ(ask(agent, {"DEL", "n"}), Reply::integer(1)); }
   Reply value() { return ask(second, {"GET", "n"}); }
 
+  core::Reading master;  // what the nodes show of their replicas
   std::uint64_t history = 1;
   Cause verdict = Cause::settling;
   bool is_promoted = false;
 
  private:
   std::vector<sim::RedisModel> successors_;
+};
+
+class Replays : public FailingOver {
+ protected:
+  Replays() {
+    master.replicas = 2;
+    show_masters({&first, &second});
+  }
 };
 
 TEST_F(Replays, ALostLockComesBackWithItsRemainingTtl) {
@@ -272,7 +278,31 @@ TEST_F(Replays, TheirMemoryIsLimited) {
   EXPECT_GE(first.keeper->replay_log.size(), limit / 4);  // the holder's note has the value too
 }
 
-TEST_F(KeeperDriver, NothingIsRememberedForNodesWithoutReplicas) {
+// The agents have started while no replica was connected.
+class UnseenReplicas : public FailingOver {
+ protected:
+  Reply value_after_a_lost_write() {
+    show_masters({&first, &second});
+    promote();
+    acquire(first, "me");
+    fail_over();
+    settle();
+    return value();
+  }
+};
+
+TEST_F(UnseenReplicas, OfAClusterMemberGetReplays) {
+  master.ownership.emplace();
+  EXPECT_EQ(value_after_a_lost_write(), Reply::bulk("me"));
+}
+
+TEST_F(UnseenReplicas, OfAMasterWithTheReplicaSettingsGetReplays) {
+  master.replication.has_minimum = true;
+  EXPECT_EQ(value_after_a_lost_write(), Reply::bulk("me"));
+}
+
+TEST_F(FailingOver, NothingIsRememberedForNodesWithoutReplicas) {
+  show_masters({&first, &second});
   take(first, "me", 1h);
   EXPECT_EQ(first.keeper->replay_log.size(), 0U);
 }
