@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from .agents import AGENT_SCENARIOS
 from .child import Broken, output, spawn
 from .cluster.gaps import check_gaps
+from .cluster.long_locks import CLUSTER_LONG_LOCK_SCENARIOS
 from .cluster.scenarios import CLUSTER_SCENARIOS
 from .cluster.slots import NODE_TIMEOUT_S, ONLY_TAG, start_slots, stop_slots
 from .cohorts import COHORT_SCENARIOS, HOT_LOCK, check_cohorts
@@ -43,7 +44,7 @@ EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_S
                   **ROTATION_SCENARIOS, **CAMPAIGN_SCENARIOS, **TREE_SCENARIOS, **MISTAKE_SCENARIOS,
                   **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS, **REPLACEMENT_SCENARIOS,
                   **COHORT_SCENARIOS, **LEASE_SCENARIOS, **SETTLING_AGENT_SCENARIOS, **APPLICATION_SCENARIOS, **UPKEEP_SCENARIOS,
-                  **FORMER_MASTER_SCENARIOS, **STALE_SENTINEL_SCENARIOS, **LONG_LOCK_SCENARIOS}
+                  **FORMER_MASTER_SCENARIOS, **STALE_SENTINEL_SCENARIOS, **LONG_LOCK_SCENARIOS, **CLUSTER_LONG_LOCK_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
@@ -175,6 +176,8 @@ ALL = [
     Series("long-locks-sentinel", "ten-minute locks survive a planned failover, whenever they were granted", "clean",
            list(LONG_LOCK_SCENARIOS), layout=Layout(1, 2, max_lag_s=10, down_after_s=5), max_ttl_s=30.0, grace_s=12.0,
            workers=[(1, 100)]),
+    Series("long-locks-cluster", "ten-minute locks survive a failover to a replica that the agents have never seen", "clean",
+           list(CLUSTER_LONG_LOCK_SCENARIOS), slots=1, max_ttl_s=30.0, grace_s=12.0, workers=[(1, 100)]),
     Series("sentinel-minority", "one Sentinel of three is stale, and others are down", "clean", list(STALE_SENTINEL_SCENARIOS),
            layout=Layout(1, 2, max_lag_s=6, down_after_s=5), max_ttl_s=6.0, grace_s=GRACE_S, ttls=(3,), **UPKEEP),
     Series("names", "guarded and fenced, with a name server that hangs, fails and changes its answers", "clean",
