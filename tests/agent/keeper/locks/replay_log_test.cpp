@@ -249,13 +249,23 @@ TEST_F(Replays, ASuccessorThatVotesAcceptsNone) {
   EXPECT_EQ(copies(), 0);
 }
 
-TEST_F(Replays, AServerThatRestartedEmptyGetsNone) {
+TEST_F(Replays, AReplicaThatHasReceivedNothingSinceItsRestartGetsThem) {
+  promote();
+  acquire(first, "me");
+  master.from_snapshot = true;
+  fail_over();
+  settle();
+  EXPECT_EQ(value(), Reply::bulk("me"));
+}
+
+// Redis clears the second replication id of such a successor when its first replica connects.
+TEST_F(Replays, ASuccessorThatShowsNoTraceOfItsPromotionGetsThem) {
   promote();
   acquire(first, "me");
   switch_over();
   show_masters({&first, &second});
-  pass(5s);
-  EXPECT_EQ(copies(), 0);
+  settle();
+  EXPECT_EQ(value(), Reply::bulk("me"));
 }
 
 TEST_F(Replays, OnlyRecentLongLocksAreRemembered) {
@@ -299,6 +309,13 @@ TEST_F(UnseenReplicas, OfAClusterMemberGetReplays) {
 TEST_F(UnseenReplicas, OfAMasterWithTheReplicaSettingsGetReplays) {
   master.replication.has_minimum = true;
   EXPECT_EQ(value_after_a_lost_write(), Reply::bulk("me"));
+}
+
+TEST_F(FailingOver, ARestartFromASnapshotIsNoFailoverWithoutReplicas) {
+  show_masters({&first, &second});
+  master.from_snapshot = true;
+  fail_over();
+  EXPECT_TRUE(first.keeper->nodes.states().successors().empty());
 }
 
 TEST_F(FailingOver, NothingIsRememberedForNodesWithoutReplicas) {
