@@ -17,12 +17,16 @@ from .slots import Slot, blocking
 LOCKS = 20
 
 
-async def fail_over_to_unseen_replica(fault: Any, c: Any, slot: Slot) -> None:
+async def fail_over_to_unseen_replica(fault: Any, restarts: bool, c: Any, slot: Slot) -> None:
     p = await blocking(Parties, slot)
     slot.network.cut([p.old.name], [p.replica.name])
+    if restarts:  # it then looks like a master that has restarted, because it has never received any data
+        p.replica.kill()
+        p.replica.start()
+        await blocking(p.replica.wait_up)
     await blocking(p.old.call, "CLIENT", "KILL", "TYPE", "replica")
     agents = [Agent(0, CORRECT.cli(c), c.directory) for _ in range(2)]
-    names = [f"job-{p.old.name}-{number}" for number in range(LOCKS)]
+    names = [f"job-{c.now_us()}-{number}" for number in range(LOCKS)]
     holder, rival = Jobs(c, agents, "holder"), Jobs(c, agents, "rival")
     async with AsyncExitStack() as running:
         for agent in agents:
@@ -38,11 +42,13 @@ async def fail_over_to_unseen_replica(fault: Any, c: Any, slot: Slot) -> None:
         await rival.release_all()
 
 
-FAULTS = {
-    "crash": ("a master crashes", cluster_crash),
-    "force": ("CLUSTER FAILOVER FORCE", partial(cluster_failover, how="FORCE")),
+FORCE = partial(cluster_failover, how="FORCE")
+VARIANTS = {
+    "crash": ("a master crashes while its replica is disconnected", cluster_crash, False),
+    "force": ("CLUSTER FAILOVER FORCE to a disconnected replica", FORCE, False),
+    "restart": ("CLUSTER FAILOVER FORCE to a replica that has restarted and not resynchronized", FORCE, True),
 }
 CLUSTER_LONG_LOCK_SCENARIOS = {
-    f"long-locks-{name}": (f"{title} while the replica lacks long locks", on_a_slot(partial(fail_over_to_unseen_replica, fault)))
-    for name, (title, fault) in FAULTS.items()
+    f"long-locks-{name}": (title, on_a_slot(partial(fail_over_to_unseen_replica, fault, restarts)))
+    for name, (title, fault, restarts) in VARIANTS.items()
 }
