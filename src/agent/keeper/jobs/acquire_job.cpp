@@ -56,8 +56,11 @@ bool AcquireJob::ask_again() {
 }
 
 // The key in the way may be a leftover, which only a distant node can show. So ask it before giving up.
+// But do not wait for a node that hangs. Our own keys would meanwhile make other agents give up, and wait in
+// the same way, so that nobody gets the lock.
 bool AcquireJob::needs_slow_nodes(const Round& round) const {
-  return attempt_ && obstructed_ + 1 >= kMaxObstructed && !round.owned_by(obstacle_).empty();
+  const bool may_answer = !(round.silent - nodes_.overdue()).empty();
+  return attempt_ && may_answer && obstructed_ + 1 >= kMaxObstructed && !round.owned_by(obstacle_).empty();
 }
 
 bool AcquireJob::on_take(const Round& round, bool last) {

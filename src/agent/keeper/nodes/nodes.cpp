@@ -139,6 +139,7 @@ void Nodes::record(Round& round, Node node, const core::Reply& reply, std::strin
 }
 
 void Nodes::on_reply(Node node, client::RequestTag tag, const core::Reply& reply, std::string_view text) {
+  overdue_.set(node, !reply.final());
   auto* const entry = closed_ ? nullptr : rounds_.find(tag.slot, tag.generation);
   if (entry == nullptr) return;
   const SharedRound round = entry->value;

@@ -39,6 +39,8 @@ class Nodes final : public client::Guest {
   // How long a majority has lately taken to answer.
   [[nodiscard]] Micros round_trip() const { return round_trip_; }
   void sample(Micros round_trip);
+  // The nodes on which a request has timed out, and that have not replied since. They probably hang.
+  [[nodiscard]] NodeSet overdue() const { return overdue_; }
   // The time that the agent adds to the TTL of a key. With it, the lock lasts as long as requested even if
   // the client counts from the reply, not from its command.
   [[nodiscard]] Millis margin() const;
@@ -114,6 +116,7 @@ class Nodes final : public client::Guest {
   client::Slots<std::function<void()>> alarms_;
   client::Slots<SharedRound> rounds_;
   core::PerNode<Link> links_{};
+  NodeSet overdue_;
   Micros round_trip_{0};
   std::uint64_t change_ = 0;
   std::uint32_t clock_stops_ = 0;

@@ -24,6 +24,24 @@ TEST_F(KeeperDistantNodes, ALeftoverKeyOnANearNodeDoesNotRefuseATake) {
   EXPECT_EQ(is_taken, true);
 }
 
+TEST_F(KeeperDistantNodes, ATakeWaitsForNoNodeThatHasTimedOutUntilItRepliesAgain) {  // A4
+  const Node slow = core::node_at(2);
+  const auto time_to_refuse = [&] {
+    const Micros began = now();
+    EXPECT_FALSE(take(first, "a").made);
+    return now() - began;
+  };
+  nodes.front().execute(now(), core::AcquireRequest{{9, 9}, 10s}, kKey);
+  hung = NodeSet::of(slow);
+  EXPECT_GE(time_to_refuse(), 1s);
+  ASSERT_TRUE(first.host.answer(slow, {core::ReplyKind::unknown, Cause::timed_out}));
+  EXPECT_LT(time_to_refuse(), 100ms);
+  hung = {};
+  pass(1ms);
+  hung = NodeSet::of(slow);
+  EXPECT_GE(time_to_refuse(), 1s);
+}
+
 TEST_F(KeeperDistantNodes, ATakeWaitsForTheLastNodeAsLongAsForTheMajority) {
   nodes.front().execute(now(), core::AcquireRequest{{9, 9}, 10s}, kKey);
   hung = NodeSet::first(kNodes);
