@@ -92,7 +92,7 @@ void ReplayLog::check() {
 bool ReplayLog::is_due(const Entry& entry) const {
   const client::NodeStates& states = nodes_.states();
   if (entry.is_over || core::passed(entry.end, nodes_.now())) return false;
-  return (states.successors() & states.failed_over_since(entry.sent)).has(entry.node);
+  return (states.successors() & states.changed_since(entry.sent)).has(entry.node);
 }
 
 void ReplayLog::replay(const SharedEntry& entry, const RepairBatch::Done& done) {

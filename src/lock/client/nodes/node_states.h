@@ -46,8 +46,7 @@ class NodeStates {
     if (may_have_replicas(reading)) replicated_.add(node);
     promoted_.set(node, reading.was_replica && !reading.from_snapshot);
     if (!reading.master || std::exchange(history_[node], reading.history) == reading.history) return;
-    // A replica that has restarted and is promoted before it resynchronizes looks like a restarted master.
-    failed_over_.set(node, promoted_.has(node) || replicated_.has(node));
+    failed_over_.set(node, promoted_.has(node));
     changed_at_[node] = reading.received;
   }
   void on_reply(core::Node node, const core::Reply& reply) {
@@ -71,12 +70,18 @@ class NodeStates {
   // ---- failovers
   // The nodes that may have replicas, so that a failover can lose their latest writes.
   [[nodiscard]] core::NodeSet replicated() const { return replicated_; }
-  // The nodes whose master may be a promoted replica that this client has first seen since that time.
-  [[nodiscard]] core::NodeSet failed_over_since(core::Instant at) const {
-    return failed_over_.where([&](core::Node node) { return core::passed(at, changed_at_[node]); });
+  // The nodes with replicas whose master has a history that this client has first seen since that time.
+  [[nodiscard]] core::NodeSet changed_since(core::Instant at) const {
+    const auto has_changed = [&](core::Node node) { return core::passed(at, changed_at_[node]); };
+    return (replicated_ | failed_over_).where(has_changed);
   }
-  // The possibly promoted replicas that are connected, and that settle under our mark.
-  [[nodiscard]] core::NodeSet successors() const { return failed_over_ & quarantined_; }
+  // Those of them whose master shows that it is a promoted replica.
+  [[nodiscard]] core::NodeSet failed_over_since(core::Instant at) const {
+    return failed_over_ & changed_since(at);
+  }
+  // The nodes that may have failed over, are connected, and settle under our mark. That includes restarted
+  // masters, since a replica that is promoted right after its own restart looks the same.
+  [[nodiscard]] core::NodeSet successors() const { return replicated_ & quarantined_; }
 
   // ---- for the advice in errors
   [[nodiscard]] bool lacks_sentinels() const { return !strangers_.empty(); }
@@ -114,7 +119,7 @@ class NodeStates {
   core::NodeSet promoted_;
   core::PerNode<core::ServerId> history_{};  // of the latest master
   core::PerNode<core::Instant> changed_at_{};
-  core::NodeSet failed_over_;  // a promotion may have caused that change
+  core::NodeSet failed_over_;  // a promotion has caused that change
   core::NodeSet strangers_;    // empty servers that too few Sentinels name (S19)
 };
 

@@ -268,6 +268,17 @@ TEST_F(Replays, ASuccessorThatShowsNoTraceOfItsPromotionGetsThem) {
   EXPECT_EQ(value(), Reply::bulk("me"));
 }
 
+TEST_F(Replays, ARestartHoldsBackNoFailedRelease) {  // A6
+  acquire(first, "me");
+  pass(200ms);
+  promote();
+  switch_over();
+  show_masters({&first, &second});
+  EXPECT_TRUE(ask(second, if_owner("me", {"DEL", "n"})).is_error(WireError::no_quorum));
+  pass(2s);
+  EXPECT_EQ(copies(), 0);
+}
+
 TEST_F(Replays, OnlyRecentLongLocksAreRemembered) {
   acquire(first, "me", "10");
   unlock(first);
@@ -309,13 +320,6 @@ TEST_F(UnseenReplicas, OfAClusterMemberGetReplays) {
 TEST_F(UnseenReplicas, OfAMasterWithTheReplicaSettingsGetReplays) {
   master.replication.has_minimum = true;
   EXPECT_EQ(value_after_a_lost_write(), Reply::bulk("me"));
-}
-
-TEST_F(FailingOver, ARestartFromASnapshotIsNoFailoverWithoutReplicas) {
-  show_masters({&first, &second});
-  master.from_snapshot = true;
-  fail_over();
-  EXPECT_TRUE(first.keeper->nodes.states().successors().empty());
 }
 
 TEST_F(FailingOver, NothingIsRememberedForNodesWithoutReplicas) {
