@@ -71,7 +71,8 @@ void GroundTruth::on_request(std::size_t node, int process, const std::string& k
     copy.is_stale = false;
     note_data_loss(key, lock);
   }
-  if (!servers_[node]->may_vote()) lock.met_settling[process] = world_.queue.now();
+  if (!servers_[node]->may_vote() || servers_[node]->may_be_distrusted())
+    lock.met_settling[process] = world_.queue.now();
   if (is_unchanged && copy.token != Token{}) lock.met_keys[process] = world_.queue.now();
   if (world_.swarm.only_a_minority) check_majority(lock);
 }

@@ -33,7 +33,7 @@ class GroundTruth {
     bool unattended =
         false;  // and some key was the library's or a dead agent's, so no agent could resolve that
     bool few_voters = false;      // a majority of the nodes did not work
-    bool met_settling = false;    // a node that did not vote executed a request of this agent
+    bool met_settling = false;    // a node that did not vote, at least for this agent, executed its request
     bool reached = false;         // throughout, a majority was up and had given agents time to reconnect
     bool reached_copies = false;  // and the key of one token was on a majority among these nodes
   };

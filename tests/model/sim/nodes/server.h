@@ -107,6 +107,9 @@ class Server {
   // until a client makes the node settle, or until all older keys would have expired. A process that starts
   // in this time cannot detect the step, because it never read the clock before.
   [[nodiscard]] bool stepped_unseen() const;
+  // Whether a client may treat the node as settling although it has no quarantine. A client does so for
+  // max_ttl after it has noticed a step back that is too small to tell from a slow clock.
+  [[nodiscard]] bool may_be_distrusted() const;
   [[nodiscard]] bool clock_was_stepped() const { return last_step_.has_value(); }
   // A process that got a reading after this time has certainly detected the last step of the clock. An
   // earlier reading may be from before the step, since answers can be late.

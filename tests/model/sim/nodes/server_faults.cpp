@@ -286,6 +286,10 @@ bool Server::stepped_unseen() const {
   return stepped_at_ && world_.queue.now() < *stepped_at_ + Micros{world_.swarm.max_ttl} * 102 / 100;
 }
 
+bool Server::may_be_distrusted() const {
+  return last_step_ && world_.queue.now() < clock_seen_from() + core::max_key_lifetime(world_.swarm.max_ttl);
+}
+
 core::Verification Server::introduce() {
   redis_.identity.replication = replicas_.shown();
   auto found = redis_.verify(world_.queue.now());
