@@ -3,6 +3,7 @@
 // counts is decided by the check that follows that vote.
 #pragma once
 
+#include <string>
 #include <utility>
 
 #include "lock/client/nodes/role_watch.h"
@@ -45,9 +46,7 @@ class NodeStates {
     with_replicas_.set(node, reading.replicas > 0);
     if (may_have_replicas(reading)) replicated_.add(node);
     promoted_.set(node, reading.was_replica && !reading.from_snapshot);
-    if (!reading.master || std::exchange(history_[node], reading.history) == reading.history) return;
-    failed_over_.set(node, promoted_.has(node));
-    changed_at_[node] = reading.received;
+    if (reading.master) on_master(node, verdict, found);
   }
   void on_reply(core::Node node, const core::Reply& reply) {
     reply.is_vote() && reply.counted() ? former_masters_.remove(node) : on_refusal(node, reply.cause);
@@ -72,15 +71,14 @@ class NodeStates {
   [[nodiscard]] core::NodeSet replicated() const { return replicated_; }
   // The nodes with replicas whose master has a history that this client has first seen since that time.
   [[nodiscard]] core::NodeSet changed_since(core::Instant at) const {
-    const auto has_changed = [&](core::Node node) { return core::passed(at, changed_at_[node]); };
-    return (replicated_ | failed_over_).where(has_changed);
+    return replicated_.where([&](core::Node node) { return core::passed(at, changed_at_[node]); });
   }
-  // Those of them whose master shows that it is a promoted replica.
+  // The nodes on which another server may have taken over since that time, as far as this client knows.
   [[nodiscard]] core::NodeSet failed_over_since(core::Instant at) const {
-    return failed_over_ & changed_since(at);
+    return failed_over_.where([&](core::Node node) { return core::passed(at, failed_over_at_[node]); });
   }
   // The nodes that may have failed over, are connected, and settle under our mark. That includes restarted
-  // masters, since a replica that is promoted right after its own restart looks the same.
+  // masters, since a needless replay does no harm if they have kept their data.
   [[nodiscard]] core::NodeSet successors() const { return replicated_ & quarantined_; }
 
   // ---- for the advice in errors
@@ -98,6 +96,19 @@ class NodeStates {
   static bool may_have_replicas(const core::Reading& reading) {
     const bool is_in_cluster = reading.ownership.has_value();
     return reading.replicas > 0 || reading.replication.has_minimum || is_in_cluster;
+  }
+  // A replica that was promoted right after its own restart differs from a restarted master only in its
+  // address. So the change counts as a failover unless Sentinels or a cluster name the same address again.
+  void on_master(core::Node node, Cause verdict, const core::Verification& found) {
+    const core::Reading& reading = found.reading;
+    const std::string former = std::exchange(address_[node], found.named_address);
+    if (std::exchange(history_[node], reading.history) == reading.history) return;
+    changed_at_[node] = reading.received;
+    const bool is_same_server = !former.empty() && former == found.named_address;
+    const bool may_be_successor = promoted_.has(node) || (replicated_.has(node) && !is_same_server);
+    if (!may_be_successor || verdict == Cause::none) return;  // a node that votes accepts no replays
+    failed_over_.add(node);
+    failed_over_at_[node] = reading.received;
   }
   void on_refusal(core::Node node, Cause cause) {
     if (RoleWatch::suggests_failover(cause)) former_masters_.add(node);
@@ -118,9 +129,11 @@ class NodeStates {
   core::NodeSet replicated_;
   core::NodeSet promoted_;
   core::PerNode<core::ServerId> history_{};  // of the latest master
+  core::PerNode<std::string> address_{};     // of the same
   core::PerNode<core::Instant> changed_at_{};
-  core::NodeSet failed_over_;  // a promotion has caused that change
-  core::NodeSet strangers_;    // empty servers that too few Sentinels name (S19)
+  core::NodeSet failed_over_;
+  core::PerNode<core::Instant> failed_over_at_{};
+  core::NodeSet strangers_;  // empty servers that too few Sentinels name (S19)
 };
 
 }  // namespace redlock::client

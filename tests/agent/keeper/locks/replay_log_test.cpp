@@ -27,6 +27,7 @@ class FailingOver : public ProgramDriver {
         reading.history = {history, 1};
         reading.was_replica = is_promoted;
         reading.settling = settling.has(node);
+        found.named_address = address;
         // These clients have no guard, so the test plays it.
         auto& states = const_cast<client::NodeStates&>(agent->keeper->nodes.states());
         states.on_verified(node, reading.settling ? verdict : Cause::none, found);
@@ -63,6 +64,7 @@ class FailingOver : public ProgramDriver {
   std::uint64_t history = 1;
   Cause verdict = Cause::settling;
   bool is_promoted = false;
+  std::string address = "a:6379";  // as the Sentinels name it
 
  private:
   std::vector<sim::RedisModel> successors_;
@@ -212,19 +214,45 @@ TEST_F(Replays, AFailedReleaseIsNotSpentOnThePreviousHolder) {
 }
 
 // The successor shows one level of a reentrant lock that has two.
-TEST_F(Replays, AFailedCommandDoesNotReleaseAnOutdatedState) {
-  acquire(first, "1");
-  pass(1s);
-  promote();
-  ASSERT_EQ(ask(first, if_owner("1", {"SET", "n", "2", "XX", "EX", "3600"})), Reply::ok());
+class OutdatedState : public Replays {
+ protected:
+  void lose_second_level() {
+    acquire(first, "1");
+    pass(1s);
+    promote();
+    ASSERT_EQ(ask(first, if_owner("1", {"SET", "n", "2", "XX", "EX", "3600"})), Reply::ok());
+    switch_over();
+  }
+  Reply value_after_a_failed_release() {
+    show_masters({&second});
+    EXPECT_TRUE(ask(second, if_owner("1", {"DEL", "n"})).is_error(WireError::no_quorum));
+    pass(2s);
+    show_masters({&first});
+    settle();
+    return value();
+  }
+};
+
+TEST_F(OutdatedState, IsNotReleasedOnAPromotedReplica) {
+  lose_second_level();
   is_promoted = true;
-  switch_over();
+  EXPECT_EQ(value_after_a_failed_release(), Reply::bulk("2"));
+}
+
+// The successor's history changes again when its first replica connects.
+TEST_F(OutdatedState, IsNotReleasedAtAnotherAddressWithoutATraceOfAPromotion) {
+  lose_second_level();
+  address = "b:6379";
   show_masters({&second});
-  EXPECT_TRUE(ask(second, if_owner("1", {"DEL", "n"})).is_error(WireError::no_quorum));
-  pass(2s);
-  show_masters({&first});
-  settle();
-  EXPECT_EQ(value(), Reply::bulk("2"));
+  ++history;
+  EXPECT_EQ(value_after_a_failed_release(), Reply::bulk("2"));
+}
+
+TEST_F(OutdatedState, IsNotReleasedBehindAnAddressThatMayLeadToAnotherServer) {
+  address.clear();
+  show_masters({&first, &second});
+  lose_second_level();
+  EXPECT_EQ(value_after_a_failed_release(), Reply::bulk("2"));
 }
 
 TEST_F(Replays, DoubtsAboutOurClockStopNoneButAnotherDeploymentsMarkDoes) {
@@ -268,7 +296,7 @@ TEST_F(Replays, ASuccessorThatShowsNoTraceOfItsPromotionGetsThem) {
   EXPECT_EQ(value(), Reply::bulk("me"));
 }
 
-TEST_F(Replays, ARestartHoldsBackNoFailedRelease) {  // A6
+TEST_F(Replays, ARestartAtTheNamedAddressHoldsBackNoFailedRelease) {  // A6
   acquire(first, "me");
   pass(200ms);
   promote();
