@@ -136,6 +136,13 @@ verify::Command AgentWorkload::draw(std::size_t who) {
       return command;
     }
     command.value = history_.latest[actor.name];
+    // A successor may still show the value with which the lock was acquired.
+    if (world_.swarm.replication == Swarm::Replication::planned && history_.taken.contains(actor.name) &&
+        history_.taken[actor.name] != command.value) {
+      command.kind = Act::release;
+      command.value = history_.taken[actor.name];
+      return command;
+    }
   }
   const Act kinds[] = {Act::get, Act::extend, Act::extend, Act::extend, Act::release, Act::release};
   // A watchdog mostly extends, so that its lock outlasts the settling.
