@@ -176,7 +176,7 @@ ALL = [
     Series("long-locks-sentinel", "ten-minute locks survive a planned failover, whenever they were granted", "clean",
            list(LONG_LOCK_SCENARIOS), layout=Layout(1, 2, max_lag_s=10, down_after_s=5), max_ttl_s=30.0, grace_s=12.0,
            workers=[(1, 100)]),
-    Series("long-locks-cluster", "ten-minute locks survive a failover to a replica that the agents have never seen", "clean",
+    Series("long-locks-cluster", "ten-minute locks survive a failover to a replica that is disconnected or has restarted", "clean",
            list(CLUSTER_LONG_LOCK_SCENARIOS), slots=1, max_ttl_s=30.0, grace_s=12.0, workers=[(1, 100)]),
     Series("sentinel-minority", "one Sentinel of three is stale, and others are down", "clean", list(STALE_SENTINEL_SCENARIOS),
            layout=Layout(1, 2, max_lag_s=6, down_after_s=5), max_ttl_s=6.0, grace_s=GRACE_S, ttls=(3,), **UPKEEP),

@@ -71,15 +71,23 @@ class Server(RedisServer):
         self.announced_port = self.port
         self.bus_port = self.announced_bus_port = free_port()
         self.id = ""
+        self._has_saved = False
 
     @property
     def address(self) -> str:
         return f"{self.host}:{self.announced_port}"
 
+    def save(self) -> None:
+        """Writes a snapshot, which the next start loads."""
+        self.call("SAVE")
+        self._has_saved = True
+
     def server_line(self) -> list[str]:
-        """Prepares the directory. After kill(), the server comes back as the same member, without its keys."""
+        """Prepares the directory. After kill(), the server comes back as the same member, without its keys unless it has saved them."""
         self.directory.mkdir(parents=True, exist_ok=True)
-        (self.directory / "dump.rdb").unlink(missing_ok=True)  # a replica stores its first copy there
+        if not self._has_saved:
+            (self.directory / "dump.rdb").unlink(missing_ok=True)  # a replica stores its first copy there
+        self._has_saved = False
         lines = [f"bind {self.host}", f"port {self.port}", f'dir "{self.directory}"', 'save ""', "repl-diskless-sync-delay 0"]
         lines += ["cluster-enabled yes", f"cluster-port {self.bus_port}", "cluster-allow-replica-migration no"]
         if (self.announced_port, self.announced_bus_port) != (self.port, self.bus_port):

@@ -1,37 +1,51 @@
-"""A slot fails over to a replica that was already disconnected when the agents started, so it lacks all of their long locks. The
-judge checks that nobody else gets these locks after the quarantine."""
+"""A slot fails over to a disconnected replica, which lacks the latest changes of long locks. The judge checks that nobody else gets
+these locks after the quarantine."""
 
 import asyncio
 from contextlib import AsyncExitStack
 from functools import partial
 from typing import Any
 
-from ..agents import Agent
+from ..agents import Agent, agent_stopped
 from ..faults import once
 from ..operations.clients import CORRECT
-from ..operations.rollout import Jobs, expect_all
+from ..operations.rollout import RELEASE, Jobs, expect_all
 from .faults import Parties, cluster_crash, cluster_failover
 from .scenarios import on_a_slot, recover
 from .slots import Slot, blocking
 
 LOCKS = 20
+FORCE = partial(cluster_failover, how="FORCE")
 
 
-async def fail_over_to_unseen_replica(fault: Any, restarts: bool, c: Any, slot: Slot) -> None:
-    p = await blocking(Parties, slot)
+async def disconnect_replica(slot: Slot, p: Parties, restarts: bool) -> None:
     slot.network.cut([p.old.name], [p.replica.name])
     if restarts:  # it then looks like a master that has restarted, because it has never received any data
         p.replica.kill()
         p.replica.start()
         await blocking(p.replica.wait_up)
     await blocking(p.old.call, "CLIENT", "KILL", "TYPE", "replica")
+
+
+async def start_agents(c: Any, running: AsyncExitStack) -> list[Agent]:
     agents = [Agent(0, CORRECT.cli(c), c.directory) for _ in range(2)]
-    names = [f"job-{c.now_us()}-{number}" for number in range(LOCKS)]
-    holder, rival = Jobs(c, agents, "holder"), Jobs(c, agents, "rival")
+    for agent in agents:
+        await agent.start()
+        running.push_async_callback(agent.terminate)
+    return agents
+
+
+def new_names(c: Any) -> list[str]:
+    return [f"job-{c.now_us()}-{number}" for number in range(LOCKS)]
+
+
+async def fail_over_to_unseen_replica(fault: Any, restarts: bool, c: Any, slot: Slot) -> None:
+    p = await blocking(Parties, slot)
+    await disconnect_replica(slot, p, restarts)
+    names = new_names(c)
     async with AsyncExitStack() as running:
-        for agent in agents:
-            await agent.start()
-            running.push_async_callback(agent.terminate)
+        agents = await start_agents(c, running)
+        holder, rival = Jobs(c, agents, "holder"), Jobs(c, agents, "rival")
         expect_all(c, await asyncio.gather(*map(holder.take, names)), "OK", "requests for a free lock")
         if (await blocking(p.old.facts, "INFO", "replication"))["connected_slaves"] != "0":
             c.problem("the agents could see the replica")
@@ -42,7 +56,31 @@ async def fail_over_to_unseen_replica(fault: Any, restarts: bool, c: Any, slot: 
         await rival.release_all()
 
 
-FORCE = partial(cluster_failover, how="FORCE")
+async def release_outdated_locks(c: Any, slot: Slot) -> None:
+    """The successor still shows the former owner, whose locks are released before the holder's agent has replayed anything."""
+    p = await blocking(Parties, slot)
+    names = new_names(c)
+    async with AsyncExitStack() as running:
+        slow, quick = await start_agents(c, running)
+        former, holder, rival = Jobs(c, [slow], "former"), Jobs(c, [slow], "holder"), Jobs(c, [quick], "rival")
+        expect_all(c, await asyncio.gather(*map(former.take, names)), "OK", "requests for a free lock")
+        await c.sleep(1)
+        await blocking(p.replica.save)
+        await disconnect_replica(slot, p, restarts=True)
+        former.stop_relying()
+        expect_all(c, await asyncio.gather(*(holder.take_over(name, "former") for name in names)), "OK", "transfers")
+        async with agent_stopped(c, clients=[slow]):
+            await once(FORCE(c, [slot]))
+            await c.sleep(3)
+            replies = await asyncio.gather(*(rival.send("EVAL", RELEASE, 1, name, "former") for name in names))
+            expect_all(c, [str(reply).split()[0] for reply in replies], "NOQUORUM", "releases during the quarantine")
+            await c.sleep(2)
+        await recover(c)
+        expect_all(c, await asyncio.gather(*map(rival.take, names)), None, "requests for a held lock")
+        await holder.release_all()
+        await rival.release_all()
+
+
 VARIANTS = {
     "crash": ("a master crashes while its replica is disconnected", cluster_crash, False),
     "force": ("CLUSTER FAILOVER FORCE to a disconnected replica", FORCE, False),
@@ -51,4 +89,9 @@ VARIANTS = {
 CLUSTER_LONG_LOCK_SCENARIOS = {
     f"long-locks-{name}": (title, on_a_slot(partial(fail_over_to_unseen_replica, fault, restarts)))
     for name, (title, fault, restarts) in VARIANTS.items()
+} | {
+    "long-locks-outdated": (
+        "releases fail on a restarted and promoted replica that shows former owners",
+        on_a_slot(release_outdated_locks),
+    ),
 }

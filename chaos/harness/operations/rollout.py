@@ -17,6 +17,7 @@ from .faults import operator
 LOCKS = 60
 TTL_S = 600
 RELEASE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end"
+TRANSFER = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('set', KEYS[1], ARGV[2], 'EX', ARGV[3]) end"
 
 
 @fault("host_restart", "a host's agent and node are stopped and started again")
@@ -48,8 +49,14 @@ class Jobs:
             return (await agent.pipeline(command))[0]
 
     async def take(self, name: str) -> object:
+        return await self._claim(name, "SET", name, self._owner, "NX", "EX", TTL_S)
+
+    async def take_over(self, name: str, former_owner: str) -> object:
+        return await self._claim(name, "EVAL", TRANSFER, 1, name, former_owner, self._owner, TTL_S)
+
+    async def _claim(self, name: str, *command: object) -> object:
         sent_us = self._c.now_us()
-        reply = await self.send("SET", name, self._owner, "NX", "EX", TTL_S)
+        reply = await self.send(*command)
         if reply == "OK":
             self._held[name] = self._claims.grant(name, sent_us + TTL_S * 1_000_000)
         return reply
