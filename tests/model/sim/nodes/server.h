@@ -174,6 +174,7 @@ class Server {
   std::optional<core::Micros> forgot_at_;
   std::optional<core::Micros> stepped_at_;
   std::optional<core::Micros> last_step_;
+  std::optional<core::Micros> stepped_back_at_;
   core::Micros slow_until_{0};
   core::Micros slow_by_{0};
   core::Micros busy_until_{0};

@@ -252,6 +252,7 @@ void Server::step_clock(Micros by) {
     // only in half of the cases.
     if (dice_.coin()) redis_.keys(now);
   } else {
+    stepped_back_at_ = now;
     note_later_ends();
     world_.trace(now, "node", index_, "steps its clock back", settling ? "while it settles" : "");
   }
@@ -287,7 +288,8 @@ bool Server::stepped_unseen() const {
 }
 
 bool Server::may_be_distrusted() const {
-  return last_step_ && world_.queue.now() < clock_seen_from() + core::max_key_lifetime(world_.swarm.max_ttl);
+  const Micros duration = world_.swarm.longest_answer() + core::max_key_lifetime(world_.swarm.max_ttl);
+  return stepped_back_at_ && world_.queue.now() < *stepped_back_at_ + duration;
 }
 
 core::Verification Server::introduce() {
