@@ -19,6 +19,9 @@ constexpr int kRunsInAPass = 32;
 constexpr std::size_t kMaxWaitingEntries = 8;
 // A program runs on at most so many versions of its lock.
 constexpr std::size_t kMaxVersions = 2;
+// Beyond this size, programs do not wait for replays. Most of them concern locks that will never appear, and
+// would leave no room for the commands of those that are held.
+constexpr std::size_t kMaxBytesToAwaitReplays = Backlog::kMaxBytes / 2;
 // Enough for a peek, two promises and a release.
 constexpr int kMarginsToWait = 4;
 
@@ -193,7 +196,9 @@ bool Backlog::run(Entry& entry) {
   const bool runs = is_shown && failed.sent.changes.empty();
   const FailedProgram::Effects effects = runs ? effects_of(entry) : failed.sent;
   const bool changes = std::ranges::any_of(effects.changes, concerns_a_held_lock);
-  const bool is_final = all_peeks([](const Peek& peek) { return peek.is_final(); });
+  const bool may_await_replays = usage_->bytes <= kMaxBytesToAwaitReplays;
+  const bool is_final =
+      all_peeks([=](const Peek& peek) { return may_await_replays ? peek.is_final() : peek.is_decided; });
   // After a failover, the release may be meant for a later holder, whose write is yet to be replayed.
   const auto is_release = [](const Change& change) { return change.kind == Change::Kind::release; };
   const bool may_run_again = runs && std::ranges::any_of(effects.changes, is_release) &&

@@ -35,6 +35,7 @@ class NodeStates {
     have_voted_ = have_voted_ || voting_.has(node);
     settling_.set(node, verdict.cause == Cause::settling && check.settling);
     if (settling_.has(node)) settles_until_[node] = check.sent + verdict.time_left;
+    if (check.failed == Cause::none && check.master) unverified_.set(node, check.history != history_[node]);
   }
   void on_verified(core::Node node, Cause verdict, const core::Verification& found) {
     const core::Reading& reading = found.reading;
@@ -44,7 +45,7 @@ class NodeStates {
     if (reading.failed != Cause::none) return;
     masters_.set(node, reading.master);
     with_replicas_.set(node, reading.replicas > 0);
-    if (may_have_replicas(reading)) replicated_.add(node);
+    if (may_have_replicas(found)) replicated_.add(node);
     promoted_.set(node, reading.was_replica && !reading.from_snapshot);
     if (reading.master) on_master(node, verdict, found);
   }
@@ -75,7 +76,8 @@ class NodeStates {
   }
   // The nodes on which another server may have taken over since that time, as far as this client knows.
   [[nodiscard]] core::NodeSet failed_over_since(core::Instant at) const {
-    return failed_over_.where([&](core::Node node) { return core::passed(at, failed_over_at_[node]); });
+    const auto is_recent = [&](core::Node node) { return core::passed(at, failed_over_at_[node]); };
+    return failed_over_.where(is_recent) | unverified_;
   }
   // The nodes that may have failed over, are connected, and settle under our mark. That includes restarted
   // masters, since a needless replay does no harm if they have kept their data.
@@ -93,14 +95,16 @@ class NodeStates {
 
  private:
   // A master does not list a replica whose link is down, although that replica can still be promoted.
-  static bool may_have_replicas(const core::Reading& reading) {
-    const bool is_in_cluster = reading.ownership.has_value();
-    return reading.replicas > 0 || reading.replication.has_minimum || is_in_cluster;
+  static bool may_have_replicas(const core::Verification& found) {
+    const core::Reading& reading = found.reading;
+    const bool can_fail_over = reading.ownership.has_value() || !found.named_address.empty();
+    return reading.replicas > 0 || reading.replication.has_minimum || can_fail_over;
   }
   // A replica that was promoted right after its own restart differs from a restarted master only in its
   // address. So the change counts as a failover unless Sentinels or a cluster name the same address again.
   void on_master(core::Node node, Cause verdict, const core::Verification& found) {
     const core::Reading& reading = found.reading;
+    unverified_.remove(node);
     const std::string former = std::exchange(address_[node], found.named_address);
     if (std::exchange(history_[node], reading.history) == reading.history) return;
     changed_at_[node] = reading.received;
@@ -131,6 +135,8 @@ class NodeStates {
   core::PerNode<core::ServerId> history_{};  // of the latest master
   core::PerNode<std::string> address_{};     // of the same
   core::PerNode<core::Instant> changed_at_{};
+  // A check has shown a history that no verification has shown yet. A promotion does not end a connection.
+  core::NodeSet unverified_;
   core::NodeSet failed_over_;
   core::PerNode<core::Instant> failed_over_at_{};
   core::NodeSet strangers_;  // empty servers that too few Sentinels name (S19)

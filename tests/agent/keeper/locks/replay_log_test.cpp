@@ -1,82 +1,13 @@
-// Agents send their recent writes of long locks again after a failover (rule A8). All three nodes fail over.
+// Agents send their recent writes of long locks again after a failover (rule A8).
 #include <gtest/gtest.h>
 
-#include <chrono>
 #include <cstddef>
-#include <cstdint>
 #include <string>
-#include <vector>
 
-#include "tests/agent/keeper/program_driver.h"
+#include "tests/agent/keeper/locks/failing_over.h"
 
 namespace redlock::keeper {
 namespace {
-
-class FailingOver : public ProgramDriver {
- protected:
-  static constexpr NodeSet kAll = NodeSet::first(kNodes);
-  static constexpr Millis kQuarantine{43'000};
-
-  void show_masters(const std::vector<Agent*>& agents) {
-    for (Agent* agent : agents)
-      kAll.each([&](Node node) {
-        core::Verification found;
-        core::Reading& reading = found.reading = master;
-        reading.sent = reading.received = agent->host.now();
-        reading.master = true;
-        reading.history = {history, 1};
-        reading.was_replica = is_promoted;
-        reading.settling = settling.has(node);
-        found.named_address = address;
-        // These clients have no guard, so the test plays it.
-        auto& states = const_cast<client::NodeStates&>(agent->keeper->nodes.states());
-        states.on_verified(node, reading.settling ? verdict : Cause::none, found);
-      });
-  }
-  // Later writes reach no replica.
-  void promote() { successors_ = nodes; }
-  // The agents find the successors only with show_masters().
-  void switch_over() {
-    pass(1ms);
-    nodes = successors_;
-    ++history;
-    settling = kAll;
-    for (auto& node : nodes) node.data.settles_until = std::chrono::floor<Millis>(now()) + kQuarantine;
-  }
-  void fail_over() {
-    is_promoted = true;
-    switch_over();
-    show_masters({&first, &second});
-  }
-  void settle() {
-    pass(kQuarantine + 1ms);
-    settling = {};
-    show_masters({&first, &second});
-    pass(1s);
-  }
-  void acquire(Agent& agent, const std::string& value, const std::string& seconds = "3600") {
-    ASSERT_EQ(ask(agent, {"SET", "n", value, "NX", "EX", seconds}), Reply::ok());
-  }
-  void unlock(Agent& agent) { ASSERT_EQ(ask(agent, {"DEL", "n"}), Reply::integer(1)); }
-  Reply value() { return ask(second, {"GET", "n"}); }
-
-  core::Reading master;  // what the nodes show of their replicas
-  std::uint64_t history = 1;
-  Cause verdict = Cause::settling;
-  bool is_promoted = false;
-  std::string address = "a:6379";  // as the Sentinels name it
-
- private:
-  std::vector<sim::RedisModel> successors_;
-};
-
-class Replays : public FailingOver {
- protected:
-  Replays() {
-    master.replicas = 2;
-    show_masters({&first, &second});
-  }
-};
 
 TEST_F(Replays, ALostLockComesBackWithItsRemainingTtl) {
   promote();
@@ -183,78 +114,6 @@ TEST_F(Replays, NoLockComesBackOnceItsTombstoneMayHaveExpired) {
   EXPECT_EQ(copies(), 0);
 }
 
-TEST_F(Replays, AFailedReleaseThroughAnotherAgentAwaitsTheReplay) {
-  promote();
-  acquire(first, "me");
-  pass(200ms);  // so that its timestamp is provably older than the release (A6)
-  is_promoted = true;
-  switch_over();
-  show_masters({&second});
-  EXPECT_TRUE(ask(second, if_owner("me", {"DEL", "n"})).is_error(WireError::no_quorum));
-  pass(2s);
-  show_masters({&first});
-  settle();
-  EXPECT_EQ(value(), Reply::nil());
-}
-
-TEST_F(Replays, AFailedReleaseIsNotSpentOnThePreviousHolder) {
-  acquire(first, "1");
-  promote();
-  unlock(first);
-  acquire(first, "1");
-  pass(200ms);
-  is_promoted = true;
-  switch_over();
-  show_masters({&second});
-  EXPECT_TRUE(ask(second, {"DEL", "n"}).is_error(WireError::no_quorum));
-  pass(2s);
-  show_masters({&first});
-  settle();
-  EXPECT_EQ(value(), Reply::nil());
-}
-
-// The successor shows one level of a reentrant lock that has two.
-class OutdatedState : public Replays {
- protected:
-  void lose_second_level() {
-    acquire(first, "1");
-    pass(1s);
-    promote();
-    ASSERT_EQ(ask(first, if_owner("1", {"SET", "n", "2", "XX", "EX", "3600"})), Reply::ok());
-    switch_over();
-  }
-  Reply value_after_a_failed_release() {
-    show_masters({&second});
-    EXPECT_TRUE(ask(second, if_owner("1", {"DEL", "n"})).is_error(WireError::no_quorum));
-    pass(2s);
-    show_masters({&first});
-    settle();
-    return value();
-  }
-};
-
-TEST_F(OutdatedState, IsNotReleasedOnAPromotedReplica) {
-  lose_second_level();
-  is_promoted = true;
-  EXPECT_EQ(value_after_a_failed_release(), Reply::bulk("2"));
-}
-
-// The successor's history changes again when its first replica connects.
-TEST_F(OutdatedState, IsNotReleasedAtAnotherAddressWithoutATraceOfAPromotion) {
-  lose_second_level();
-  address = "b:6379";
-  show_masters({&second});
-  ++history;
-  EXPECT_EQ(value_after_a_failed_release(), Reply::bulk("2"));
-}
-
-TEST_F(OutdatedState, IsNotReleasedBehindAnAddressThatMayLeadToAnotherServer) {
-  address.clear();
-  show_masters({&first, &second});
-  lose_second_level();
-  EXPECT_EQ(value_after_a_failed_release(), Reply::bulk("2"));
-}
-
 TEST_F(Replays, DoubtsAboutOurClockStopNoneButAnotherDeploymentsMarkDoes) {
   promote();
   acquire(first, "me");
@@ -294,17 +153,6 @@ TEST_F(Replays, ASuccessorThatShowsNoTraceOfItsPromotionGetsThem) {
   show_masters({&first, &second});
   settle();
   EXPECT_EQ(value(), Reply::bulk("me"));
-}
-
-TEST_F(Replays, ARestartAtTheNamedAddressHoldsBackNoFailedRelease) {  // A6
-  acquire(first, "me");
-  pass(200ms);
-  promote();
-  switch_over();
-  show_masters({&first, &second});
-  EXPECT_TRUE(ask(second, if_owner("me", {"DEL", "n"})).is_error(WireError::no_quorum));
-  pass(2s);
-  EXPECT_EQ(copies(), 0);
 }
 
 TEST_F(Replays, OnlyRecentLongLocksAreRemembered) {
@@ -347,6 +195,11 @@ TEST_F(UnseenReplicas, OfAClusterMemberGetReplays) {
 
 TEST_F(UnseenReplicas, OfAMasterWithTheReplicaSettingsGetReplays) {
   master.replication.has_minimum = true;
+  EXPECT_EQ(value_after_a_lost_write(), Reply::bulk("me"));
+}
+
+TEST_F(UnseenReplicas, OfAMasterThatSentinelsNameGetReplays) {
+  address = "a:6379";
   EXPECT_EQ(value_after_a_lost_write(), Reply::bulk("me"));
 }
 
