@@ -34,6 +34,7 @@ from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS
 from .settings import Settings
 from .side_by_side import checks, complaints, judged, read_history, table
 from .sites.addressed import AddressedNode
+from .sites.early_address import EARLY_ADDRESS_SCENARIOS
 from .sites.former_master import FORMER_MASTER_SCENARIOS
 from .sites.long_locks import LONG_LOCK_SCENARIOS
 from .sites.node import GRACE_S, Layout, ReplicatedNode
@@ -44,7 +45,8 @@ EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_S
                   **ROTATION_SCENARIOS, **CAMPAIGN_SCENARIOS, **TREE_SCENARIOS, **MISTAKE_SCENARIOS,
                   **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS, **REPLACEMENT_SCENARIOS,
                   **COHORT_SCENARIOS, **LEASE_SCENARIOS, **SETTLING_AGENT_SCENARIOS, **APPLICATION_SCENARIOS, **UPKEEP_SCENARIOS,
-                  **FORMER_MASTER_SCENARIOS, **STALE_SENTINEL_SCENARIOS, **LONG_LOCK_SCENARIOS, **CLUSTER_LONG_LOCK_SCENARIOS}
+                  **FORMER_MASTER_SCENARIOS, **STALE_SENTINEL_SCENARIOS, **LONG_LOCK_SCENARIOS, **CLUSTER_LONG_LOCK_SCENARIOS,
+                  **EARLY_ADDRESS_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
@@ -175,6 +177,9 @@ ALL = [
            layout=WITHOUT_PROOF, **ACROSS_A_HANG, **ONE_AGENT_EACH),
     Series("long-locks-sentinel", "ten-minute locks survive a planned failover, whenever they were granted", "clean",
            list(LONG_LOCK_SCENARIOS), layout=Layout(1, 2, max_lag_s=10, down_after_s=5), max_ttl_s=30.0, grace_s=12.0,
+           workers=[(1, 100)]),
+    Series("long-locks-address", "ten-minute locks survive a promotion that comes after the address has moved", "clean",
+           list(EARLY_ADDRESS_SCENARIOS), layout=Layout(1, 2, max_lag_s=10, by_address=True), max_ttl_s=30.0, grace_s=12.0,
            workers=[(1, 100)]),
     Series("long-locks-cluster", "ten-minute locks survive a failover to a replica that is disconnected or has restarted", "clean",
            list(CLUSTER_LONG_LOCK_SCENARIOS), slots=1, max_ttl_s=30.0, grace_s=12.0, workers=[(1, 100)]),

@@ -82,7 +82,7 @@ part_failovers() {
   needs dev chaos_programs
   for series in cluster cluster-one-shard; do in_processes either SEED "$series" redis-next; done
   in_processes either 1 plain-cluster redis-next
-  for series in sites upkeep hung-master{,-agent} long-locks-{sentinel,cluster} \
+  for series in sites upkeep hung-master{,-agent} long-locks-{sentinel,address,cluster} \
     leases-{restart,standby,reshard,failover,one-shard,crash,crash-five,promotion}; do
     in_processes either SEED "$series"
   done

@@ -6,15 +6,14 @@ from contextlib import AsyncExitStack
 from functools import partial
 from typing import Any
 
-from ..agents import Agent, agent_stopped
+from ..agents import agent_stopped
 from ..faults import once
-from ..operations.clients import CORRECT
-from ..operations.rollout import RELEASE, Jobs, expect_all
+from ..operations.long_locks import fail_to_release, new_names, start_agents
+from ..operations.rollout import Jobs, expect_all
 from .faults import Parties, cluster_crash, cluster_failover
 from .scenarios import on_a_slot, recover
 from .slots import Slot, blocking
 
-LOCKS = 20
 FORCE = partial(cluster_failover, how="FORCE")
 
 
@@ -25,18 +24,6 @@ async def disconnect_replica(slot: Slot, p: Parties, restarts: bool) -> None:
         p.replica.start()
         await blocking(p.replica.wait_up)
     await blocking(p.old.call, "CLIENT", "KILL", "TYPE", "replica")
-
-
-async def start_agents(c: Any, running: AsyncExitStack) -> list[Agent]:
-    agents = [Agent(0, CORRECT.cli(c), c.directory) for _ in range(2)]
-    for agent in agents:
-        await agent.start()
-        running.push_async_callback(agent.terminate)
-    return agents
-
-
-def new_names(c: Any) -> list[str]:
-    return [f"job-{c.now_us()}-{number}" for number in range(LOCKS)]
 
 
 async def fail_over_to_unseen_replica(fault: Any, restarts: bool, c: Any, slot: Slot) -> None:
@@ -67,13 +54,11 @@ async def release_outdated_locks(c: Any, slot: Slot) -> None:
         await c.sleep(1)
         await blocking(p.replica.save)
         await disconnect_replica(slot, p, restarts=True)
-        former.stop_relying()
-        expect_all(c, await asyncio.gather(*(holder.take_over(name, "former") for name in names)), "OK", "transfers")
+        await holder.take_over(former)
         async with agent_stopped(c, clients=[slow]):
             await once(FORCE(c, [slot]))
             await c.sleep(3)
-            replies = await asyncio.gather(*(rival.send("EVAL", RELEASE, 1, name, "former") for name in names))
-            expect_all(c, [str(reply).split()[0] for reply in replies], "NOQUORUM", "releases during the quarantine")
+            await fail_to_release(c, rival, names, "former")
             await c.sleep(2)
         await recover(c)
         expect_all(c, await asyncio.gather(*map(rival.take, names)), None, "requests for a held lock")

@@ -51,8 +51,11 @@ class Jobs:
     async def take(self, name: str) -> object:
         return await self._claim(name, "SET", name, self._owner, "NX", "EX", TTL_S)
 
-    async def take_over(self, name: str, former_owner: str) -> object:
-        return await self._claim(name, "EVAL", TRANSFER, 1, name, former_owner, self._owner, TTL_S)
+    async def take_over(self, former: "Jobs") -> None:
+        """Replaces the owner of each of its locks, without releasing them in between."""
+        former.stop_relying()
+        transfers = (self._claim(name, "EVAL", TRANSFER, 1, name, former._owner, self._owner, TTL_S) for name in former._held)
+        expect_all(self._c, await asyncio.gather(*transfers), "OK", "transfers")
 
     async def _claim(self, name: str, *command: object) -> object:
         sent_us = self._c.now_us()

@@ -9,7 +9,7 @@ from shared.polling import poll_async
 
 from ..agents import Agent
 from ..faults import once
-from ..operations.clients import CORRECT
+from ..operations.long_locks import start_agents
 from ..operations.rollout import RELEASE, Jobs, expect_all
 from .faults import planned_failover
 from .node import TIMEOUT_S, SiteServer
@@ -51,13 +51,10 @@ class LongJobs:
 
 async def fail_over_with_long_locks(c: Any) -> None:
     (node,) = c.nodes
-    agents = [Agent(0, CORRECT.cli(c), c.directory) for _ in range(2)]
-    jobs, rival = LongJobs(c, agents), Jobs(c, agents, "rival")
     replicas = [server for server in node.group if server is not node.master]
     async with AsyncExitStack() as running:
-        for agent in agents:
-            await agent.start()
-            running.push_async_callback(agent.terminate)
+        agents = await start_agents(c, running)
+        jobs, rival = LongJobs(c, agents), Jobs(c, agents, "rival")
         work = asyncio.gather(*(jobs.work() for _ in range(LOOPS)))
         running.callback(work.cancel)
         await c.sleep(1)
