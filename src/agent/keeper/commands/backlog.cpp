@@ -196,15 +196,19 @@ bool Backlog::run(Entry& entry) {
   const bool runs = is_shown && failed.sent.changes.empty();
   const FailedProgram::Effects effects = runs ? effects_of(entry) : failed.sent;
   const bool changes = std::ranges::any_of(effects.changes, concerns_a_held_lock);
-  const bool may_await_replays = usage_->bytes <= kMaxBytesToAwaitReplays;
-  const bool is_final =
-      all_peeks([=](const Peek& peek) { return may_await_replays ? peek.is_final() : peek.is_decided; });
+  const bool is_final = all_peeks([](const Peek& peek) { return peek.is_final(); });
   // After a failover, the release may be meant for a later holder, whose write is yet to be replayed.
   const auto is_release = [](const Change& change) { return change.kind == Change::Kind::release; };
   const bool may_run_again = runs && std::ranges::any_of(effects.changes, is_release) &&
                              !all_peeks([](const Peek& peek) { return !peek.awaits_replays; });
   // Pollers send too many programs to keep them.
   entry.is_over = (changes && !may_run_again) || is_final || failed.acquires;
+  const bool only_awaits_replays =
+      !entry.is_over && all_peeks([](const Peek& peek) { return peek.is_decided; });
+  if (only_awaits_replays && usage_->bytes > kMaxBytesToAwaitReplays) {
+    entry.is_over = true;
+    if (!changes && gave_up) gave_up(*failed.names.begin());
+  }
   for (const Change& change : effects.changes)
     if (concerns_a_held_lock(change)) defer(entry, change, effects);
   return runs;

@@ -110,7 +110,10 @@ void Tentative::peek(const std::string& name, Token expected, Peeked done) {
       [this, expected, done = std::move(done)](const Round& round) {
         Peek peek = peek_in(round, expected);
         const NodeSet promoted = nodes_.states().failed_over_since(round.t0 - nodes_.config().max_ttl);
-        peek.awaits_replays = !peek.votes && !(promoted & round.settling).empty();
+        // A majority of voters has seen each acknowledged write, but may have too few of its keys.
+        const bool may_regain_majority =
+            peek.state.kind == KeyState::Kind::missing && round.commonest() != Token{};
+        peek.awaits_replays = (!peek.votes || may_regain_majority) && !(promoted & round.settling).empty();
         done(std::move(peek));
       });
 }

@@ -23,6 +23,26 @@ TEST_F(Replays, AFailedReleaseThroughAnotherAgentAwaitsTheReplay) {
   EXPECT_EQ(value(), Reply::nil());
 }
 
+// The two nodes that vote disagree, so it is the successor that makes the lock look missing.
+TEST_F(Replays, AFailedReleaseAwaitsTheReplayThatRestoresABareMajority) {
+  promote();
+  const sim::RedisModel without_lock = nodes[2];
+  acquire(first, "me");
+  pass(200ms);
+  const sim::RedisModel with_lock = nodes[1];
+  is_promoted = true;
+  switch_over();
+  nodes[1] = with_lock;
+  nodes[2] = without_lock;
+  settling = NodeSet::first(1);
+  show_masters({&second});
+  EXPECT_TRUE(ask(second, if_owner("me", {"DEL", "n"})).is_error(WireError::no_quorum));
+  pass(2s);
+  show_masters({&first});
+  settle();
+  EXPECT_EQ(value(), Reply::nil());
+}
+
 // Some libraries send a release after each failed attempt.
 TEST_F(Replays, ReleasesOfMissingLocksLeaveRoomForThoseOfHeldOnes) {
   constexpr std::size_t kReleases = 64;
@@ -35,7 +55,10 @@ TEST_F(Replays, ReleasesOfMissingLocksLeaveRoomForThoseOfHeldOnes) {
   pass(200ms);
   promote();
   fail_over();
+  std::size_t dropped = 0;
+  operations_of(second).backlog().gave_up = [&dropped](const std::string& /*name*/) { ++dropped; };
   for (std::size_t i = 0; i < kReleases; ++i) fail_to_release("missing" + std::to_string(i));
+  EXPECT_EQ(dropped, kReleases / 2 + 1);  // each also needs some memory for its lock
   fail_to_release("n");
   settle();
   EXPECT_EQ(value(), Reply::nil());
