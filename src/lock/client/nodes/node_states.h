@@ -35,7 +35,9 @@ class NodeStates {
     have_voted_ = have_voted_ || voting_.has(node);
     settling_.set(node, verdict.cause == Cause::settling && check.settling);
     if (settling_.has(node)) settles_until_[node] = check.sent + verdict.time_left;
-    if (check.failed == Cause::none && check.master) unverified_.set(node, check.history != history_[node]);
+    if (check.failed != Cause::none || !check.master) return;
+    const bool can_fail_over = replicated_.has(node) || may_have_replicas(check) || is_promoted(check);
+    unverified_.set(node, can_fail_over && check.history != history_[node]);
   }
   void on_verified(core::Node node, Cause verdict, const core::Verification& found) {
     const core::Reading& reading = found.reading;
@@ -45,8 +47,8 @@ class NodeStates {
     if (reading.failed != Cause::none) return;
     masters_.set(node, reading.master);
     with_replicas_.set(node, reading.replicas > 0);
-    if (may_have_replicas(found)) replicated_.add(node);
-    promoted_.set(node, reading.was_replica && !reading.from_snapshot);
+    if (may_have_replicas(reading) || !found.named_address.empty()) replicated_.add(node);
+    promoted_.set(node, is_promoted(reading));
     if (reading.master) on_master(node, verdict, found);
   }
   void on_reply(core::Node node, const core::Reply& reply) {
@@ -94,11 +96,13 @@ class NodeStates {
   [[nodiscard]] bool may_have_failed_over() const { return !(with_replicas_ | promoted_).empty(); }
 
  private:
+  static bool is_promoted(const core::Reading& reading) {
+    return reading.was_replica && !reading.from_snapshot;
+  }
   // A master does not list a replica whose link is down, although that replica can still be promoted.
-  static bool may_have_replicas(const core::Verification& found) {
-    const core::Reading& reading = found.reading;
-    const bool can_fail_over = reading.ownership.has_value() || !found.named_address.empty();
-    return reading.replicas > 0 || reading.replication.has_minimum || can_fail_over;
+  static bool may_have_replicas(const core::Reading& reading) {
+    const bool is_in_cluster = reading.ownership.has_value();
+    return reading.replicas > 0 || reading.replication.has_minimum || is_in_cluster;
   }
   // A replica that was promoted right after its own restart differs from a restarted master only in its
   // address. So the change counts as a failover unless Sentinels or a cluster name the same address again.
@@ -135,7 +139,7 @@ class NodeStates {
   core::PerNode<core::ServerId> history_{};  // of the latest master
   core::PerNode<std::string> address_{};     // of the same
   core::PerNode<core::Instant> changed_at_{};
-  // A check has shown a history that no verification has shown yet. A promotion does not end a connection.
+  // A check suggests a failover that no verification has shown yet. A promotion does not end a connection.
   core::NodeSet unverified_;
   core::NodeSet failed_over_;
   core::PerNode<core::Instant> failed_over_at_{};
