@@ -16,11 +16,7 @@ TEST_F(Replays, AFailedReleaseThroughAnotherAgentAwaitsTheReplay) {
   is_promoted = true;
   switch_over();
   show_masters({&second});
-  EXPECT_TRUE(ask(second, if_owner("me", {"DEL", "n"})).is_error(WireError::no_quorum));
-  pass(2s);
-  show_masters({&first});
-  settle();
-  EXPECT_EQ(value(), Reply::nil());
+  EXPECT_EQ(value_after_a_failed_release("me"), Reply::nil());
 }
 
 // The two nodes that vote disagree, so it is the successor that makes the lock look missing.
@@ -36,11 +32,7 @@ TEST_F(Replays, AFailedReleaseAwaitsTheReplayThatRestoresABareMajority) {
   nodes[2] = without_lock;
   settling = NodeSet::first(1);
   show_masters({&second});
-  EXPECT_TRUE(ask(second, if_owner("me", {"DEL", "n"})).is_error(WireError::no_quorum));
-  pass(2s);
-  show_masters({&first});
-  settle();
-  EXPECT_EQ(value(), Reply::nil());
+  EXPECT_EQ(value_after_a_failed_release("me"), Reply::nil());
 }
 
 // Some libraries send a release after each failed attempt.
@@ -90,20 +82,13 @@ class OutdatedState : public Replays {
     ASSERT_EQ(ask(first, if_owner("1", {"SET", "n", "2", "XX", "EX", "3600"})), Reply::ok());
     switch_over();
   }
-  Reply value_after_a_failed_release() {
-    EXPECT_TRUE(ask(second, if_owner("1", {"DEL", "n"})).is_error(WireError::no_quorum));
-    pass(2s);
-    show_masters({&first, &second});
-    settle();
-    return value();
-  }
 };
 
 TEST_F(OutdatedState, IsNotReleasedOnAPromotedReplica) {
   lose_second_level();
   is_promoted = true;
   show_masters({&second});
-  EXPECT_EQ(value_after_a_failed_release(), Reply::bulk("2"));
+  EXPECT_EQ(value_after_a_failed_release("1"), Reply::bulk("2"));
 }
 
 // The successor's history changes again when its first replica connects.
@@ -113,7 +98,7 @@ TEST_F(OutdatedState, IsNotReleasedAtAnotherAddressWithoutATraceOfAPromotion) {
   show_masters({&second});
   ++history;
   show_masters({&second});
-  EXPECT_EQ(value_after_a_failed_release(), Reply::bulk("2"));
+  EXPECT_EQ(value_after_a_failed_release("1"), Reply::bulk("2"));
 }
 
 TEST_F(OutdatedState, IsNotReleasedBehindAnAddressThatMayLeadToAnotherServer) {
@@ -121,7 +106,7 @@ TEST_F(OutdatedState, IsNotReleasedBehindAnAddressThatMayLeadToAnotherServer) {
   show_masters({&first, &second});
   lose_second_level();
   show_masters({&second});
-  EXPECT_EQ(value_after_a_failed_release(), Reply::bulk("2"));
+  EXPECT_EQ(value_after_a_failed_release("1"), Reply::bulk("2"));
 }
 
 // The connection survives the promotion, so a peek and its check come before the next verification.
@@ -131,7 +116,7 @@ TEST_F(OutdatedState, IsNotReleasedOnAReplicaThatIsPromotedWhileTheAgentIsConnec
   kAll.each([&](Node node) {
     states_of(second).on_verdict(node, {Cause::settling, kQuarantine}, check_of(second, node));
   });
-  EXPECT_EQ(value_after_a_failed_release(), Reply::bulk("2"));
+  EXPECT_EQ(value_after_a_failed_release("1"), Reply::bulk("2"));
 }
 
 TEST_F(Replays, ARestartAtTheNamedAddressHoldsBackNoFailedRelease) {  // A6

@@ -65,6 +65,14 @@ class FailingOver : public ProgramDriver {
   }
   void unlock(Agent& agent) { ASSERT_EQ(ask(agent, {"DEL", "n"}), Reply::integer(1)); }
   Reply value() { return ask(second, {"GET", "n"}); }
+  // The first agent finds the successors, and replays its writes, only after this release.
+  Reply value_after_a_failed_release(const std::string& owner) {
+    EXPECT_TRUE(ask(second, if_owner(owner, {"DEL", "n"})).is_error(WireError::no_quorum));
+    pass(2s);
+    show_masters({&first, &second});
+    settle();
+    return value();
+  }
 
   core::Reading master;  // what the nodes show of their replicas
   std::uint64_t history = 1;
