@@ -109,7 +109,7 @@ void Tentative::peek(const std::string& name, Token expected, Peeked done) {
   ask(name, {.step = core::ValueRequest::Step::read}, nodes_.all(),
       [this, expected, done = std::move(done)](const Round& round) {
         Peek peek = peek_in(round, expected);
-        const NodeSet promoted = nodes_.states().failed_over_since(round.t0 - nodes_.config().max_ttl);
+        const NodeSet promoted = nodes_.failovers().failed_over_since(round.t0 - nodes_.config().max_ttl);
         // A majority of voters has seen each acknowledged write, but may have too few of its keys.
         const bool may_regain_majority =
             peek.state.kind == KeyState::Kind::missing && round.commonest() != Token{};

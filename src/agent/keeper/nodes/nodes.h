@@ -30,6 +30,7 @@ class Nodes final : public client::Guest {
   [[nodiscard]] client::Host& host() const { return hosting_.host; }
   [[nodiscard]] const client::ClientConfig& config() const { return hosting_.config; }
   [[nodiscard]] const client::NodeStates& states() const { return hosting_.states; }
+  [[nodiscard]] const client::FailoverHistory& failovers() const { return states().failovers(); }
   [[nodiscard]] NodeSet all() const { return NodeSet::first(static_cast<int>(config().node_labels.size())); }
   [[nodiscard]] Instant now() const { return hosting_.host.now(); }
   [[nodiscard]] Micros wall() const { return hosting_.host.wall(); }

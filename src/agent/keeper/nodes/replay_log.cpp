@@ -45,7 +45,7 @@ ReplayLog::ReplayLog(Nodes& nodes) : nodes_(nodes), alarm_(nodes) {
 
 void ReplayLog::record(const Round& round, Node node) {
   const core::ValueRequest& request = round.request;
-  if (!concerns_a_long_lock(request) || !nodes_.states().replicated().has(node)) return;
+  if (!concerns_a_long_lock(request) || !nodes_.failovers().replicated().has(node)) return;
   if (const auto earlier = positions_.find({request.token, node}); earlier != positions_.end()) {
     if ((*earlier->second)->request.version >= request.version) return;
     erase(earlier->second);
@@ -82,7 +82,7 @@ void ReplayLog::check() {
       at = erase(at);
       continue;
     }
-    if (nodes_.states().successors().empty()) break;
+    if (nodes_.failovers().successors().empty()) break;
     if (is_due(*entry)) tasks.emplace_back(std::bind_front(&ReplayLog::replay, this, entry));
     ++at;
   }
@@ -90,9 +90,9 @@ void ReplayLog::check() {
 }
 
 bool ReplayLog::is_due(const Entry& entry) const {
-  const client::NodeStates& states = nodes_.states();
+  const client::FailoverHistory& failovers = nodes_.failovers();
   if (entry.is_over || core::passed(entry.end, nodes_.now())) return false;
-  return (states.successors() & states.changed_since(entry.sent)).has(entry.node);
+  return (failovers.successors() & failovers.changed_since(entry.sent)).has(entry.node);
 }
 
 void ReplayLog::replay(const SharedEntry& entry, const RepairBatch::Done& done) {

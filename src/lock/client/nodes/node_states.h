@@ -3,9 +3,7 @@
 // counts is decided by the check that follows that vote.
 #pragma once
 
-#include <string>
-#include <utility>
-
+#include "lock/client/nodes/failover_history.h"
 #include "lock/client/nodes/role_watch.h"
 #include "lock/core/base/node.h"
 #include "lock/core/base/time.h"
@@ -27,7 +25,7 @@ class NodeStates {
     up_.remove(node);
     down_.add(node);
     voting_.remove(node);
-    quarantined_.remove(node);
+    failovers_.on_down(node);
   }
   // A node that has yet to begin settling may be refusing writes. Only a real attempt shows its error.
   void on_verdict(core::Node node, const core::NodeVerdict& verdict, const core::Reading& check) {
@@ -35,21 +33,16 @@ class NodeStates {
     have_voted_ = have_voted_ || voting_.has(node);
     settling_.set(node, verdict.cause == Cause::settling && check.settling);
     if (settling_.has(node)) settles_until_[node] = check.sent + verdict.time_left;
-    if (check.failed != Cause::none || !check.master) return;
-    const bool can_fail_over = replicated_.has(node) || may_have_replicas(check) || is_promoted(check);
-    unverified_.set(node, can_fail_over && check.history != history_[node]);
+    failovers_.on_check(node, check);
   }
   void on_verified(core::Node node, Cause verdict, const core::Verification& found) {
     const core::Reading& reading = found.reading;
     on_refusal(node, verdict);
     strangers_.set(node, found.may_be_stranger());
-    quarantined_.set(node, reading.settling && (verdict == Cause::settling || verdict == Cause::own_clock));
+    failovers_.on_verified(node, verdict, found);
     if (reading.failed != Cause::none) return;
     masters_.set(node, reading.master);
     with_replicas_.set(node, reading.replicas > 0);
-    if (may_have_replicas(reading) || !found.named_address.empty()) replicated_.add(node);
-    promoted_.set(node, is_promoted(reading));
-    if (reading.master) on_master(node, verdict, found);
   }
   void on_reply(core::Node node, const core::Reply& reply) {
     reply.is_vote() && reply.counted() ? former_masters_.remove(node) : on_refusal(node, reply.cause);
@@ -68,22 +61,7 @@ class NodeStates {
   [[nodiscard]] core::NodeSet absent(core::Instant now) const {
     return down_ | former_masters_ | settling(now);
   }
-
-  // ---- failovers
-  // The nodes that may have replicas, so that a failover can lose their latest writes.
-  [[nodiscard]] core::NodeSet replicated() const { return replicated_; }
-  // The nodes with replicas whose master has a history that this client has first seen since that time.
-  [[nodiscard]] core::NodeSet changed_since(core::Instant at) const {
-    return replicated_.where([&](core::Node node) { return core::passed(at, changed_at_[node]); });
-  }
-  // The nodes on which another server may have taken over since that time, as far as this client knows.
-  [[nodiscard]] core::NodeSet failed_over_since(core::Instant at) const {
-    const auto is_recent = [&](core::Node node) { return core::passed(at, failed_over_at_[node]); };
-    return failed_over_.where(is_recent) | unverified_;
-  }
-  // The nodes that may have failed over, are connected, and settle under our mark. That includes restarted
-  // masters, since a needless replay does no harm if they have kept their data.
-  [[nodiscard]] core::NodeSet successors() const { return replicated_ & quarantined_; }
+  [[nodiscard]] const FailoverHistory& failovers() const { return failovers_; }
 
   // ---- for the advice in errors
   [[nodiscard]] bool lacks_sentinels() const { return !strangers_.empty(); }
@@ -93,31 +71,11 @@ class NodeStates {
   [[nodiscard]] bool may_list_replicas() const {
     return !with_replicas_.empty() && masters_.count() < quorum_;
   }
-  [[nodiscard]] bool may_have_failed_over() const { return !(with_replicas_ | promoted_).empty(); }
+  [[nodiscard]] bool may_have_failed_over() const {
+    return !(with_replicas_ | failovers_.promoted()).empty();
+  }
 
  private:
-  static bool is_promoted(const core::Reading& reading) {
-    return reading.was_replica && !reading.from_snapshot;
-  }
-  // A master does not list a replica whose link is down, although that replica can still be promoted.
-  static bool may_have_replicas(const core::Reading& reading) {
-    const bool is_in_cluster = reading.ownership.has_value();
-    return reading.replicas > 0 || reading.replication.has_minimum || is_in_cluster;
-  }
-  // A replica that was promoted right after its own restart differs from a restarted master only in its
-  // address. So the change counts as a failover unless Sentinels or a cluster name the same address again.
-  void on_master(core::Node node, Cause verdict, const core::Verification& found) {
-    const core::Reading& reading = found.reading;
-    unverified_.remove(node);
-    const std::string former = std::exchange(address_[node], found.named_address);
-    if (std::exchange(history_[node], reading.history) == reading.history) return;
-    changed_at_[node] = reading.received;
-    const bool is_same_server = !former.empty() && former == found.named_address;
-    const bool may_be_successor = promoted_.has(node) || (replicated_.has(node) && !is_same_server);
-    if (!may_be_successor || verdict == Cause::none) return;  // a node that votes accepts no replays
-    failed_over_.add(node);
-    failed_over_at_[node] = reading.received;
-  }
   void on_refusal(core::Node node, Cause cause) {
     if (RoleWatch::suggests_failover(cause)) former_masters_.add(node);
   }
@@ -129,20 +87,10 @@ class NodeStates {
   bool have_voted_ = false;
   core::NodeSet settling_;
   core::PerNode<core::Instant> settles_until_{};
-  core::NodeSet
-      quarantined_;  // by the latest verification; unlike `settling_`, even if our clock is in doubt
   core::NodeSet former_masters_;  // since their last vote, so a new connection probably does not help
   core::NodeSet masters_;
   core::NodeSet with_replicas_;
-  core::NodeSet replicated_;
-  core::NodeSet promoted_;
-  core::PerNode<core::ServerId> history_{};  // of the latest master
-  core::PerNode<std::string> address_{};     // of the same
-  core::PerNode<core::Instant> changed_at_{};
-  // A check suggests a failover that no verification has shown yet. A promotion does not end a connection.
-  core::NodeSet unverified_;
-  core::NodeSet failed_over_;
-  core::PerNode<core::Instant> failed_over_at_{};
+  FailoverHistory failovers_;
   core::NodeSet strangers_;  // empty servers that too few Sentinels name (S19)
 };
 
