@@ -130,6 +130,13 @@ verify::Command AgentWorkload::draw(std::size_t who) {
     if (actor.name.empty() || dice_.chance(300000))
       actor.name = "n" + std::to_string(dice_.below(static_cast<std::uint64_t>(world_.swarm.names)));
     command.name = actor.name;
+    // The previous holder's watchdog still runs, and a successor may still show its lock.
+    if (world_.swarm.has_stale_watchdogs && !history_.taken_before[actor.name].empty() &&
+        dice_.chance(200000)) {
+      command.kind = Act::extend;
+      command.next = command.value = history_.taken_before[actor.name];
+      return command;
+    }
     if (!dice_.chance(world_.swarm.foreign_per_million) || !history_.latest.contains(actor.name)) {
       command.kind = dice_.chance(250000) ? Act::get : Act::take;
       if (command.kind == Act::take) command.value = draw_value();
@@ -166,16 +173,19 @@ void AgentWorkload::act(std::size_t who) {
   if (command.kind == Act::take) actors_[who].ttl = ttl;
   const bool has_own_ttl = !actors_[who].value.empty() && actors_[who].ttl > 0ms;
   if (world_.swarm.is_durable && has_own_ttl && dice_.chance(850000)) ttl = actors_[who].ttl;
-  send(command, ttl, [this, who, waits](const verify::Command& answered) {
+  // The holder of this long lock sends no further command, which might fail and leave its state unknown.
+  const bool is_last = world_.swarm.has_stale_watchdogs && ttl > world_.swarm.max_ttl;
+  send(command, ttl, [this, who, waits, is_last](const verify::Command& answered) {
     Actor& actor = actors_[who];
     const std::string& value = answered.kind == Act::extend ? answered.next : answered.value;
     const bool sets = answered.kind == Act::take || answered.kind == Act::extend;
     if (sets && answered.answer != Told::no) history_.latest[answered.name] = value;
-    if (answered.kind == Act::take && answered.answer == Told::yes) history_.taken[answered.name] = value;
+    if (answered.kind == Act::take && answered.answer == Told::yes)
+      history_.taken_before[answered.name] = std::exchange(history_.taken[answered.name], value);
     if (sets && answered.answer == Told::yes) actor = {answered.name, value, actor.calls, actor.ttl};
     const bool gives_up = answered.answer != Told::unknown || world_.swarm.is_durable;
     const bool is_over = answered.kind == Act::release ? gives_up : answered.answer == Told::no;
-    if (is_over || dice_.chance(world_.swarm.expire_per_million / 4)) actor.value.clear();
+    if (is_over || is_last || dice_.chance(world_.swarm.expire_per_million / 4)) actor.value.clear();
     if (waits) think(who);
   });
   if (!waits) think(who);

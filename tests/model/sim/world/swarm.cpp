@@ -304,7 +304,8 @@ std::string Swarm::describe() const {
     out << " native_every=" << native_every << " long_ppm=" << long_per_million
         << " foreign_ppm=" << foreign_per_million << " leases_ppm=" << leases_per_million
         << " scripts_ppm=" << scripts_per_million << " reuses_values=" << reuses_values
-        << " only_a_minority=" << only_a_minority << " rolls=" << rolls;
+        << " has_stale_watchdogs=" << has_stale_watchdogs << " only_a_minority=" << only_a_minority
+        << " rolls=" << rolls;
   if (libraries)
     out << " use_of_libraries=" << static_cast<int>(use_of_libraries) << " value_type=" << value_type
         << " hears_losses=" << hears_losses;

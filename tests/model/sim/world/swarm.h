@@ -220,8 +220,9 @@ struct Swarm {
   std::uint32_t leases_per_million = 0;
   std::uint32_t scripts_per_million = 0;  // calls with WATCH, or for two locks
   bool reuses_values = false;
-  bool only_a_minority = false;  // of the nodes fails, and nothing else but agents
-  bool rolls = false;            // that minority is one node after the other, as in a rolling restart
+  bool has_stale_watchdogs = false;  // they extend the lock of the previous holder
+  bool only_a_minority = false;      // of the nodes fails, and nothing else but agents
+  bool rolls = false;                // that minority is one node after the other, as in a rolling restart
   // How long it is one node's turn: for its faults, for settling, and for the agents to set its keys again.
   [[nodiscard]] core::Micros roll_time() const { return outage_max * 2 + max_ttl + core::Micros{2500000}; }
   int tidy_from = INT32_MAX;  // this process is an agent that tidies up at the end, and the next one is none

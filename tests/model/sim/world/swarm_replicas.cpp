@@ -56,6 +56,15 @@ void add_long_locks(const Swarm& drawn, Dice& dice, Swarm& s) {
   s.long_per_million = 800000;
   s.foreign_per_million = drawn.foreign_per_million;
   s.expire_per_million = 600000;
+  s.has_stale_watchdogs = dice.chance(250000);
+  s.reuses_values = s.has_stale_watchdogs && drawn.reuses_values;
+  if (!s.has_stale_watchdogs) return;
+  // Locks change hands more often, so that a failover loses both a release and the next acquisition.
+  s.actors = 3;
+  s.hold_max = 1s;
+  s.think_max = 1s;
+  s.failover_every = 1s;
+  s.long_per_million = 200000;
 }
 
 }  // namespace
