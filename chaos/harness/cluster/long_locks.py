@@ -8,8 +8,8 @@ from typing import Any
 
 from ..agents import agent_stopped
 from ..faults import once
-from ..operations.long_locks import fail_to_release, new_names, start_agents
-from ..operations.rollout import Jobs, expect_all
+from ..operations.long_locks import SHORT_TTL_S, expect_still_held, fail_to_extend, fail_to_release, new_names, start_agents
+from ..operations.rollout import RELEASE, Jobs, expect_all
 from .faults import Parties, cluster_crash, cluster_failover
 from .scenarios import on_a_slot, recover
 from .slots import Slot, blocking
@@ -38,9 +38,7 @@ async def fail_over_to_unseen_replica(fault: Any, restarts: bool, c: Any, slot: 
             c.problem("the agents could see the replica")
         await once(fault(c, [slot]))
         await recover(c)
-        expect_all(c, await asyncio.gather(*map(rival.take, names)), None, "requests for a held lock")
-        await holder.release_all()
-        await rival.release_all()
+        await expect_still_held(c, holder, rival, names)
 
 
 async def release_outdated_locks(c: Any, slot: Slot) -> None:
@@ -61,9 +59,28 @@ async def release_outdated_locks(c: Any, slot: Slot) -> None:
             await fail_to_release(c, rival, names, "former")
             await c.sleep(2)
         await recover(c)
-        expect_all(c, await asyncio.gather(*map(rival.take, names)), None, "requests for a held lock")
-        await holder.release_all()
-        await rival.release_all()
+        await expect_still_held(c, holder, rival, names)
+
+
+async def extend_released_locks(c: Any, slot: Slot) -> None:
+    """The successor still shows the former owner's short locks. Its extensions would keep them for longer than replays are sent."""
+    p = await blocking(Parties, slot)
+    names = new_names(c)
+    async with AsyncExitStack() as running:
+        agents = await start_agents(c, running)
+        former, holder, rival = (Jobs(c, agents, owner) for owner in ("former", "holder", "rival"))
+        takes = (former.send("SET", name, "former", "NX", "EX", SHORT_TTL_S) for name in names)
+        expect_all(c, await asyncio.gather(*takes), "OK", "requests for a free lock")
+        await c.sleep(1)
+        await disconnect_replica(slot, p, restarts=False)
+        releases = (former.send("EVAL", RELEASE, 1, name, "former") for name in names)
+        expect_all(c, await asyncio.gather(*releases), 1, "releases by the former owner")
+        expect_all(c, await asyncio.gather(*map(holder.take, names)), "OK", "requests for a released lock")
+        await once(FORCE(c, [slot]))
+        await c.sleep(7)
+        await fail_to_extend(c, former, names, "former")
+        await recover(c)
+        await expect_still_held(c, holder, rival, names)
 
 
 VARIANTS = {
@@ -78,5 +95,9 @@ CLUSTER_LONG_LOCK_SCENARIOS = {
     "long-locks-outdated": (
         "releases fail on a restarted and promoted replica that shows former owners",
         on_a_slot(release_outdated_locks),
+    ),
+    "long-locks-extended": (
+        "extensions fail on a promoted replica that shows released locks",
+        on_a_slot(extend_released_locks),
     ),
 }

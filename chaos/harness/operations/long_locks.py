@@ -9,6 +9,8 @@ from .clients import CORRECT
 from .rollout import RELEASE, Jobs, expect_all
 
 LOCKS = 20
+SHORT_TTL_S = 29  # just below the default max_ttl
+EXTEND = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('expire', KEYS[1], ARGV[2]) else return 0 end"
 
 
 async def start_agents(c: Any, running: AsyncExitStack) -> list[Agent]:
@@ -26,3 +28,14 @@ def new_names(c: Any) -> list[str]:
 async def fail_to_release(c: Any, sender: Jobs, names: list[str], owner: str) -> None:
     replies = await asyncio.gather(*(sender.send("EVAL", RELEASE, 1, name, owner) for name in names))
     expect_all(c, [str(reply).split()[0] for reply in replies], "NOQUORUM", "releases during the failover")
+
+
+async def fail_to_extend(c: Any, sender: Jobs, names: list[str], owner: str) -> None:
+    replies = await asyncio.gather(*(sender.send("EVAL", EXTEND, 1, name, owner, SHORT_TTL_S) for name in names))
+    expect_all(c, [str(reply).split()[0] for reply in replies], "NOQUORUM", "extensions during the failover")
+
+
+async def expect_still_held(c: Any, holder: Jobs, rival: Jobs, names: list[str]) -> None:
+    expect_all(c, await asyncio.gather(*map(rival.take, names)), None, "requests for a held lock")
+    await holder.release_all()
+    await rival.release_all()

@@ -10,7 +10,7 @@ from shared.redis_cluster import HOST
 
 from ..agents import agent_stopped
 from ..faults import fault
-from ..operations.long_locks import fail_to_release, new_names, start_agents
+from ..operations.long_locks import expect_still_held, fail_to_release, new_names, start_agents
 from ..operations.rollout import Jobs, expect_all
 from .node import SiteServer
 
@@ -49,9 +49,7 @@ async def promote_after_the_address(c: Any) -> None:
             await c.sleep(2)
         await c.ready()
         await c.last()
-        expect_all(c, await asyncio.gather(*map(rival.take, names)), None, "requests for a held lock")
-        await holder.release_all()
-        await rival.release_all()
+        await expect_still_held(c, holder, rival, names)
 
 
 EARLY_ADDRESS_SCENARIOS = {
