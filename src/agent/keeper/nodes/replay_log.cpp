@@ -21,6 +21,15 @@ bool concerns_a_long_lock(const core::ValueRequest& request) {
   return request.listing != core::ValueRequest::Listing::none && !is_preliminary;
 }
 
+// Only failed extensions keep such a key, since they lengthen it without changing the record (tentative.h).
+// Leases are renewed in the same way, but that does count as a vote.
+bool has_outlived(const core::ValueRecord& record, Micros node_time) {
+  const auto value = read_body(record.body);
+  if (!value || value->kind != Value::Kind::stored) return false;
+  const Millis rest = record.version < kSeen ? Millis{0} : value->rest;
+  return std::chrono::floor<Millis>(node_time) - record.key_end > rest;
+}
+
 }  // namespace
 
 // ---- the entries
@@ -98,36 +107,61 @@ bool ReplayLog::is_due(const Entry& entry) const {
 void ReplayLog::replay(const SharedEntry& entry, const RepairBatch::Done& done) {
   if (!is_due(*entry)) return nodes_.later(done);
   const Instant now = nodes_.now();
-  const auto round = std::make_shared<Round>(
-      Round{.key = entry->key, .request = entry->request, .texts = entry->texts, .t0 = now});
-  core::ValueRequest& request = round->request;
+  core::ValueRequest request = entry->request;
   const Millis age = without_drift(std::chrono::floor<Millis>(core::elapsed(entry->sent, now)));
   // Even a write that has expired must refuse the earlier ones, which may last longer.
   request.ttl = std::max(request.ttl - age, Millis{1});
-  request.is_replay = request.sets_key = request.tombstone = true;
+  request.sets_key = request.tombstone = true;
   request.shortens = request.shortens && request.rest == Millis{0};
   request.unconfirmed = false;
   request.hand_over = core::HandOver::nobody;
-  round->watch = [entry, done](const Round& answered, Node /*node*/) {
-    if (!answered.open.empty()) return;
-    on_replayed(*entry, answered);
-    done();
-  };
-  nodes_.ask(round, NodeSet::of(entry->node));
+  ask(entry, request, std::bind_front(&ReplayLog::on_replayed, this, entry, done));
 }
 
-void ReplayLog::on_replayed(Entry& entry, const Round& round) {
-  const NodeAnswer& answer = round.at(entry.node);
+void ReplayLog::on_replayed(const SharedEntry& entry, const RepairBatch::Done& done, const Round& round) {
+  const NodeAnswer& answer = round.at(entry->node);
   const auto found = core::read_found(answer.text);
-  if (answer.reply.kind != core::ReplyKind::granted && !found) return;
+  if (answer.reply.kind != core::ReplyKind::granted && !found) return done();
   const core::Version stored = found && found->record ? found->record->version : core::Version{};
-  const bool is_release = entry.request.step == core::ValueRequest::Step::release;
-  if (!found || is_release || stored >= entry.request.version) {
-    entry.is_over = true;
+  const bool is_release = entry->request.step == core::ValueRequest::Step::release;
+  if (!found || is_release || stored >= entry->request.version) {
+    entry->is_over = true;
   } else if (stored == core::Version{} && found->owner != Token{} &&
-             answer.reply.node_time <= entry.request.sets_until) {
-    entry.allow_keys_after(round);  // the key in the way may last longer than the entry would
+             answer.reply.node_time <= entry->request.sets_until) {
+    entry->allow_keys_after(round);  // the key in the way may last longer than the entry would
+    return remove_if_outlived(entry, found->owner, done);
   }
+  done();
+}
+
+// The node has never seen the entry's token, so the owner came before it, and has ended on the former master.
+// The node refuses the release if it has settled, or if the owner's record has changed meanwhile.
+void ReplayLog::remove_if_outlived(const SharedEntry& entry, Token owner, const RepairBatch::Done& done) {
+  using Step = core::ValueRequest::Step;
+  ask(entry, {.token = owner, .step = Step::read}, [=, this](const Round& read) {
+    const NodeAnswer& answer = read.at(entry->node);
+    const auto found = core::read_found(answer.text);
+    const bool is_in_the_way = !entry->is_over && found && found->owner == owner && found->record;
+    if (!is_in_the_way || !has_outlived(*found->record, answer.reply.node_time)) return done();
+    const core::ValueRequest release{.token = owner,
+                                     .step = Step::release,
+                                     .hand_over = core::HandOver::nobody,
+                                     .version = found->record->version};
+    ask(entry, release, [=, this](const Round& released) {
+      released.at(entry->node).reply.kind == core::ReplyKind::granted ? replay(entry, done) : done();
+    });
+  });
+}
+
+void ReplayLog::ask(const SharedEntry& entry, const core::ValueRequest& request, Answered then) {
+  const auto round =
+      std::make_shared<Round>(Round{.key = entry->key, .request = request, .t0 = nodes_.now()});
+  round->request.is_replay = true;
+  if (request.token == entry->request.token) round->texts = entry->texts;
+  round->watch = [then = std::move(then)](const Round& answered, Node /*node*/) {
+    if (answered.open.empty()) then(answered);
+  };
+  nodes_.ask(round, NodeSet::of(entry->node));
 }
 
 }  // namespace redlock::keeper

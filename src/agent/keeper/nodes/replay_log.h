@@ -5,13 +5,15 @@
 //
 // Versions order the writes of one token, whichever agent replays first. If another token has the key, its
 // release was lost too, so a write is repeated until that release has been replayed or that key has expired,
-// but not much longer than max_ttl.
+// but not much longer than max_ttl. Failed extensions can keep that key from expiring, so it is removed at
+// the time that its record states.
 //
 // Replays are no votes, and only the node's clock limits them. So they also go out while the guard doubts our
 // clock, as it does if the successor's clock is ahead of its former master's.
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <list>
 #include <map>
 #include <memory>
@@ -48,6 +50,7 @@ class ReplayLog {
   };
   using SharedEntry = std::shared_ptr<Entry>;
   using Position = std::list<SharedEntry>::iterator;
+  using Answered = std::function<void(const Round&)>;
 
   void record(const Round& round, Node node);
   Position erase(Position at);
@@ -55,7 +58,9 @@ class ReplayLog {
   void check();
   [[nodiscard]] bool is_due(const Entry& entry) const;
   void replay(const SharedEntry& entry, const RepairBatch::Done& done);
-  static void on_replayed(Entry& entry, const Round& round);
+  void on_replayed(const SharedEntry& entry, const RepairBatch::Done& done, const Round& round);
+  void remove_if_outlived(const SharedEntry& entry, Token owner, const RepairBatch::Done& done);
+  void ask(const SharedEntry& entry, const core::ValueRequest& request, Answered then);
 
   Nodes& nodes_;
   Nodes::Alarm alarm_;
