@@ -107,7 +107,10 @@ struct ValueExecution {
     // version.
     if (lock.key && !request.shortens) end = std::max(end, std::min(lock.key->expires, now + stay()));
     lock.key = Entry{request.token, end};
-    store(std::max(end - request.rest, Millis{0}));
+    // A replay may keep a longer TTL, but the next holder's replay must be able to tell when the lock has
+    // ended.
+    const Millis recorded = request.is_replay ? now + request.ttl : end;
+    store(std::max(recorded - request.rest, Millis{0}));
     ValueResult result = reply(ReplyKind::granted);
     result.stores = result.applied = true;
     return result;

@@ -21,15 +21,6 @@ bool concerns_a_long_lock(const core::ValueRequest& request) {
   return request.listing != core::ValueRequest::Listing::none && !is_preliminary;
 }
 
-// Only failed extensions keep such a key, since they lengthen it without changing the record (tentative.h).
-// Leases are renewed in the same way, but that does count as a vote.
-bool has_outlived(const core::ValueRecord& record, Micros node_time) {
-  const auto value = read_body(record.body);
-  if (!value || value->kind != Value::Kind::stored) return false;
-  const Millis rest = record.version < kSeen ? Millis{0} : value->rest;
-  return std::chrono::floor<Millis>(node_time) - record.key_end > rest;
-}
-
 }  // namespace
 
 // ---- the entries
@@ -46,6 +37,30 @@ void ReplayLog::Entry::allow_keys_after(const Round& round) {
   // By then, every ordinary lock whose release was lost has expired.
   const Instant latest = sent + core::max_key_lifetime(request.max_ttl) + 4 * kReplayInterval;
   end = core::sooner(round.t0 + time, latest, round.t0);
+}
+
+// Whether its client may rely on the lock for longer than the quarantine is sure to last.
+bool ReplayLog::Entry::needs_its_key(Instant now) const {
+  const auto value = read_body(texts.body);
+  return value && value->left(request.ttl - request.rest) > request.max_ttl &&
+         !core::passed(sent + request.ttl, now);
+}
+
+// Whether the lock that this read has found in the way has ended, although its key remains.
+bool ReplayLog::Entry::may_displace(const core::ValueRecord& record, const Round& read) const {
+  const core::Reply& reply = read.at(node).reply;
+  const auto own = read_body(texts.body);
+  const auto other = read_body(record.body);
+  // A lease is renewed without its record, and that counts as a vote.
+  if (!own || !other || other->kind != Value::Kind::stored) return false;
+  const Millis age = std::chrono::floor<Millis>(core::elapsed(sent, read.t0));
+  // If a client reuses its value, it has extended that key instead of its own.
+  const bool is_as_good = other->text == own->text && reply.time_left >= request.ttl - age;
+  if (is_as_good) return false;
+  const Millis past_key_end = std::chrono::floor<Millis>(reply.node_time) - record.key_end;
+  if (other->is_long() && record.version >= kSeen) return past_key_end > other->rest;
+  // A settling node records a failed extension of an ordinary lock, if the key has been lengthened before.
+  return past_key_end > Millis{0} || age > request.max_ttl;
 }
 
 ReplayLog::ReplayLog(Nodes& nodes) : nodes_(nodes), alarm_(nodes) {
@@ -129,20 +144,18 @@ void ReplayLog::on_replayed(const SharedEntry& entry, const RepairBatch::Done& d
   } else if (stored == core::Version{} && found->owner != Token{} &&
              answer.reply.node_time <= entry->request.sets_until) {
     entry->allow_keys_after(round);  // the key in the way may last longer than the entry would
-    return remove_if_outlived(entry, found->owner, done);
+    if (entry->needs_its_key(nodes_.now())) return displace(entry, found->owner, done);
   }
   done();
 }
 
-// The node has never seen the entry's token, so the owner came before it, and has ended on the former master.
 // The node refuses the release if it has settled, or if the owner's record has changed meanwhile.
-void ReplayLog::remove_if_outlived(const SharedEntry& entry, Token owner, const RepairBatch::Done& done) {
+void ReplayLog::displace(const SharedEntry& entry, Token owner, const RepairBatch::Done& done) {
   using Step = core::ValueRequest::Step;
   ask(entry, {.token = owner, .step = Step::read}, [=, this](const Round& read) {
-    const NodeAnswer& answer = read.at(entry->node);
-    const auto found = core::read_found(answer.text);
+    const auto found = core::read_found(read.at(entry->node).text);
     const bool is_in_the_way = !entry->is_over && found && found->owner == owner && found->record;
-    if (!is_in_the_way || !has_outlived(*found->record, answer.reply.node_time)) return done();
+    if (!is_in_the_way || !entry->may_displace(*found->record, read)) return done();
     const core::ValueRequest release{.token = owner,
                                      .step = Step::release,
                                      .hand_over = core::HandOver::nobody,

@@ -5,8 +5,8 @@
 //
 // Versions order the writes of one token, whichever agent replays first. If another token has the key, its
 // release was lost too, so a write is repeated until that release has been replayed or that key has expired,
-// but not much longer than max_ttl. Failed extensions can keep that key from expiring, so it is removed at
-// the time that its record states.
+// but not much longer than max_ttl. That key can outlast its lock, above all through failed extensions. A
+// write that the quarantine does not cover then displaces it.
 //
 // Replays are no votes, and only the node's clock limits them. So they also go out while the guard doubts our
 // clock, as it does if the successor's clock is ahead of its former master's.
@@ -47,6 +47,8 @@ class ReplayLog {
 
     [[nodiscard]] std::size_t bytes() const;
     void allow_keys_after(const Round& round);
+    [[nodiscard]] bool needs_its_key(Instant now) const;
+    [[nodiscard]] bool may_displace(const core::ValueRecord& record, const Round& read) const;
   };
   using SharedEntry = std::shared_ptr<Entry>;
   using Position = std::list<SharedEntry>::iterator;
@@ -59,7 +61,7 @@ class ReplayLog {
   [[nodiscard]] bool is_due(const Entry& entry) const;
   void replay(const SharedEntry& entry, const RepairBatch::Done& done);
   void on_replayed(const SharedEntry& entry, const RepairBatch::Done& done, const Round& round);
-  void remove_if_outlived(const SharedEntry& entry, Token owner, const RepairBatch::Done& done);
+  void displace(const SharedEntry& entry, Token owner, const RepairBatch::Done& done);
   void ask(const SharedEntry& entry, const core::ValueRequest& request, Answered then);
 
   Nodes& nodes_;

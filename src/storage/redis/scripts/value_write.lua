@@ -46,7 +46,9 @@ else
   redis.call('PEXPIRE', LOCK_KEY, string.format('%.0f', left))
 end
 
-local key_end, kept = string.format('%013.0f', math.max(now + left - REST, 0)), record_ttl(left, STAY)
+-- A replay may keep a longer TTL, but the next holder's replay must be able to tell when the lock has ended.
+local recorded = IS_REPLAY == '1' and tonumber(TTL) or left
+local key_end, kept = string.format('%013.0f', math.max(now + recorded - REST, 0)), record_ttl(left, STAY)
 redis.call('SET', record_key, promised(record, VERSION) .. key_end .. VERSION .. BODY, 'PX', kept)
 if NOTE == '' then
   redis.call('PEXPIRE', NOTE_PREFIX .. token, kept)

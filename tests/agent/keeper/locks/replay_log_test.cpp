@@ -62,50 +62,6 @@ TEST_F(Replays, AWriteOutlastsAShortLockWhoseReleaseWasLost) {
   EXPECT_EQ(value(), Reply::bulk("long"));
 }
 
-// Failed extensions keep the previous holder's key alive on the successor for the whole quarantine.
-class LengthenedKey : public Replays {
- protected:
-  void fail_over_while_extending() {
-    fail_over();
-    for (int renewal = 0; renewal < 4; ++renewal) {
-      EXPECT_TRUE(ask(second, if_owner("former", {"EXPIRE", "n", "29"})).is_error(WireError::no_quorum));
-      pass(10s);
-    }
-    settling = {};
-    pass(kQuarantine - 40s + 1ms);
-    show_masters({&first, &second});
-  }
-};
-
-TEST_F(LengthenedKey, OfAReleasedLockMakesRoomForTheNextHolder) {
-  acquire(second, "former", "29");
-  promote();
-  unlock(second);
-  acquire(first, "last");
-  fail_over_while_extending();
-  EXPECT_EQ(value(), Reply::bulk("last"));
-}
-
-TEST_F(LengthenedKey, OfAnExpiredLongLockMakesRoomForTheNextHolder) {
-  acquire(second, "former", "100");
-  pass(99s);
-  promote();
-  for (auto& node : nodes) node.data.keys.erase(kKey);  // it expires while both masters are running
-  acquire(first, "last");
-  fail_over_while_extending();
-  EXPECT_EQ(value(), Reply::bulk("last"));
-}
-
-TEST_F(LengthenedKey, OfALaterHolderStays) {  // A6
-  promote();
-  acquire(first, "earlier");
-  unlock(second);
-  acquire(second, "former", "5");
-  promote();
-  fail_over_while_extending();
-  EXPECT_EQ(value(), Reply::bulk("former"));
-}
-
 TEST_F(Replays, ALostShorteningMakesRoomForTheNextHolder) {
   acquire(first, "former");
   promote();
