@@ -57,10 +57,12 @@ bool ReplayLog::Entry::may_displace(const core::ValueRecord& record, const Round
   // If a client reuses its value, it has extended that key instead of its own.
   const bool is_as_good = other->text == own->text && reply.time_left >= request.ttl - age;
   if (is_as_good) return false;
-  const Millis past_key_end = std::chrono::floor<Millis>(reply.node_time) - record.key_end;
-  if (other->is_long() && record.version >= kSeen) return past_key_end > other->rest;
+  if (std::chrono::floor<Millis>(reply.node_time) - record.key_end > other->rest) return true;
+  // Another agent may have ended our lock without a release, so that the other one is its successor.
+  if (other->since > own->since) return false;
   // A settling node records a failed extension of an ordinary lock, if the key has been lengthened before.
-  return past_key_end > Millis{0} || age > request.max_ttl;
+  // And an acquisition that was withdrawn has never had the full TTL that its record states.
+  return age > request.max_ttl && (!other->is_long() || record.version < kSeen);
 }
 
 ReplayLog::ReplayLog(Nodes& nodes) : nodes_(nodes), alarm_(nodes) {

@@ -79,6 +79,22 @@ TEST_F(BlockedReplays, ALaterHolderStaysIfTheBlockedLockHasEnded) {
   EXPECT_EQ(value_after_extensions_of("last"), Reply::bulk("last"));
 }
 
+TEST_F(BlockedReplays, ALaterHolderKeepsItsTimeIfAnotherAgentHasShortenedTheBlockedLock) {
+  promote();
+  acquire(first, "former");
+  ASSERT_EQ(ask(second, {"PEXPIRE", "n", "10"}), Reply::integer(1));
+  pass(200ms);
+  first.host.wall_time += 200ms;
+  const Token last = take(first, "last", 35s).token;
+  is_promoted = true;
+  switch_over();
+  show_masters({&first});
+  pass(2s);
+  show_masters({&first, &second});
+  pass(32s);
+  EXPECT_EQ(keys_of(last), 3);
+}
+
 TEST_F(BlockedReplays, AHolderThatReusesItsValueKeepsItsExtensions) {
   for (const char* seconds : {"30", "35"}) {
     acquire(second, "me", "25");
