@@ -2,7 +2,7 @@
 and the holders of resumable requests move to whichever agent answers."""
 
 import asyncio
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, closing
 from itertools import count
@@ -72,6 +72,7 @@ class Handlers:
     def __init__(self, c: Any, pool: Pool) -> None:
         self._c, self._pool, self._numbers = c, pool, count()
         self.processed: Counter[str] = Counter()
+        self.granted_us: defaultdict[str, list[int]] = defaultdict(list)
         self.failed_claims: Counter[str] = Counter()
         self.failed_markers: Counter[str] = Counter()
 
@@ -81,6 +82,7 @@ class Handlers:
         self.failed_claims[event] += isinstance(reply, Exception)
         if reply == "OK":
             self.processed[event] += 1
+            self.granted_us[event].append(self._c.now_us())
             reply = await self._pool.send("SET", event, "done", "EX", 86400)
             self.failed_markers[event] += reply != "OK"
         if isinstance(reply, RedisError) and not str(reply).startswith("NOQUORUM"):
@@ -105,7 +107,8 @@ async def duplicate_events(c: Any) -> None:
                 await asyncio.gather(*(pool.send("DEL", event) for event in some))
     for event, times in handlers.processed.items():
         if not 1 <= times <= 1 + handlers.failed_markers[event]:
-            c.problem(f"{event} was processed {times} times, after {handlers.failed_markers[event]} failed markers")
+            failures, grants = handlers.failed_markers[event], handlers.granted_us[event]
+            c.problem(f"{event} was processed {times} times, at {grants} us, after {failures} failed markers")
     if handlers.failed_claims.total() == 0 or handlers.failed_markers.total() > len(handlers.processed) / 4:
         c.problem(f"{handlers.failed_claims.total()} claims and {handlers.failed_markers.total()} markers failed")
 
