@@ -7,10 +7,10 @@ from typing import Any
 from ..agents import Agent
 from .clients import CORRECT
 from .rollout import RELEASE, Jobs, expect_all
+from .settling_agents import EXTEND
 
 LOCKS = 20
 SHORT_TTL_S = 29  # just below the default max_ttl
-EXTEND = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('expire', KEYS[1], ARGV[2]) else return 0 end"
 
 
 async def start_agents(c: Any, running: AsyncExitStack) -> list[Agent]:
@@ -31,7 +31,7 @@ async def fail_to_release(c: Any, sender: Jobs, names: list[str], owner: str) ->
 
 
 async def fail_to_extend(c: Any, sender: Jobs, names: list[str], owner: str) -> None:
-    replies = await asyncio.gather(*(sender.send("EVAL", EXTEND, 1, name, owner, SHORT_TTL_S) for name in names))
+    replies = await asyncio.gather(*(sender.send("EVAL", EXTEND, 1, name, owner, SHORT_TTL_S * 1000) for name in names))
     expect_all(c, [str(reply).split()[0] for reply in replies], "NOQUORUM", "extensions during the failover")
 
 
