@@ -2,7 +2,7 @@
 and the holders of resumable requests move to whichever agent answers."""
 
 import asyncio
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, closing
 from itertools import count
@@ -71,18 +71,16 @@ async def during_restarts(c: Any, agents: list[Agent], clients: int, client: Cal
 class Handlers:
     def __init__(self, c: Any, pool: Pool) -> None:
         self._c, self._pool, self._numbers = c, pool, count()
-        self.processed: Counter[str] = Counter()
-        self.granted_us: defaultdict[str, list[int]] = defaultdict(list)
+        self.processed: dict[str, list[int]] = {}  # the times of each event's grants
         self.failed_claims: Counter[str] = Counter()
         self.failed_markers: Counter[str] = Counter()
 
     async def deliver(self, event: str) -> None:
-        self.processed[event] += 0
+        grants = self.processed.setdefault(event, [])
         reply = await self._pool.send("SET", event, "working", "NX", "PX", TTL_MS)
         self.failed_claims[event] += isinstance(reply, Exception)
         if reply == "OK":
-            self.processed[event] += 1
-            self.granted_us[event].append(self._c.now_us())
+            grants.append(self._c.now_us())
             reply = await self._pool.send("SET", event, "done", "EX", 86400)
             self.failed_markers[event] += reply != "OK"
         if isinstance(reply, RedisError) and not str(reply).startswith("NOQUORUM"):
@@ -105,10 +103,10 @@ async def duplicate_events(c: Any) -> None:
                 some = events[first:][: HANDLERS * DELIVERIES]
                 await asyncio.gather(*map(handlers.deliver, some))
                 await asyncio.gather(*(pool.send("DEL", event) for event in some))
-    for event, times in handlers.processed.items():
-        if not 1 <= times <= 1 + handlers.failed_markers[event]:
-            failures, grants = handlers.failed_markers[event], handlers.granted_us[event]
-            c.problem(f"{event} was processed {times} times, at {grants} us, after {failures} failed markers")
+    for event, grants in handlers.processed.items():
+        failures = handlers.failed_markers[event]
+        if not 1 <= len(grants) <= 1 + failures:
+            c.problem(f"{event} was processed {len(grants)} times, at {grants} us, after {failures} failed markers")
     if handlers.failed_claims.total() == 0 or handlers.failed_markers.total() > len(handlers.processed) / 4:
         c.problem(f"{handlers.failed_claims.total()} claims and {handlers.failed_markers.total()} markers failed")
 
