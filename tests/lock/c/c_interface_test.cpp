@@ -90,7 +90,8 @@ TEST_F(CInterface, ALockIsExclusiveUntilItIsReleased) {
   ASSERT_EQ(first.status, REDLOCK_OK);
   EXPECT_EQ(first.tag, 4711U);
   EXPECT_EQ(manager().try_acquire(std::string("a\0b", 3)).error().code, ErrorCode::contended);
-  EXPECT_EQ(acquire(theirs, {std::string("a\0b", 3)}, waiting(50)).status, REDLOCK_CONTENDED);
+  // A wait that ends before this manager has connected would fail with REDLOCK_TOO_SLOW.
+  EXPECT_EQ(acquire(theirs, {std::string("a\0b", 3)}, waiting(2500)).status, REDLOCK_CONTENDED);
   EXPECT_STRNE(redlock_message(), "");
   std::int64_t left = 0;
   EXPECT_EQ(redlock_valid_for(ours, first.lock, &left), REDLOCK_OK);
