@@ -243,7 +243,6 @@ void Server::write_later(std::shared_ptr<Connection> connection) {
 }
 
 void Server::close() {
-  operations_.backlog().give_up();
   keeper_.leases.lose_all("the agent is shutting down; the lock remains held until it expires");
   end_iteration();
   for (const auto& listener : listeners_) {
@@ -251,6 +250,18 @@ void Server::close() {
     uv_close(reinterpret_cast<uv_handle_t*>(listener->stream()), nullptr);
   }
   for (const auto& [raw, connection] : connections_) connection->close();
+  uv_timer_init(loop_, &stopped_);
+  stopped_.data = this;
+  // The callback runs inside an event of the client, where that must not be closed.
+  keeper_.locks.stop([this] {
+    uv_timer_start(
+        &stopped_, [](uv_timer_t* timer) { static_cast<Server*>(timer->data)->leave_nodes(); }, 0, 0);
+  });
+}
+
+void Server::leave_nodes() {
+  operations_.backlog().give_up();
+  uv_close(reinterpret_cast<uv_handle_t*>(&stopped_), nullptr);
   uv_close(reinterpret_cast<uv_handle_t*>(&iteration_end_), nullptr);
   uv_close(reinterpret_cast<uv_handle_t*>(&no_sleep_), nullptr);
   writing_.clear();

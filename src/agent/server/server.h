@@ -51,8 +51,8 @@ class Server {
 
   // The addresses on which the server listens. A port 0 is replaced by the port that the system chose.
   [[nodiscard]] const std::vector<Address>& addresses() const { return addresses_; }
-  // Ends all connections. The locks stay with their clients. The server may be destroyed when the loop has
-  // closed all handles.
+  // Ends all connections at once, and then finishes the work on the nodes (keeper::Locks::stop()). The locks
+  // stay with their clients. The server may be destroyed when the loop has closed all handles.
   void close();
 
  private:
@@ -70,6 +70,7 @@ class Server {
   [[nodiscard]] core::Instant now() const { return keeper_.nodes.now(); }
   void announce(std::string_view notice);
   void end_iteration();
+  void leave_nodes();
   std::optional<std::string> listen(const Address& address);
   void accept(Listener& listener);
   void forget(const Connection& connection) { connections_.erase(&connection); }
@@ -99,6 +100,7 @@ class Server {
   uv_prepare_t iteration_end_{};
   // Active while `writing_` has entries, so that the loop does not block before they are written.
   uv_idle_t no_sleep_{};
+  uv_timer_t stopped_{};  // calls leave_nodes()
 };
 
 }  // namespace redlock::agent

@@ -57,6 +57,15 @@ class OnRedis(LongLockTest):
         self.start("probe", self.urls[0], "--health", address).stderr.readline()
         return address
 
+    def test_a_stopping_agent_copies_a_contended_lock_to_all_nodes(self) -> None:
+        agent, port = self.agent()
+        client = self.connect(port)
+        self.cluster.nodes[2].command("SET", f"lock:{self.name}", "0123" * 8, "PX", "600")
+        self.assertEqual(take(client, self.name, ttl=HOUR_MS), "OK")
+        agent.terminate()
+        self.assertEqual(agent.wait(support.LIMIT), 0)
+        self.assertGreater(min(self.ttls()), HOUR_MS / 2)
+
     def test_probe_does_not_pass_an_empty_node_while_the_others_stall(self) -> None:
         self.take_and_stop()
         self.empty_first_node()

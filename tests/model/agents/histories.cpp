@@ -375,6 +375,7 @@ std::vector<History> histories_named(std::string_view name) {
       {"too-many-long-locks", too_many_long_locks, 1},
   };
   std::ranges::copy(queue_histories(), std::back_inserter(all));
+  std::ranges::copy(stop_histories(), std::back_inserter(all));
   std::erase_if(all, [&](const History& history) { return name != "histories" && name != history.name; });
   return all;
 }

@@ -16,6 +16,7 @@ struct History {
 };
 
 std::vector<History> queue_histories();
+std::vector<History> stop_histories();
 // Returns all of them for the name "histories".
 std::vector<History> histories_named(std::string_view name);
 // Prints the expectations that fail. Returns true if there are none.

@@ -55,6 +55,15 @@ void Script::stop_agents() {
   for (Agent& agent : agents_) agent.process->die();
 }
 
+core::Micros Script::terminate(int agent) {
+  const core::Micros began = world_.queue.now();
+  const auto has_stopped = std::make_shared<bool>(false);
+  at(agent).process->post(began, [=, this] { at(agent).keeper->locks.stop([=] { *has_stopped = true; }); });
+  wait_until([&] { return *has_stopped; });
+  at(agent).process->die();
+  return world_.queue.now() - began;
+}
+
 Script::Pending Script::send(int agent, keeper::Arguments command) {
   auto pending = std::make_shared<std::string>();
   const keeper::Program program{

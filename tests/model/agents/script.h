@@ -30,6 +30,8 @@ class Script {
   // ---- agents, by their numbers
   int start_agent(std::optional<core::Millis> wrong_max_ttl = {});
   void stop_agents();
+  // Stops the agent as SIGTERM does. Returns how long that took.
+  core::Micros terminate(int agent);
   Pending send(int agent, keeper::Arguments command);
   std::string await(const Pending& reply);
   std::string ask(int agent, keeper::Arguments command) { return await(send(agent, std::move(command))); }

@@ -66,6 +66,10 @@ bool AcquireJob::needs_slow_nodes(const Round& round) const {
 bool AcquireJob::on_take(const Round& round, bool last) {
   const TakeVerdict verdict = judge_take(round, nodes_.now(), last);
   if (verdict == TakeVerdict::wait) return false;
+  if (lock_.is_stopping()) {  // the client has gone, so the lock would be held by nobody
+    fail(kMayBeTaken);
+    return true;
+  }
   if (verdict == TakeVerdict::won) {
     win();
     return true;

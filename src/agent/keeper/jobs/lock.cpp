@@ -16,8 +16,10 @@ constexpr std::size_t kMaxKnownBytes = 96U << 20U;
 constexpr std::size_t kBytesOfALock = 1536;
 constexpr Micros kFirstRepair{5'000};
 constexpr Micros kSeldomRepair{1'000'000};
-// After so many tries, a long lock that is not refreshed is left to the audit, whose rate is limited.
+// After so many tries, a long lock that is not refreshed is left to the audit, whose rate is limited. A node
+// that answers gets more tries, over about 2 s, so that a rival has time to withdraw its key.
 constexpr int kMaxUnrefreshedRepairs = 3;
+constexpr int kMaxUnrefreshedRepairsOfLiveNodes = 9;
 
 }  // namespace
 
@@ -43,6 +45,18 @@ void Lock::on_job_ended() {
   jobs_.pop_front();
   if (jobs_.empty()) return plan();
   nodes().later([self = shared_from_this()] { self->begin_next(); });
+}
+
+void Lock::stop() {
+  if (known) known->repairs = 0;
+  next_repair_.reset();
+  is_busy() ? jobs_.resize(1) : plan();
+}
+
+bool Lock::is_at_rest() const {
+  if (is_busy()) return false;
+  if (!next_repair_ || !known->value.is_long()) return true;
+  return known->repairs > 0 && !known->is_repairable();
 }
 
 bool Lock::leads(Token token) const {
@@ -141,7 +155,7 @@ void Lock::on_written(const Round& round, Node node) {
 // ---- between the jobs
 
 std::optional<Instant> Lock::next_refresh() const {
-  if (!has_time_left() || !context_.refreshes()) return std::nullopt;
+  if (!has_time_left() || !context_.refreshes() || is_stopping()) return std::nullopt;
   const Millis due = core::refresh_due(nodes().config().max_ttl);
   // A repair writes without moving `key_end`.
   const Instant refreshed =
@@ -169,8 +183,8 @@ void Lock::plan() {
     return;
   }
   const Instant now = nodes().now();
-  const bool is_left_to_audit =
-      known->value.is_long() && !context_.refreshes() && known->repairs >= kMaxUnrefreshedRepairs;
+  const int tries = known->is_repairable() ? kMaxUnrefreshedRepairsOfLiveNodes : kMaxUnrefreshedRepairs;
+  const bool is_left_to_audit = known->value.is_long() && !context_.refreshes() && known->repairs >= tries;
   if (known->lacking.empty() || is_left_to_audit || !leads(known->token)) {
     next_repair_.reset();
   } else if (!next_repair_) {

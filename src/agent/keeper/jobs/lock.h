@@ -35,6 +35,7 @@ struct LockContext {
   std::size_t long_locks = 0;         // of how many long locks this agent remembers its write
   std::size_t stored_long_locks = 0;  // how many the nodes have, as the audit estimates
   core::LongLockQuota quota{};
+  bool is_stopping = false;  // see Locks::stop()
 
   // A refresh costs a node about twenty times as much as the audit of a lock. So with more locks, there are
   // none.
@@ -66,6 +67,9 @@ struct LastWrite {
   NodeSet free{};          // those of them where the key is missing, and may be set
   NodeSet blocked{};       // those of them where another token has the key, or had it last
   int repairs = 0;         // how often the nodes in `lacking` were asked again
+
+  // Whether a node that answers still lacks the write. That is usual after a contended take, and soon over.
+  [[nodiscard]] bool is_repairable() const { return !(free | blocked).empty(); }
 };
 
 class Lock : public std::enable_shared_from_this<Lock> {
@@ -82,6 +86,13 @@ class Lock : public std::enable_shared_from_this<Lock> {
   void add(std::shared_ptr<Job> job);
   void on_job_ended();
   [[nodiscard]] bool is_busy() const { return !jobs_.empty(); }
+
+  // ---- for Locks::stop()
+  [[nodiscard]] bool is_stopping() const { return context_.is_stopping; }
+  // Drops the jobs that wait for their turn, and asks the nodes that lack the latest write again soon.
+  void stop();
+  // Whether no job runs, and no repair could give a long lock another copy.
+  [[nodiscard]] bool is_at_rest() const;
 
   std::optional<LastWrite> known;
   [[nodiscard]] bool knows(Token token) const { return known && known->token == token; }

@@ -77,11 +77,15 @@ bool Locks::writes_at_once(const std::string& name, Token token) const {
   return found != locks_.end() && !found->second->is_busy() && found->second->leads(token);
 }
 
-void Locks::distrust() {
+std::vector<std::shared_ptr<Lock>> Locks::snapshot() const {
   std::vector<std::shared_ptr<Lock>> all;
   all.reserve(locks_.size());
   for (const auto& [name, lock] : locks_) all.push_back(lock);
-  for (const auto& lock : all) {
+  return all;
+}
+
+void Locks::distrust() {
+  for (const auto& lock : snapshot()) {
     lock->forget();
     lock->plan();
   }

@@ -1,14 +1,17 @@
 // All locks of this agent's clients. The nodes store the whole state of a lock, so any agent can extend and
 // release any lock. What this class remembers (locks.cpp) only saves rounds. It starts the jobs for
-// changes (changes.cpp), fencing tokens (fencing.cpp) and repairs of long locks (repairs.cpp).
+// changes (changes.cpp), fencing tokens (fencing.cpp) and repairs of long locks (repairs.cpp), and lets them
+// finish when the agent stops (stopping.cpp).
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include "agent/keeper/jobs/counter_job.h"
 #include "agent/keeper/jobs/fence_job.h"
@@ -51,15 +54,22 @@ class Locks final : public Store {
   [[nodiscard]] bool writes_at_once(const std::string& name, Token token) const;
   // Forgets all that is known, since the machine's clock stood still.
   void distrust();
+  // Call this once the agent's clients are gone. It starts no further job and drops their callbacks, but
+  // finishes what is under way. `done` is called after that, or after kMaxStopTime.
+  void stop(std::function<void()> done);
+  static constexpr Millis kMaxStopTime{2000};
 
   [[nodiscard]] Losses& losses() { return losses_; }
   [[nodiscard]] std::size_t long_locks() const { return context_.long_locks; }
 
  private:
   Lock& at(const std::string& name);
+  // For loops in which a lock may become idle, and so remove itself.
+  [[nodiscard]] std::vector<std::shared_ptr<Lock>> snapshot() const;
   // Queues a job for this lock. Its constructor gets the Lock, followed by `parameters`.
   template <class SomeJob, class... Parameters>
   void start(const std::string& name, Parameters&&... parameters) {
+    if (context_.is_stopping) return;
     Lock& lock = at(name);
     lock.add(std::make_shared<SomeJob>(lock, std::forward<Parameters>(parameters)...));
   }
@@ -69,6 +79,7 @@ class Locks final : public Store {
   void add_change(const Change& change, bool is_lease, Made done);
   void repair(RepairJob::Aim aim, const std::string& name, Token token, RepairBatch::Done done);
   void take_over(const std::string& name, RepairBatch::Done done);
+  void await_rest(Instant deadline, const std::function<void()>& done);
 
   LockContext context_;
   Nodes& nodes_;
@@ -78,6 +89,7 @@ class Locks final : public Store {
   Losses losses_;
   Audit audit_;
   OverdueSearch overdue_;
+  Nodes::Alarm stop_alarm_{nodes_};
   std::unordered_map<std::string, std::shared_ptr<Lock>> locks_;
 };
 

@@ -162,6 +162,17 @@ void Nodes::on_reply(Node node, client::RequestTag tag, const core::Reply& reply
     if (answer.found.record) std::string().swap(answer.found.record->body);
 }
 
+bool Nodes::awaits_writes() {
+  bool awaits = false;
+  rounds_.each([&](const auto& entry) {
+    const Round& round = *entry.value;
+    const bool writes = !round.plain_request && round.request.step == core::ValueRequest::Step::write;
+    const NodeSet awaited = round.request.rest > Millis{0} ? round.open : round.silent;
+    awaits = awaits || (writes && !awaited.empty());
+  });
+  return awaits;
+}
+
 std::string Nodes::failure(const Round& round) const {
   const Instant time = now();
   core::Votes votes(all().count(), {}, round.t0);

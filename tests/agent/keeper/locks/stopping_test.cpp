@@ -1,0 +1,101 @@
+// Tests how long a stopping agent waits, and what it no longer does. tests/model/agents/stop_histories.cpp
+// tests that its long locks survive.
+#include <gtest/gtest.h>
+
+#include <memory>
+
+#include "tests/agent/keeper/keeper_driver.h"
+
+namespace redlock::keeper {
+namespace {
+
+class Stopping : public KeeperDriver {
+ protected:
+  static constexpr Node kThird = core::node_at(2);
+
+  Stopping() { pass(1ms); }  // the agents learn the nodes' clocks
+
+  void begin_to_stop() {
+    run(first, [this] { first.locks().stop([this] { has_stopped_ = true; }); });
+  }
+  Millis time_to_stop() {
+    begin_to_stop();
+    return time_until_stopped();
+  }
+  Millis time_until_stopped() {
+    Millis waited{0};
+    for (; !has_stopped_ && waited < 10s; waited += 1ms) pass(1ms);
+    return waited;
+  }
+  void occupy_third_node() { nodes[2].execute(now(), core::AcquireRequest{{7, 7}, 20s}, kKey); }
+
+ private:
+  bool has_stopped_ = false;
+};
+
+TEST_F(Stopping, ALockOnAllNodesCausesNoDelay) {
+  const Token token = take(first, "a", 1h).token;
+  EXPECT_EQ(time_to_stop(), 0ms);
+  EXPECT_EQ(keys_of(token), 3);
+}
+
+TEST_F(Stopping, ANodeThatIsDownIsAskedOnce) {
+  first.unreachable = NodeSet::of(kThird);
+  take(first, "a", 1h);
+  pass(3s);
+  requests_of(first);
+  EXPECT_LT(time_to_stop(), 10ms);
+  EXPECT_EQ(requests_of(first), 1);
+}
+
+TEST_F(Stopping, AnOrdinaryLockNeedsNoFurtherCopy) {
+  occupy_third_node();
+  take(first, "a", 10s);
+  EXPECT_EQ(time_to_stop(), 0ms);
+}
+
+TEST_F(Stopping, AKeyThatStaysInTheWayDelaysTheStopUntilItsLimit) {
+  occupy_third_node();
+  take(first, "a", 1h);
+  EXPECT_EQ(time_to_stop(), Locks::kMaxStopTime);
+}
+
+TEST_F(Stopping, AnOrdinaryWriteIsAwaitedOnlyUntilItTimesOut) {
+  pass(100ms);
+  hung = NodeSet::of(kThird);
+  take(first, "a", 10s);
+  begin_to_stop();
+  pass(10ms);
+  first.host.answer(kThird, {core::ReplyKind::unknown, Cause::timed_out});
+  const Millis waited = time_until_stopped();
+  EXPECT_TRUE(waited > 0ms && waited < 10ms) << waited.count();
+}
+
+TEST_F(Stopping, OnlyTheJobThatRunsIsFinished) {
+  const Token token = take(first, "a", 1h).token;
+  const auto answers = std::make_shared<int>(0);
+  const auto look = [&] {
+    run(first, [&] { first.locks().look("n", [answers](const auto&) { ++*answers; }); });
+  };
+  hung = NodeSet::first(kNodes);
+  look();
+  look();
+  begin_to_stop();
+  hung = {};
+  look();
+  EXPECT_LT(time_until_stopped(), 10ms);
+  pass(10ms);
+  EXPECT_EQ(*answers, 1);
+  EXPECT_EQ(keys_of(token), 3);
+}
+
+TEST_F(Stopping, NoLockIsRefreshed) {
+  take(first, "a", 1h);
+  begin_to_stop();
+  requests_of(first);
+  pass(10s);
+  EXPECT_EQ(requests_of(first), 0);
+}
+
+}  // namespace
+}  // namespace redlock::keeper
