@@ -201,7 +201,7 @@ ALL = [
            [*MEMORY, "stop-long", "partition-client-majority", *AGENT_SCENARIOS], adapter="npm-redlock", agents=1,
            ttls=(0.5, 1), **THROUGH_AGENTS),
     *(Series(f"rollout-{word}", f"a rolling restart of {word} hosts, whose agents hold ten-minute locks", "clean",
-             ["rollout-empty", other], nodes=count, max_ttl_s=12.0, workers=[(1, 100)])
+             ["rollout-empty", other, "rollout-contended"], nodes=count, max_ttl_s=12.0, workers=[(1, 100)])
       for word, count, other in (("three", 3, "rollout-kept"), ("five", 5, "rollout-one-down"))),
     Series("replacement", "ten-minute locks outlive two of three nodes", "clean", ["replace-twice"],
            nodes=3, max_ttl_s=12.0, workers=[(1, 100)]),

@@ -16,6 +16,8 @@ from .faults import operator
 
 LOCKS = 60
 TTL_S = 600
+CONTENDED_LOCKS = 10
+RIVAL_MS = 500
 RELEASE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end"
 TRANSFER = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('set', KEYS[1], ARGV[2], 'EX', ARGV[3]) end"
 
@@ -103,7 +105,30 @@ async def rolling_restart(c: Any, memory: str, down: int = 0) -> None:
         await c.last()  # the agents may still have keys to remove from slower nodes
 
 
+async def restart_after_contention(c: Any) -> None:
+    """A rival's failed attempts still occupy a minority when a host's agent grants the locks. That host restarts at once."""
+    nodes = c.pick(len(c.nodes))
+    first, occupied = nodes[0], nodes[len(nodes) // 2 + 1 :]
+    agent = Agent(first.id, CORRECT.cli(c), c.directory)
+    names = [f"job-contended-{number}" for number in range(CONTENDED_LOCKS)]
+    holder, rival = Jobs(c, [agent], "holder"), Jobs(c, [agent], "rival")
+    await agent.start()
+    try:
+        for node in occupied:
+            await node.master.redis.pipeline(*(("SET", f"lock:{name}", "0123" * 8, "PX", RIVAL_MS) for name in names))
+        expect_all(c, await asyncio.gather(*map(holder.take, names)), "OK", "requests for a contended lock")
+        await once(host_restart(c, [first], [agent], memory="empty"))
+        await once(operator(c, [first], args=["probe", first.url(0), "--wait", "2m"]))
+        expect_all(c, await asyncio.gather(*map(rival.take, names)), None, "requests for a held lock")
+        await holder.release_all()
+        await rival.release_all()
+        await c.last()  # the agent may still have keys to remove from slower nodes
+    finally:
+        await agent.terminate()
+
+
 ROLLOUT_SCENARIOS = {
+    "rollout-contended": ("a host restarts empty just after its agent has granted contended locks", restart_after_contention),
     "rollout-kept": ("hosts restart one by one and keep their data", partial(rolling_restart, memory="kept")),
     "rollout-empty": ("hosts restart one by one and lose their data", partial(rolling_restart, memory="empty")),
     "rollout-one-down": ("one host is down while the others restart empty", partial(rolling_restart, memory="empty", down=1)),
