@@ -106,9 +106,9 @@ void Scans::check_names() {
   Call& call = calls_.front();
   for (; !call.error && !call.unchecked.empty() && call.checking < kReadsAtOnce; call.unchecked.pop_back()) {
     const Arguments command{call.deletes ? "DEL" : "TYPE", call.unchecked.back().key};
-    const auto read_type = [&call, command](Transaction& keys) {
-      const bool is_wanted =
-          call.deletes || (admin::matches(call.pattern, command[1]) && !call.policy->refusal(command));
+    const auto read_type = [deletes = call.deletes, pattern = call.pattern, policy = call.policy,
+                            command](Transaction& keys) {
+      const bool is_wanted = deletes || (admin::matches(pattern, command[1]) && !policy->refusal(command));
       return is_wanted ? keys.execute(command) : Reply::status("none");
     };
     ++call.checking;

@@ -2,6 +2,7 @@
 
 import subprocess
 import tempfile
+import time
 from pathlib import Path
 
 import support
@@ -69,6 +70,20 @@ class Scan(support.OwnNodesTest, AgentTest):
         for number, node in enumerate(self.cluster.nodes):
             node.command("SET", f"leftover{number}", "a" * 32, "PX", HOUR)
         self.assertEqual(scan(client), ["held"])
+
+    def test_the_agent_survives_a_call_that_cannot_read_its_locks(self) -> None:
+        agent, port = self.agent()
+        client = self.connect(port)
+        store(self.cluster.nodes[0], 200)  # so the node that is down decides whether these locks are held
+        self.cluster.nodes[2].kill()
+        self.assert_error(client.ask("SCAN", "0"), "NOQUORUM", "many:")
+        self.cluster.nodes[2].start()
+        # The agent repeats the failed reads in the background, while these commands reuse the memory of the call.
+        for number in range(100):
+            client.ask("SET", f"other{number}", "\0" * 4 * number, "NX", "PX", "100")
+            time.sleep(0.02)
+        agent.terminate()
+        self.assertEqual(agent.wait(support.LIMIT), 0)
 
     def test_a_pipelined_call_sees_earlier_commands(self) -> None:
         client = self.connect(self.agent()[1])

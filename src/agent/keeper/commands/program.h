@@ -27,10 +27,12 @@ struct Program {
     std::size_t bytes = 0;
   };
 
-  std::vector<std::string> keys;           // the keys that the client named; a script may use others as well
-  std::uint32_t database;                  // of the keys
-  std::function<Reply(Transaction&)> run;  // may be called several times, so it must have no side effects
-  SlowLane::Rank rank{};                   // empty: the program is always fast
+  std::vector<std::string> keys;  // the keys that the client named; a script may use others as well
+  std::uint32_t database;         // of the keys
+  // It may be called several times, so it must have no side effects. The backlog may call it after the reply,
+  // so it must not refer to anything that ends with the command.
+  std::function<Reply(Transaction&)> run;
+  SlowLane::Rank rank{};  // empty: the program is always fast
   Use use = Use::writes;
   std::uint64_t client = 0;  // identifies the connection (claims.h); 0: unknown
   std::size_t bytes = 0;     // roughly the memory that `run` keeps, apart from `script`
