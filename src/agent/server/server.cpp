@@ -243,6 +243,7 @@ void Server::write_later(std::shared_ptr<Connection> connection) {
 }
 
 void Server::close() {
+  keeper_.leases.cancel_all();
   keeper_.leases.lose_all("the agent is shutting down; the lock remains held until it expires");
   end_iteration();
   for (const auto& listener : listeners_) {

@@ -139,7 +139,9 @@ int serve_agent(const ClientOptions& given, const AgentArguments& arguments, Sig
   if (metrics) output.note(fmt::format("metrics are at http://{}/metrics", metrics_address.text()));
   tell_service_manager("READY=1");
   const int signal = run_loop_until_signal(loop, signals);
+  // The next agent may need these addresses before this one has exited.
   health.reset();
+  metrics.reset();
   tell_service_manager("STOPPING=1");
   (*server)->close();
   uv_run(&loop, UV_RUN_DEFAULT);

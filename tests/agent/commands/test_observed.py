@@ -1,6 +1,7 @@
 """What an operator sees of the agent: its metrics, and its log."""
 
 import http.client
+import socket
 import subprocess
 import time
 from contextlib import closing
@@ -33,6 +34,17 @@ class Observed(AgentTest):
         agent.terminate()
         assert agent.stderr is not None
         return agent.stderr.read().splitlines()
+
+    def test_a_stopping_agent_frees_its_metrics_address_first(self) -> None:
+        address = f"127.0.0.1:{support.free_port()}"
+        self.with_metrics()  # skips the test in a build without metrics
+        agent, port = self.agent("--metrics", address)
+        client = self.connect(port)
+        self.cluster.nodes[0].command("SET", f"lock:{self.name}", "0123" * 8, "PX", "5000")  # delays the exit
+        self.assertEqual(client.ask("SET", self.name, "me", "NX", "EX", "600"), "OK")
+        agent.terminate()
+        self.assertEqual(client.socket.recv(1), b"")
+        socket.create_server(("127.0.0.1", int(address.rsplit(":", 1)[1]))).close()
 
     def test_metrics(self) -> None:
         port, page = self.with_metrics()

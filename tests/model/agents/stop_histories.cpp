@@ -35,6 +35,15 @@ void stop_after_contended_take(Script& s) {
   restart_host(s, holder(s, 1h));
 }
 
+void stop_outwaits_rival(Script& s) {
+  const int agent = s.start_agent();
+  occupy_node_2(s, 1900ms);
+  s.expect(s.ask(agent, set_nx("a", 1h)) == "OK");
+  s.terminate(agent);
+  empty_node_0(s);
+  expect_held_after_settling(s);
+}
+
 // Node 2 times out, and only its late answer shows that it lacks the key.
 void stop_before_last_answer(Script& s) {
   const int agent = s.start_agent();
@@ -120,6 +129,7 @@ void contended_take_among_many(Script& s) {
 std::vector<History> stop_histories() {
   return {
       {"stop-after-contended-take", stop_after_contended_take},
+      {"stop-outwaits-rival", stop_outwaits_rival},
       {"stop-before-last-answer", stop_before_last_answer},
       {"stop-after-node-has-recovered", stop_after_node_has_recovered},
       {"node-stops-before-agent", node_stops_before_agent},

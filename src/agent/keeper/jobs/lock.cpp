@@ -16,6 +16,7 @@ constexpr std::size_t kMaxKnownBytes = 96U << 20U;
 constexpr std::size_t kBytesOfALock = 1536;
 constexpr Micros kFirstRepair{5'000};
 constexpr Micros kSeldomRepair{1'000'000};
+constexpr Micros kRepairWhileStopping{40'000};
 // After so many tries, a long lock that is not refreshed is left to the audit, whose rate is limited. A node
 // that answers gets more tries, over about 2 s, so that a rival has time to withdraw its key.
 constexpr int kMaxUnrefreshedRepairs = 3;
@@ -50,7 +51,8 @@ void Lock::on_job_ended() {
 void Lock::stop() {
   if (known) known->repairs = 0;
   next_repair_.reset();
-  is_busy() ? jobs_.resize(1) : plan();
+  if (!is_busy()) return plan();
+  jobs_.resize(1);
 }
 
 bool Lock::is_at_rest() const {
@@ -165,6 +167,17 @@ std::optional<Instant> Lock::next_refresh() const {
   return core::later(known->confirmed ? at : known->written, not_before_, at);
 }
 
+// Returns nothing if this agent will not ask the nodes that lack its write again.
+std::optional<Micros> Lock::pause_before_repair() const {
+  if (known->lacking.empty() || !leads(known->token)) return std::nullopt;
+  const Micros pause = std::min(kFirstRepair * (1 << std::min(known->repairs, 8)), kSeldomRepair);
+  if (!known->value.is_long()) return pause;
+  if (is_stopping() && known->is_repairable()) return std::min(pause, kRepairWhileStopping);
+  const int tries = known->is_repairable() ? kMaxUnrefreshedRepairsOfLiveNodes : kMaxUnrefreshedRepairs;
+  const bool is_left_to_audit = !context_.refreshes() && known->repairs >= tries;
+  return is_left_to_audit ? std::nullopt : std::optional(pause);
+}
+
 void Lock::count() {
   context_.known_bytes -= bytes_;
   bytes_ = known ? kBytesOfALock + name_.size() + known->value.text.size() : 0;
@@ -183,12 +196,11 @@ void Lock::plan() {
     return;
   }
   const Instant now = nodes().now();
-  const int tries = known->is_repairable() ? kMaxUnrefreshedRepairsOfLiveNodes : kMaxUnrefreshedRepairs;
-  const bool is_left_to_audit = known->value.is_long() && !context_.refreshes() && known->repairs >= tries;
-  if (known->lacking.empty() || is_left_to_audit || !leads(known->token)) {
+  const auto pause = pause_before_repair();
+  if (!pause) {
     next_repair_.reset();
   } else if (!next_repair_) {
-    next_repair_ = now + std::min(kFirstRepair * (1 << std::min(known->repairs, 8)), kSeldomRepair);
+    next_repair_ = now + *pause;
   }
   Instant next = next_refresh().value_or(known->valid_until);
   if (next_repair_) next = core::sooner(next, *next_repair_, now);

@@ -128,6 +128,7 @@ class Lock : public std::enable_shared_from_this<Lock> {
   void count();
   [[nodiscard]] bool has_time_left() const;
   [[nodiscard]] std::optional<Instant> next_refresh() const;
+  [[nodiscard]] std::optional<Micros> pause_before_repair() const;
 
   LockContext& context_;
   const std::string name_;

@@ -365,12 +365,20 @@ void Leases::on_released(const std::string& name, Token token) {
   if (!is_resumable) lost_(name, token, "it was released or revoked by another client");
 }
 
+void Leases::cancel_calls(Holder& holder) {
+  nodes_.later([this, calls = std::exchange(holder.calls, {})] {
+    for (const auto& [number, call] : calls) nodes_.client().cancel(call);
+  });
+}
+
+void Leases::cancel_all() {
+  for (auto& [client, holder] : holders_) cancel_calls(holder);
+}
+
 void Leases::end(std::uint64_t client) {
   const auto holder = holders_.extract(client);
   if (!holder) return;
-  nodes_.later([this, calls = std::move(holder.mapped().calls)] {
-    for (const auto& [number, call] : calls) nodes_.client().cancel(call);
-  });
+  cancel_calls(holder.mapped());
   for (const Token token : holder.mapped().tokens) give_back(token, {});
 }
 

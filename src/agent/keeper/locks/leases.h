@@ -70,6 +70,8 @@ class Leases {
   void on_released(const std::string& name, Token token);
   // Call this when the client has disconnected. Cancels its calls, and releases its locks.
   void end(std::uint64_t client);
+  // Cancels the calls of all clients, which get no answer.
+  void cancel_all();
   // Reports all leases as lost, and leaves their keys to expire: their holders may still be at work.
   void lose_all(std::string_view why);
   void lose_all_of(std::uint64_t client, std::string_view why);
@@ -120,6 +122,7 @@ class Leases {
   // Returns null unless the lease existed when a request was sent. The clock may have stopped before that.
   Lease* find(Token token, Instant sent);
   bool keep(std::uint64_t client, const Request& request, const client::Granted& lease);
+  void cancel_calls(Holder& holder);
   void hold(Token token, Instant valid_until);
   void extend(Token token);
   void on_renewed(Token token, Instant valid_until);

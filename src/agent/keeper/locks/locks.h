@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -25,6 +26,8 @@
 #include "agent/keeper/locks/tentative.h"
 
 namespace redlock::keeper {
+
+class ReleaseJob;
 
 class Locks final : public Store {
  public:
@@ -54,8 +57,9 @@ class Locks final : public Store {
   [[nodiscard]] bool writes_at_once(const std::string& name, Token token) const;
   // Forgets all that is known, since the machine's clock stood still.
   void distrust();
-  // Call this once the agent's clients are gone. It starts no further job and drops their callbacks, but
-  // finishes what is under way. `done` is called after that, or after kMaxStopTime.
+  // Finishes the running jobs and the repairs of long locks, and then calls `done`, or gives up after
+  // kMaxStopTime. Call this when the agent has closed its clients' connections: waiting and later requests
+  // get no answer, unless they give a lock back.
   void stop(std::function<void()> done);
   static constexpr Millis kMaxStopTime{2000};
 
@@ -69,7 +73,9 @@ class Locks final : public Store {
   // Queues a job for this lock. Its constructor gets the Lock, followed by `parameters`.
   template <class SomeJob, class... Parameters>
   void start(const std::string& name, Parameters&&... parameters) {
-    if (context_.is_stopping) return;
+    // INCR gives its lease back once the counter is marked.
+    constexpr bool kGivesBack = std::is_same_v<SomeJob, ReleaseJob> || std::is_same_v<SomeJob, CounterJob>;
+    if (context_.is_stopping && !kGivesBack) return;
     Lock& lock = at(name);
     lock.add(std::make_shared<SomeJob>(lock, std::forward<Parameters>(parameters)...));
   }
@@ -79,6 +85,7 @@ class Locks final : public Store {
   void add_change(const Change& change, bool is_lease, Made done);
   void repair(RepairJob::Aim aim, const std::string& name, Token token, RepairBatch::Done done);
   void take_over(const std::string& name, RepairBatch::Done done);
+  [[nodiscard]] bool is_awaited(const Round& round) const;
   void await_rest(Instant deadline, const std::function<void()>& done);
 
   LockContext context_;

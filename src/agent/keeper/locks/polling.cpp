@@ -119,4 +119,8 @@ void Polling::forget(const std::string& name) {
   pollers_.erase(found);
 }
 
+void Polling::forget_all() {
+  while (!pollers_.empty()) forget(std::string(pollers_.begin()->first));
+}
+
 }  // namespace redlock::keeper

@@ -25,6 +25,7 @@ class Polling {
   Token take(const std::string& name);
   // Stops waiting, and releases what was kept.
   void forget(const std::string& name);
+  void forget_all();
 
  private:
   struct Poller {

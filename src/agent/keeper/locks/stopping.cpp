@@ -18,14 +18,25 @@ constexpr Micros kCheckInterval{2'000};
 void Locks::stop(std::function<void()> done) {
   context_.is_stopping = true;
   nodes_.later([this, done = std::move(done)] {
+    polling_.forget_all();
     for (const auto& lock : snapshot()) lock->stop();
     await_rest(nodes_.now() + kMaxStopTime, done);
   });
 }
 
+// The answer to a write may call for a repair or a withdrawal. A node that has timed out is awaited only for
+// a long lock that is still held.
+bool Locks::is_awaited(const Round& round) const {
+  if (round.plain_request || round.request.step != core::ValueRequest::Step::write) return false;
+  if (!round.silent.empty()) return true;
+  const auto lock = locks_.find(round.key.substr(nodes_.config().prefix.size()));
+  return round.request.rest > Millis{0} && lock != locks_.end() && lock->second->knows(round.request.token);
+}
+
 void Locks::await_rest(Instant deadline, const std::function<void()>& done) {
   const auto is_at_rest = [](const auto& entry) { return entry.second->is_at_rest(); };
-  const bool has_finished = std::ranges::all_of(locks_, is_at_rest) && !nodes_.awaits_writes();
+  const bool has_finished = std::ranges::all_of(locks_, is_at_rest) &&
+                            !nodes_.has_open_round(std::bind_front(&Locks::is_awaited, this));
   if (has_finished || core::passed(deadline, nodes_.now())) return done();
   stop_alarm_.set(nodes_.now() + kCheckInterval, [this, deadline, done] { await_rest(deadline, done); });
 }

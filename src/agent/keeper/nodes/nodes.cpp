@@ -162,15 +162,10 @@ void Nodes::on_reply(Node node, client::RequestTag tag, const core::Reply& reply
     if (answer.found.record) std::string().swap(answer.found.record->body);
 }
 
-bool Nodes::awaits_writes() {
-  bool awaits = false;
-  rounds_.each([&](const auto& entry) {
-    const Round& round = *entry.value;
-    const bool writes = !round.plain_request && round.request.step == core::ValueRequest::Step::write;
-    const NodeSet awaited = round.request.rest > Millis{0} ? round.open : round.silent;
-    awaits = awaits || (writes && !awaited.empty());
-  });
-  return awaits;
+bool Nodes::has_open_round(const std::function<bool(const Round&)>& condition) {
+  bool is_met = false;
+  rounds_.each([&](const auto& entry) { is_met = is_met || condition(*entry.value); });
+  return is_met;
 }
 
 std::string Nodes::failure(const Round& round) const {

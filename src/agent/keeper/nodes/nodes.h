@@ -68,9 +68,8 @@ class Nodes final : public client::Guest {
   // Deletes the key of this release with a plain RemoveRequest, which ignores the node's record. The answer
   // is ignored.
   void remove_key(const Round& release, Node node);
-  // Whether a node has yet to answer a write, which may call for a repair or a withdrawal. A node whose
-  // request has timed out is awaited only for a long lock.
-  [[nodiscard]] bool awaits_writes();
+  // Whether one of the rounds that lack a node's final reply meets the condition.
+  [[nodiscard]] bool has_open_round(const std::function<bool(const Round&)>& condition);
   // Returns the text of an error reply that says why too few answers of this round count.
   [[nodiscard]] std::string failure(const Round& round) const;
 

@@ -71,6 +71,60 @@ TEST_F(Stopping, AnOrdinaryWriteIsAwaitedOnlyUntilItTimesOut) {
   EXPECT_TRUE(waited > 0ms && waited < 10ms) << waited.count();
 }
 
+TEST_F(Stopping, AHungNodeIsNotAwaitedForALongLockThatWasReleased) {
+  pass(100ms);
+  hung = NodeSet::of(kThird);
+  ASSERT_TRUE(release(first, take(first, "a", 1h).token).made);
+  for (int left = 10; left > 0; --left)
+    first.host.answer(kThird, {core::ReplyKind::unknown, Cause::timed_out});
+  EXPECT_EQ(time_to_stop(), 0ms);
+}
+
+TEST_F(Stopping, ALockIsStillGivenBack) {
+  const Token token = take(first, "a", 1h).token;
+  begin_to_stop();
+  EXPECT_TRUE(release(first, token).made);
+  EXPECT_EQ(keys_of(token), 0);
+}
+
+TEST_F(Stopping, AnIncrementGivesItsLeaseBack) {
+  bool has_counted = false;
+  hung = NodeSet::first(kNodes);
+  run(first, [&] {
+    first.keeper->leases.count(*LockName::make("n"), [&](const auto& got) { has_counted = got.has_value(); });
+  });
+  begin_to_stop();
+  hung = {};
+  pass(100ms);
+  EXPECT_TRUE(has_counted);
+  EXPECT_FALSE(nodes[0].keys(now()).contains(kKey));
+}
+
+TEST_F(Stopping, ALeaseThatWasCancelledIsNotKept) {
+  Leases& leases = first.keeper->leases;
+  hung = NodeSet::first(kNodes);
+  run(first, [&] {
+    leases.acquire(1, {{*LockName::make("n")}, {.ttl = 20s}},
+                   [](const auto&) { ADD_FAILURE() << "answered"; });
+  });
+  leases.cancel_all();
+  hung = {};
+  pass(10ms);
+  EXPECT_FALSE(nodes[0].keys(now()).contains(kKey));
+}
+
+TEST_F(Stopping, TheAgentLeavesTheQueueOfAClientThatPolled) {
+  on_all_nodes(core::AcquireRequest{{9, 9}, 20s});
+  for (int tries = 0; tries < 2; ++tries) {
+    ASSERT_FALSE(take(first, "a").made);
+    pass(200ms);
+  }
+  ASSERT_EQ(nodes[0].live_entries(now()).size(), 1U);
+  begin_to_stop();
+  pass(1ms);
+  EXPECT_EQ(nodes[0].live_entries(now()).size(), 0U);
+}
+
 TEST_F(Stopping, OnlyTheJobThatRunsIsFinished) {
   const Token token = take(first, "a", 1h).token;
   const auto answers = std::make_shared<int>(0);
