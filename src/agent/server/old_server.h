@@ -42,8 +42,9 @@ class OldServer {
   void release(const std::string& name, const std::string& before, const Done& done);
   // The state is `missing`, or `held` without a token.
   void look(const std::string& name, keeper::Looked looked);
-  // Run the loop until all handles are closed before destroying this object.
-  void close() { host_.close(); }
+  // Later requests are not sent, and get no answer. Run the loop until all handles are closed before
+  // destroying this object.
+  void close();
 
  private:
   using Replies = expected<std::vector<redis::Value>, std::string>;
@@ -57,6 +58,7 @@ class OldServer {
   const std::string label_;
   const std::uint32_t database_;
   net::UvHost host_;
+  bool is_closed_ = false;
   std::string mistake_;  // why this cannot be the server that clients used before
 };
 

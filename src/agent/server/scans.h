@@ -29,7 +29,7 @@ class Scans {
         bool has_old_server)
       : nodes_(nodes), operations_(operations), search_(host, client), has_old_server_(has_old_server) {}
 
-  // `policy` must exist until `answer` is called.
+  // `policy` must exist as long as `operations`, whose backlog may use it after the reply.
   void execute(const Arguments& args, std::uint32_t database, const KeyPolicy& policy, OnReply answer);
   // Deletes every key that SCAN would find in this database, or in all of them.
   void flush(std::optional<std::uint32_t> database, OnReply answer);

@@ -251,6 +251,7 @@ void Server::close() {
     uv_close(reinterpret_cast<uv_handle_t*>(listener->stream()), nullptr);
   }
   for (const auto& [raw, connection] : connections_) connection->close();
+  if (moving_) moving_->close();
   uv_timer_init(loop_, &stopped_);
   stopped_.data = this;
   // The callback runs inside an event of the client, where that must not be closed.
@@ -267,7 +268,6 @@ void Server::leave_nodes() {
   uv_close(reinterpret_cast<uv_handle_t*>(&no_sleep_), nullptr);
   writing_.clear();
   if (readiness_) readiness_->close();
-  if (moving_) moving_->close();
   keeper_.nodes.close();
   host_.drain({});
 }

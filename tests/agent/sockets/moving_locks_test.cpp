@@ -29,7 +29,7 @@ class MovingStore : public keeper::KeeperDriver {
     moving.emplace(*first.keeper, std::move(made));
   }
   void disconnect() {
-    moving->close();
+    if (!is_closed) moving->close();
     loop.drain();
   }
   // Virtual time passes only when the old server has answered everything.
@@ -80,9 +80,28 @@ class MovingStore : public keeper::KeeperDriver {
   test::OwnLoop loop;
   OldServer* old = nullptr;
   std::optional<MovingLocks> moving;
+  bool is_closed = false;
   Token token;
   expected<keeper::Outcome, std::string> last;
 };
+
+// The agent closes the old server when it begins to stop, but still finishes its jobs on the nodes.
+TEST_F(MovingStore, AReleaseThatEndsAfterTheCloseLeavesTheOldServerAlone) {
+  ASSERT_EQ(take(), "made, a 10300, a");
+  hung = core::NodeSet::first(kNodes);
+  run(first, [&] {
+    moving->make({.kind = Change::Kind::release, .name = "n", .token = token, .before = "a"},
+                 [](const auto&) { ADD_FAILURE() << "answered"; });
+  });
+  moving->close();
+  is_closed = true;
+  hung = {};
+  pass(10ms);
+  loop.drain();
+  pass(10ms);
+  EXPECT_EQ(keys_of(token), 0);
+  EXPECT_EQ(on_old("GET n"), "a");
+}
 
 TEST_F(MovingStore, TheKeyOnTheOldServerComesFirstAndEndsLast) {
   before_request = [this](const client::test::Sent& sent) {

@@ -55,10 +55,16 @@ void Script::stop_agents() {
   for (Agent& agent : agents_) agent.process->die();
 }
 
+std::shared_ptr<bool> Script::begin_to_stop(int agent) {
+  auto has_stopped = std::make_shared<bool>(false);
+  at(agent).process->post(world_.queue.now(),
+                          [=, this] { at(agent).keeper->locks.stop([=] { *has_stopped = true; }); });
+  return has_stopped;
+}
+
 core::Micros Script::terminate(int agent) {
   const core::Micros began = world_.queue.now();
-  const auto has_stopped = std::make_shared<bool>(false);
-  at(agent).process->post(began, [=, this] { at(agent).keeper->locks.stop([=] { *has_stopped = true; }); });
+  const auto has_stopped = begin_to_stop(agent);
   wait_until([&] { return *has_stopped; });
   at(agent).process->die();
   return world_.queue.now() - began;

@@ -32,6 +32,9 @@ class Script {
   void stop_agents();
   // Stops the agent as SIGTERM does. Returns how long that took.
   core::Micros terminate(int agent);
+  // The same, but the agent stays alive, as if its stop took long. The result becomes true when it could
+  // exit.
+  std::shared_ptr<bool> begin_to_stop(int agent);
   Pending send(int agent, keeper::Arguments command);
   std::string await(const Pending& reply);
   std::string ask(int agent, keeper::Arguments command) { return await(send(agent, std::move(command))); }

@@ -106,6 +106,31 @@ void stop_during_take(Script& s) {
   s.expect(s.ask(s.start_agent(), set_nx("b", 1h)) == "OK");
 }
 
+// The client loses its connection while the agent reads the lock, and repeats its release at another agent.
+void stop_before_release(Script& s) {
+  const int agent = s.start_agent();
+  const int other = holder(s, 1h);
+  for (const int node : {0, 1, 2}) s.delay_requests(agent, node, 30ms);
+  s.send(agent, {"DEL", "n"});
+  s.wait(1ms);
+  s.begin_to_stop(agent);
+  s.expect(s.ask(other, {"DEL", "n"}) == "1");
+  s.expect(s.ask(other, set_nx("b", 1h)) == "OK");
+  s.wait(1s);
+  s.expect(s.ask(other, {"GET", "n"}) == "b");
+}
+
+// The agent is still asking for its epoch, so it has not sent the shorter TTL yet.
+void stop_before_shortening(Script& s) {
+  const int agent = s.start_agent();
+  const int other = holder(s, 1h);
+  s.send(agent, {"PEXPIRE", "n", "100"});
+  s.wait(2500us);
+  s.begin_to_stop(agent);
+  s.wait(1s);
+  s.expect(s.ask(other, {"GET", "n"}) == "a");
+}
+
 // With so many long locks, the agent refreshes none, and leaves nodes that are down to the audit.
 void contended_take_among_many(Script& s) {
   for (const int node : {0, 1, 2}) {
@@ -136,6 +161,8 @@ std::vector<History> stop_histories() {
       {"stop-during-extension", stop_during_extension},
       {"stop-during-failed-take", stop_during_failed_take},
       {"stop-during-take", stop_during_take},
+      {"stop-before-release", stop_before_release},
+      {"stop-before-shortening", stop_before_shortening},
       {"contended-take-among-many", contended_take_among_many},
   };
 }

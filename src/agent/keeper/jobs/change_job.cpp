@@ -49,7 +49,7 @@ void ChangeJob::on_lead() {
     lock_.forget();
     return promise_after_a_pause();
   }
-  is_refused_ = !pending_.applies_to(value);
+  is_refused_ = !pending_.applies_to(value) || lock_.is_stopping();
   if (is_refused_) return write_next();
   apply();
 }

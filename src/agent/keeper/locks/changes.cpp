@@ -24,6 +24,7 @@ bool Locks::adds_long_lock(const Change& change) const {
 }
 
 void Locks::make(const Change& change, Made done) {
+  if (context_.is_stopping) return;
   if (change.is_counter) return change_counter(change, std::move(done));
   if (change.is_tentative) {
     if (change.kind == Change::Kind::release) losses_.before(change);

@@ -27,8 +27,6 @@
 
 namespace redlock::keeper {
 
-class ReleaseJob;
-
 class Locks final : public Store {
  public:
   explicit Locks(LockContext context);
@@ -58,8 +56,8 @@ class Locks final : public Store {
   // Forgets all that is known, since the machine's clock stood still.
   void distrust();
   // Finishes the running jobs and the repairs of long locks, and then calls `done`, or gives up after
-  // kMaxStopTime. Call this when the agent has closed its clients' connections: waiting and later requests
-  // get no answer, unless they give a lock back.
+  // kMaxStopTime. Call this when the agent closes its clients' connections. Waiting and later requests get no
+  // answer.
   void stop(std::function<void()> done);
   static constexpr Millis kMaxStopTime{2000};
 
@@ -73,9 +71,8 @@ class Locks final : public Store {
   // Queues a job for this lock. Its constructor gets the Lock, followed by `parameters`.
   template <class SomeJob, class... Parameters>
   void start(const std::string& name, Parameters&&... parameters) {
-    // INCR gives its lease back once the counter is marked.
-    constexpr bool kGivesBack = std::is_same_v<SomeJob, ReleaseJob> || std::is_same_v<SomeJob, CounterJob>;
-    if (context_.is_stopping && !kGivesBack) return;
+    // INCR must mark its counter before it can give its lease back.
+    if (context_.is_stopping && !std::is_same_v<SomeJob, CounterJob>) return;
     Lock& lock = at(name);
     lock.add(std::make_shared<SomeJob>(lock, std::forward<Parameters>(parameters)...));
   }

@@ -80,11 +80,16 @@ TEST_F(Stopping, AHungNodeIsNotAwaitedForALongLockThatWasReleased) {
   EXPECT_EQ(time_to_stop(), 0ms);
 }
 
-TEST_F(Stopping, ALockIsStillGivenBack) {
+TEST_F(Stopping, NoFurtherChangeIsSent) {
   const Token token = take(first, "a", 1h).token;
   begin_to_stop();
-  EXPECT_TRUE(release(first, token).made);
-  EXPECT_EQ(keys_of(token), 0);
+  requests_of(first);
+  for (const bool is_tentative : {false, true}) {
+    Change release{.kind = Change::Kind::release, .name = "n", .token = token};
+    release.is_tentative = is_tentative;
+    run(first, [&] { first.locks().make(release, [](const auto&) { ADD_FAILURE() << "answered"; }); });
+    EXPECT_EQ(requests_of(first), 0) << is_tentative;
+  }
 }
 
 TEST_F(Stopping, AnIncrementGivesItsLeaseBack) {
