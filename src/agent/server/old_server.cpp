@@ -80,14 +80,8 @@ OldServer::OldServer(uv_loop_t* loop, net::Configuration configuration, std::uin
   });
 }
 
-void OldServer::close() {
-  is_closed_ = true;
-  host_.close();
-}
-
 // The server's errors begin with its address, so that they are not mistaken for those of a lock node.
 void OldServer::ask(const std::vector<Arguments>& commands, std::function<void(Replies)> done) {
-  if (is_closed_) return;
   if (!mistake_.empty()) return done(failure(mistake_));
   std::string resp;
   for (const Arguments& command : commands)

@@ -44,7 +44,7 @@ class OldServer {
   void look(const std::string& name, keeper::Looked looked);
   // Later requests are not sent, and get no answer. Run the loop until all handles are closed before
   // destroying this object.
-  void close();
+  void close() { host_.close(); }
 
  private:
   using Replies = expected<std::vector<redis::Value>, std::string>;
@@ -58,7 +58,6 @@ class OldServer {
   const std::string label_;
   const std::uint32_t database_;
   net::UvHost host_;
-  bool is_closed_ = false;
   std::string mistake_;  // why this cannot be the server that clients used before
 };
 
