@@ -4,7 +4,7 @@
 // For the same reason, the agent must withdraw its own failed takes, which keep other agents from making
 // their copies.
 //
-// Meanwhile, the agent sends no further change for a client. That client has lost its connection, so it may
+// Meanwhile, the agent starts no further change for a client. That client has lost its connection, so it may
 // have repeated its command at another agent, and a late release would then end the next holder's lock.
 #include <algorithm>
 #include <utility>

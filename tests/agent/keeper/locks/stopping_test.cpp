@@ -92,6 +92,16 @@ TEST_F(Stopping, NoFurtherChangeIsSent) {
   }
 }
 
+TEST_F(Stopping, ATakeThatHasFailedIsNotTriedAgain) {
+  first.host.jitter = 999;  // so that there is a pause before the next try
+  nodes[1].execute(now(), core::AcquireRequest{{8, 8}, 20s}, kKey);
+  occupy_third_node();
+  run(first, [&] { first.locks().make({Change::Kind::take, "n", "a", 1h}, [](const auto&) {}); });
+  ASSERT_GE(requests_of(first), kNodes);
+  EXPECT_GT(time_to_stop(), 0ms);
+  EXPECT_EQ(requests_of(first), 0);
+}
+
 TEST_F(Stopping, AnIncrementGivesItsLeaseBack) {
   bool has_counted = false;
   hung = NodeSet::first(kNodes);
