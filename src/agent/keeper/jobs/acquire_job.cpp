@@ -30,6 +30,7 @@ void AcquireJob::begin() {
 }
 
 void AcquireJob::send(Token token) {
+  // A client may rely on a take that a read has seen, so even a stopping agent restores its keys.
   if (lock_.is_stopping() && !is_seen_) return fail(kMayBeTaken);
   attempt_ = lock_.write(token, is_seen_ ? kSeen : kTaken, value_, key_ttl_);
   // A lock that is hardly longer than max_ttl is not worth a second round. That includes the common TTL of 30
