@@ -71,12 +71,19 @@ ReplayLog::ReplayLog(Nodes& nodes) : nodes_(nodes), alarm_(nodes) {
 
 void ReplayLog::record(const Round& round, Node node) {
   const core::ValueRequest& request = round.request;
-  if (!concerns_a_long_lock(request) || !nodes_.failovers().replicated().has(node)) return;
-  if (const auto earlier = positions_.find({request.token, node}); earlier != positions_.end()) {
+  if (!nodes_.failovers().replicated().has(node)) return;
+  const auto earlier = positions_.find({request.token, node});
+  // A release replaces its lock's entry even if the lock is no longer long, or the replay would restore the
+  // lock.
+  const bool ends_an_entry = earlier != positions_.end() && request.step == core::ValueRequest::Step::release;
+  if (!concerns_a_long_lock(request) && !ends_an_entry) return;
+  if (earlier != positions_.end()) {
     if ((*earlier->second)->request.version >= request.version) return;
     erase(earlier->second);
   }
   const auto entry = std::make_shared<Entry>(Entry{node, round.key, request, round.texts, round.t0});
+  // The successor may still have the lock in its index.
+  if (ends_an_entry) entry->request.listing = core::ValueRequest::Listing::remove;
   entry->allow_keys_after(round);
   positions_[{request.token, node}] = entries_.insert(entries_.end(), entry);
   bytes_ += entry->bytes();

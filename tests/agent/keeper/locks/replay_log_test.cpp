@@ -74,6 +74,31 @@ TEST_F(Replays, ALostShorteningMakesRoomForTheNextHolder) {
   EXPECT_EQ(value(), Reply::bulk("last"));
 }
 
+TEST_F(Replays, AnAgentDoesNotRestoreAShortenedLockThatItHasReleased) {
+  acquire(first, "me");
+  promote();
+  ASSERT_EQ(ask(first, {"EXPIRE", "n", "20"}), Reply::integer(1));
+  ASSERT_EQ(ask(second, {"EXPIRE", "n", "25"}), Reply::integer(1));
+  unlock(first);
+  EXPECT_EQ(second.keeper->replay_log.size(), 0U) << "ordinary locks must not crowd out long ones";
+  fail_over();
+  pass(1s);
+  EXPECT_EQ(copies(), 0) << "a failed extension could keep this key alive";
+  EXPECT_TRUE(nodes[0].data.index.empty());
+}
+
+// The other agent has no entry, so it does not replay its release.
+TEST_F(Replays, AnOrdinaryExtensionDoesNotProlongTheReplayOfAShortenedLock) {
+  promote();
+  acquire(first, "former");
+  ASSERT_EQ(ask(first, {"PEXPIRE", "n", "100"}), Reply::integer(1));
+  for (Agent* agent : {&second, &first}) ASSERT_EQ(ask(*agent, {"EXPIRE", "n", "25"}), Reply::integer(1));
+  unlock(second);
+  fail_over();
+  pass(1s);
+  EXPECT_EQ(copies(), 0) << "this key would block the next holder's replay";
+}
+
 TEST_F(Replays, AWriteThatStaysBlockedEndsBeforeTheQuarantine) {
   acquire(second, "former");
   promote();
