@@ -147,8 +147,13 @@ TEST_F(InitTest, RefusesNodesOfAnotherDeploymentEvenByForce) {
 }
 
 TEST_F(InitTest, ForceEndsSettling) {
-  ASSERT_FALSE(lockable());
-  ASSERT_TRUE(eventually([] { return settling() == 3; }));
+  {
+    // The call ends once a majority has answered, so the client must stay until it has marked the last node.
+    auto manager = LockManager::create(options());
+    ASSERT_TRUE(manager) << manager.error().message();
+    ASSERT_FALSE(manager->try_acquire("a", {.ttl = 5s}));
+    ASSERT_TRUE(eventually([] { return settling() == 3; }));
+  }
   expect_refused(init(), 0, GuardState::settling, 3, "settling for another");
   const auto result = init({.force = true});
   EXPECT_TRUE(result.done);
