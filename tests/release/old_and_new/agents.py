@@ -42,9 +42,10 @@ def agent_of(client: Client) -> Iterator[Agent]:
 
 def agents_continue_each_other(_: Store, first: Client, second: Client) -> None:
     with agent_of(first) as giver, agent_of(second) as other:
-        # If an agent of version 0.2 has not connected yet, it stores a lock's value only after its reply.
-        giver.answers("OK", "SET", "connects", "me", "NX", "PX", "12000")
-        giver.answers(1, "EVAL", RELEASE, "1", "connects", "me")
+        if not first.has_records:
+            # Until such an agent has connected, it stores a lock's value only after its reply.
+            giver.answers("OK", "SET", "connects", "me", "NX", "PX", "12000")
+            giver.answers(1, "EVAL", RELEASE, "1", "connects", "me")
         # The released agent stores only a hash of a long value.
         for name, value in (("short-value", "me"), ("long-value", "x" * 5000)):
             giver.answers("OK", "SET", name, value, "NX", "PX", "12000")

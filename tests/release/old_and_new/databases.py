@@ -148,7 +148,8 @@ def differences(name: str, store: Store, programs: dict[str, Path], released: st
     each_way: list[Check] = [tables_are_accepted, lock_is_respected_and_shown, shares_are_respected_and_shown, waiters_are_served]
     each_way += [agents_continue_each_other]
     together: list[Check] = [contention_is_safe, control_has_two_holders]
-    if is_at_least(released, FORMAT_3):
+    has_records = {"old": is_at_least(released, FORMAT_3), "new": True}
+    if has_records["old"]:
         each_way += [agents_share_records]
         together += [long_locks_outlive_their_agent]
     if store.has_server:
@@ -156,7 +157,7 @@ def differences(name: str, store: Store, programs: dict[str, Path], released: st
         together += [session_contention_is_safe]
     for order, checks in ((("new", "old"), each_way), (("old", "new"), each_way + together)):
         store.empty()
-        clients = [Client(version, programs[version], store.nodes()) for version in order]
+        clients = [Client(version, programs[version], store.nodes(), has_records=has_records[version]) for version in order]
         for check in checks:
             title = f"{name}, {order[0]} version first: {check.__name__.replace('_', ' ')}"
             try:
