@@ -51,9 +51,6 @@ if(redlock_has_shared)
     EXCLUDE_FROM_ALL $<NOT:$<BOOL:${REDLOCK_INSTALL}>>)
   if(redlock_is_linux)
     configure_file(cmake/libredlock.map.in cmake/libredlock.map @ONLY)
-    target_sources(redlock_shared PRIVATE cmake/portable/c_versions.cpp)
-    set_source_files_properties(cmake/portable/c_versions.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
-      INCLUDE_DIRECTORIES "${PROJECT_SOURCE_DIR}/include" COMPILE_OPTIONS -fno-lto) # LTO would drop its .symver lines
     set_target_properties(redlock_shared PROPERTIES LINK_DEPENDS "${PROJECT_BINARY_DIR}/cmake/libredlock.map")
     target_link_options(redlock_shared PRIVATE "LINKER:--version-script=${PROJECT_BINARY_DIR}/cmake/libredlock.map")
     target_link_options(redlock_shared PRIVATE LINKER:-z,nodelete) # a look-up may still run after dlclose()

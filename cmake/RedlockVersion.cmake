@@ -9,6 +9,6 @@ else()
   set(redlock_abi "${PROJECT_VERSION_MAJOR}")
 endif()
 
-# A program written for one version compiles with every later one.
+# The changelog has the upgrade steps within a major version. Another major version may have another API.
 include(CMakePackageConfigHelpers)
-write_basic_package_version_file("${PROJECT_BINARY_DIR}/redlock-config-version.cmake" COMPATIBILITY AnyNewerVersion)
+write_basic_package_version_file("${PROJECT_BINARY_DIR}/redlock-config-version.cmake" COMPATIBILITY SameMajorVersion)

@@ -2,7 +2,7 @@
 #pragma once
 
 #define REDLOCK_VERSION_MAJOR 0
-#define REDLOCK_VERSION_MINOR 8
+#define REDLOCK_VERSION_MINOR 9
 #define REDLOCK_VERSION_PATCH 0
 
 // The same as a string literal, "MAJOR.MINOR.PATCH".

@@ -57,7 +57,7 @@ def exports(shared, soname):
             continue
         if not name.startswith(("redlock::", *C_FUNCTIONS)) or INNER.match(name.split("(")[0]):
             yield f"exported, and not of the public headers: {symbol}"
-        if not symbol.endswith(version) and not re.fullmatch(r"redlock_\w+@REDLOCK_0\.\d+", symbol):
+        if not symbol.endswith(version):
             yield f"exported without the version {version[2:]}: {symbol}"
 
 

@@ -1,4 +1,4 @@
-"""find_package(redlock X.Y) accepts X.Y and every later version, and the SONAME changes with the ABI.
+"""find_package(redlock X.Y) accepts X.Y and later versions with the same X, and the SONAME changes with the ABI.
 
 usage: test_versions.py CMAKE-DIRECTORY
 
@@ -15,7 +15,7 @@ from pathlib import Path
 # Installed version, requested version, and whether it must be found.
 EXPECTED = (
     ("0.1.0", "0.1", True), ("0.1.7", "0.1", True), ("0.2.0", "0.1", True), ("0.10.0", "0.9", True),
-    ("1.0.0", "0.1", True), ("1.4.2", "1.0", True), ("2.0.0", "0.1", True), ("2.0.0", "1.9", True),
+    ("1.4.2", "1.0", True), ("1.0.0", "0.1", False), ("2.0.0", "0.1", False), ("2.0.0", "1.9", False),
     ("0.1.0", "0.2", False), ("0.2.0", "1.0", False), ("1.0.0", "1.1", False), ("1.9.0", "2.0", False))
 SONAMES = {"0.1.0": "0.1", "0.1.7": "0.1", "0.2.0": "0.2", "0.10.0": "0.10", "1.0.0": "1", "1.4.2": "1", "1.9.0": "1", "2.0.0": "2"}
 MAKE = """cmake_minimum_required(VERSION 3.25)
