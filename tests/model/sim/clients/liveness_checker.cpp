@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "lock/core/base/ttl.h"
 #include "lock/core/vote/validity.h"
 #include "tests/model/sim/clients/process.h"
 #include "tests/model/sim/nodes/ground_truth.h"
@@ -30,7 +31,7 @@ void LivenessChecker::granted(Id id, const Process& process, core::Instant valid
   Call& call = calls_[id];
   call.granted = process.truth();
   // A key that is handed over for 4 s is first extended after 250 ms.
-  const Micros delay = world_.swarm.wait_queue && call.options.ttl > 4s ? 250ms : 0ms;
+  const Micros delay = world_.swarm.wait_queue && core::ttl_of(call.options) > 4s ? 250ms : 0ms;
   const Micros extension = std::max(world_.swarm.lag_max, 2 * world_.swarm.delay_max + core::kSignalMargin);
   call.is_short = process.clocks().when(valid_until) - process.truth() < delay + extension;
 }
@@ -96,12 +97,12 @@ bool LivenessChecker::is_excused(const Call& call, Exemptions& exemptions) const
     return rivalry != Rivalry::all_refused || !world_.swarm.wait_queue;
   }
   // A try that finds keys of others waits in the queue for only a second, if the nodes were fast until then.
-  if (tries && has_rival && took >= std::min<Micros>(1s, call.options.ttl * 3 / 4)) {
+  if (tries && has_rival && took >= std::min<Micros>(1s, core::ttl_of(call.options) * 3 / 4)) {
     exemptions.count(Exemption::rival_keys, rivalry_of(call) == Rivalry::won ? 0 : 1, 0);
     return true;
   }
   if (!call.options.wait) return false;
-  const Micros ttl = call.options.ttl;
+  const Micros ttl = core::ttl_of(call.options);
   const Micros usable = ttl - ttl / 100 - 2ms - call.options.min_validity;
   const Micros deadline = tries ? std::min(ttl * 3 / 4, usable) : Micros{*call.options.wait};
   // A new connection may take one attempt that times out, and one that succeeds. The second round for a

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "lock/core/acquire/deadline.h"
+#include "lock/core/base/ttl.h"
 #include "lock/core/queue/heartbeats.h"
 #include "tests/support/verify/history.h"
 
@@ -64,14 +65,14 @@ class RoutineChecker {
   // send window. The nodes still get those of calls that have given up.
   [[nodiscard]] bool exceeds_initial_limit(const RoutineCall& call, Micros reply_time) const {
     std::int64_t requests = 0;
-    core::Millis shortest_ttl = call.request.options.ttl;
+    core::Millis shortest_ttl = core::ttl_of(call.request.options);
     for (const RoutineCall& other : calls_) {
       if (other.began > call.answered) break;
       if (other.who != call.who) continue;
       // A key that is handed over to a waiter has a shorter TTL.
       const bool may_queue = by_name_.at(other.request.name.str()).size() > 1;
-      const core::Millis ttl =
-          std::min<core::Millis>(other.request.options.ttl, may_queue ? core::Heartbeats::kEntryTtl : 1h);
+      const core::Millis ttl = std::min<core::Millis>(core::ttl_of(other.request.options),
+                                                      may_queue ? core::Heartbeats::kEntryTtl : 1h);
       if (other.ended >= call.began - ttl) shortest_ttl = std::min(shortest_ttl, ttl);
       const bool may_be_unanswered = other.answered >= call.began - (other.error ? reply_time : 0us);
       if (other.began <= call.began && may_be_unanswered) requests += std::ssize(other.request.names());
