@@ -49,7 +49,7 @@ struct HolderInfo {
   std::string note;                              // often empty
   std::chrono::system_clock::time_point since;   // by the holder's clock
   std::optional<std::string> value{};            // AcquireOptions::value, if the holder has set one
-  std::optional<std::uint64_t> fencing_token{};  // if it has one; not from the agent, nor before version 0.5
+  std::optional<std::uint64_t> fencing_token{};  // if it has one; not from the agent
 };
 
 // One of the clients that hold a lock together; see shared_mutex.h and semaphore.h.
@@ -96,8 +96,7 @@ struct Inspection {
   std::vector<std::string> faults;  // one line each, for instance: no expiry, wrong type, split votes
   std::vector<Holder> holders;      // only for a shared lock: all that hold it on at least q nodes
   // Who holds the lock. Only for held, and not for a shared lock. A holder stores this when it extends the
-  // lock for the first time, which is after a third of the ttl. So a lock that is held only briefly has none,
-  // and neither has the lock of a client older than version 0.2.
+  // lock for the first time, which is after a third of the ttl. So a lock that is held only briefly has none.
   std::optional<HolderInfo> info{};
   // How many clients wait for the lock in the queues of at least q nodes. Each client counts once, however
   // many of its threads wait. Empty if fewer than q nodes answered.

@@ -238,33 +238,6 @@ class REDLOCK_API AsyncClient {
 
   [[nodiscard]] std::size_t nodes() const;
 
-  // The awaitable calls for anything that converts to AcquireOptions. They are templates, so that options in
-  // braces select the overloads above.
-  template <class = void>
-  AsyncWait<AsyncLease> acquire(std::string_view name, AcquireOptions options) {
-    return acquire(name, AcquireOptionsView(options));
-  }
-  template <class = void>
-  AsyncWait<AsyncLease> acquire_shared(std::string_view name, AcquireOptions options) {
-    return acquire_shared(name, AcquireOptionsView(options));
-  }
-  template <class = void>
-  AsyncWait<AsyncLease> acquire_permit(std::string_view name, int permits, AcquireOptions options) {
-    return acquire_permit(name, permits, AcquireOptionsView(options));
-  }
-  template <class = void>
-  AsyncWait<AsyncMultiLease> acquire_all(std::vector<std::string> names, AcquireOptions options) {
-    return acquire_all(std::move(names), AcquireOptionsView(options));
-  }
-  template <class = void>
-  AsyncWait<AsyncLease> adopt(std::string_view name, const Token& token, AcquireOptions options) {
-    return adopt(name, token, AcquireOptionsView(options));
-  }
-  template <class = void>
-  AsyncWait<AsyncLease> adopt(const Detached& lease, AcquireOptions options) {
-    return adopt(lease, AcquireOptionsView(options));
-  }
-
  private:
   explicit AsyncClient(std::shared_ptr<detail::AsyncCore> core) : core_(std::move(core)) {}
   void finish() noexcept;

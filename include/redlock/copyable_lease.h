@@ -39,7 +39,7 @@
 
 namespace redlock {
 
-// L is Lease, AsyncLease or testing::Lease.
+// L is Lease or AsyncLease.
 template <class L>
 class CopyableLease {
  public:

@@ -7,8 +7,8 @@
 #include <concepts>
 #include <cstdint>
 #include <exception>
-#include <iosfwd>
 #include <optional>
+#include <ostream>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -17,7 +17,6 @@
 #include <vector>
 
 #include "redlock/export.h"
-#include "redlock/fallback.h"
 #include "redlock/result.h"
 
 namespace redlock {
@@ -107,21 +106,8 @@ struct REDLOCK_API Error {
   // One line for people: the meaning of the code, the detail, and the answer of each relevant node.
   [[nodiscard]] std::string message() const;
 
-  // Prints message(). An application's own operator takes precedence.
-  template <class Traits>
-  friend std::basic_ostream<char, Traits>& operator<<(
-      std::basic_ostream<char, Traits>& out,
-      const redlock::detail::Fallback<Error, const volatile Error&>& error) {
-    return out << error.value.message();
-  }
-  // An operator for a type that an Error converts to, such as std::optional<Error>, must not win, or it would
-  // call itself to print its Error. Because of `volatile`, this overload still loses to every operator for
-  // Error.
-  template <class Traits>
-  friend std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
-                                                      const volatile Error& error) {
-    return out << const_cast<const Error&>(error).message();
-  }
+  // Prints message().
+  friend std::ostream& operator<<(std::ostream& out, const Error& error) { return out << error.message(); }
 };
 
 // Returns the std::error_category of this library, whose name is "redlock". Its values are those of ErrorCode

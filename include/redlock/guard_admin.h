@@ -8,7 +8,7 @@
 // The guard's mark is a key on each Redis server, and a row in each database. It identifies the server that
 // was ready to vote, and has the settings of the deployment. If the server has lost its data since, the mark
 // no longer fits. A node *settles* while its votes do not count because it may have forgotten locks. Of these
-// calls, only heal(), reconfigure(), and init() with `reconfigure`, make a node settle.
+// calls, only heal() and reconfigure() make a node settle.
 //
 // Threads: any thread may call these functions. They share no state, and each call runs its own event loop.
 #pragma once
@@ -60,15 +60,11 @@ struct InitOptions {
   // same lock.
   bool force = false;                      // all nodes
   std::vector<std::string> force_nodes{};  // only these, by URL or label; other nodes stay unchanged
-  // Write a new number of nodes, max_ttl and deployment name to all nodes, and make them settle. While they
-  // settle, no client gets a lock. So clients with the new settings begin only after all old locks have
-  // expired. Cannot be combined with `force`. To drop most of the old nodes, use reconfigure().
-  bool reconfigure = false;
 };
 
 // What init() did with one node.
 enum class InitOutcome : std::uint8_t {
-  marked,     // ready now; with reconfigure: settling
+  marked,     // ready now; after reconfigure(): settling
   untouched,  // nothing was written: `force_nodes` does not list it, or another node was refused
   refused,    // because of this node, nothing was written to any node
   failed      // writing to this node failed or has an unknown result, but other nodes were written
@@ -82,7 +78,7 @@ struct NodeInit {
   InitOutcome outcome = InitOutcome::untouched;
   std::string text;  // for refused and failed: the reason and what to do, in one line
   Cause cause = Cause::none;
-  std::chrono::milliseconds settling{0};  // with reconfigure: how long the node settles from now on
+  std::chrono::milliseconds settling{0};  // after reconfigure(): how long the node settles from now on
 };
 
 // The result of init().
@@ -97,8 +93,8 @@ struct Init {
 // these nodes. Each must answer, be a master, not be `evicting`, and be a separate server.
 //
 // Without options, no node may have a mark yet, as in a new deployment. `force` and `force_nodes` also accept
-// marks of this deployment, and `reconfigure` accepts any mark. These three are refused if a long lock of an
-// agent may be held, but would not be on a majority of the nodes.
+// marks of this deployment. They are refused if a long lock of an agent may be held, but would not be on a
+// majority of the nodes.
 //
 // It is safe to run two such calls at the same time. Error: invalid.
 REDLOCK_API expected<Init, Error> init(const ClientOptions& options, const InitOptions& call = {});
@@ -110,61 +106,19 @@ struct ReconfigureOptions {
   // settings.
   bool old_is_off = false;
 };
-// Like init() with InitOptions::reconfigure. Error: invalid.
-REDLOCK_API expected<Init, Error> reconfigure(const ClientOptions& options, const ReconfigureOptions& call);
 
-struct HealOptions;
-
-// heal() as a plain function.
-REDLOCK_API expected<Init, Error> heal_nodes(const ClientOptions& options,
-                                             const std::vector<std::string>& nodes, const HealOptions& call);
-
-namespace detail {
-
-// An overloaded function cannot be passed to std::async or stored in an `auto` variable, but this object can.
-// It converts to a pointer to either signature, and the conversion also serves calls with three arguments.
-struct HealFunction {
-  using Plain = expected<Init, Error>(const ClientOptions&, const std::vector<std::string>&);
-  using WithOptions = decltype(heal_nodes);
-
-  static Plain call;
-  expected<Init, Error> operator()(const ClientOptions& options,
-                                   const std::vector<std::string>& nodes) const {
-    return call(options, nodes);
-  }
-  // NOLINTBEGIN(google-explicit-constructor, google-runtime-operator): it stands in for a function
-  constexpr operator Plain*() const { return call; }
-  constexpr operator WithOptions*() const { return heal_nodes; }
-  constexpr HealFunction operator&() const { return {}; }
-  constexpr HealFunction operator*() const { return {}; }
-  // NOLINTEND(google-explicit-constructor, google-runtime-operator)
-};
-
-}  // namespace detail
+// Writes a new number of nodes, max_ttl and deployment name to all nodes, and makes them settle. While they
+// settle, no client gets a lock. So clients with the new settings begin only after all old locks have
+// expired. It checks the nodes and long locks as init() does, but accepts any mark. Error: invalid.
+REDLOCK_API expected<Init, Error> reconfigure(const ClientOptions& options,
+                                              const ReconfigureOptions& call = {});
 
 // The options of heal().
 struct HealOptions {
   // Called before heal() blocks, with the expected duration.
   std::function<void(std::chrono::milliseconds)> on_wait{};
-
-  // Argument-dependent lookup finds only functions.
-  friend expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes,
-                                    const HealOptions& call) {
-    return heal_nodes(options, nodes, call);
-  }
 };
 
-inline expected<Init, Error> detail::HealFunction::call(const ClientOptions& options,
-                                                        const std::vector<std::string>& nodes) {
-  return heal_nodes(options, nodes, {});
-}
-
-inline namespace functions {  // so that the name does not clash with the friend above
-
-//   expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes);
-//   expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes, const
-//   HealOptions&);
-//
 // Gives these nodes, by URL or label, the settings of `options`, and makes them settle. Use it for a corrupt
 // mark, or if a client with other settings has marked an emptied node and no other client repaired that in
 // time. That client may hold a lease there, so the call first closes the node and blocks for that client's
@@ -173,9 +127,8 @@ inline namespace functions {  // so that the name does not clash with the friend
 //
 // Nothing is written unless each of these nodes is `mismatched` and belongs to the deployment, and a majority
 // of all nodes has the settings of `options`. Error: invalid.
-inline constexpr detail::HealFunction heal{};
-
-}  // namespace functions
+REDLOCK_API expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes,
+                                       const HealOptions& call = {});
 
 // The tables in which a database keeps locks.
 struct NodeTables {
@@ -228,16 +181,15 @@ struct Status {
   std::string joining;
 };
 
-// Returns the state of all nodes. Unreachable nodes are not an error: the result lists them. Error: invalid.
-REDLOCK_API expected<Status, Error> status(const ClientOptions& options);
-
 // The options of status().
 struct StatusOptions {
   // Count the locks on each node, and the long locks that it lacks. That reads up to 20 000 keys and all long
   // locks, so leave it out if you call status() often.
   bool count_locks = true;
 };
-REDLOCK_API expected<Status, Error> status(const ClientOptions& options, const StatusOptions& call);
+
+// Returns the state of all nodes. Unreachable nodes are not an error: the result lists them. Error: invalid.
+REDLOCK_API expected<Status, Error> status(const ClientOptions& options, const StatusOptions& call = {});
 
 // ---- doctor ----------------------------------------------------------------------------------------------
 

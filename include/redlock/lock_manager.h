@@ -47,11 +47,6 @@ namespace detail {
 struct LockMode;
 class ManagerCore;
 class Simulation;
-
-// What with_lock() passes to a function. One that accepts both gets the stop token.
-template <class Fn>
-using WorkArgument =
-    std::conditional_t<std::is_invocable_v<Fn, std::stop_token>, std::stop_token, const Lease&>;
 }  // namespace detail
 
 class REDLOCK_API LockManager {
@@ -116,16 +111,12 @@ class REDLOCK_API LockManager {
   // Calls fn(const Lease&) while it holds the lock, and then releases the lock as Lease::release() does. If
   // fn throws, the lock is released in the same way, and the exception propagates.
   //
-  // A function that accepts a std::stop_token, such as a lambda with an `auto` parameter, gets lease.lost()
-  // instead. That token fires late after a pause of the process, so take the lease, and ask it before each
-  // write.
-  //
   // Value: what fn returned. Errors: those of acquire, and `lost` if the lease ended before fn returned.
   // After `lost`, another client may have held the lock while fn was still running. fn has returned then, and
   // may have committed its work. To keep its result, let it assign that to a variable that it captures.
   template <class Fn>
   auto with_lock(std::string_view name, AcquireOptions options, Fn&& fn)
-      -> expected<std::invoke_result_t<Fn, detail::WorkArgument<Fn>>, Error>;
+      -> expected<std::invoke_result_t<Fn, const Lease&>, Error>;
 
   using AcquireCallback = std::function<void(expected<Lease, Error>)>;
   using AcquireAllCallback = std::function<void(expected<MultiLease, Error>)>;
@@ -169,8 +160,8 @@ class REDLOCK_API LockManager {
 
 template <class Fn>
 auto LockManager::with_lock(std::string_view name, AcquireOptions options, Fn&& fn)
-    -> expected<std::invoke_result_t<Fn, detail::WorkArgument<Fn>>, Error> {
-  using Value = std::invoke_result_t<Fn, detail::WorkArgument<Fn>>;
+    -> expected<std::invoke_result_t<Fn, const Lease&>, Error> {
+  using Value = std::invoke_result_t<Fn, const Lease&>;
   auto lease = acquire(name, std::move(options));
   if (!lease) return unexpected<Error>(std::move(lease.error()));
   struct Release {
@@ -182,19 +173,12 @@ auto LockManager::with_lock(std::string_view name, AcquireOptions options, Fn&& 
   const auto over = [&] {
     return Error{ErrorCode::lost, "the lease ended before the work under it did", {}, {}};
   };
-  const auto argument = [&]() -> detail::WorkArgument<Fn> {
-    if constexpr (std::is_reference_v<detail::WorkArgument<Fn>>) {
-      return *lease;
-    } else {
-      return lease->lost();
-    }
-  };
   if constexpr (std::is_void_v<Value>) {
-    std::forward<Fn>(fn)(argument());
+    std::forward<Fn>(fn)(std::as_const(*lease));
     if (lease->valid_for().count() == 0) return unexpected<Error>(over());
     return {};
   } else {
-    Value value = std::forward<Fn>(fn)(argument());
+    Value value = std::forward<Fn>(fn)(std::as_const(*lease));
     if (lease->valid_for().count() == 0) return unexpected<Error>(over());
     return value;
   }

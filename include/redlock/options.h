@@ -18,7 +18,6 @@
 #include "redlock/export.h"
 #include "redlock/result.h"
 #include "redlock/short_text.h"
-#include "redlock/ttl_option.h"
 
 namespace redlock {
 
@@ -111,9 +110,9 @@ struct ClientOptions {
   // minute: why calls without a time limit wait although nobody holds the lock, such as a misspelled host. It
   // also reports once that a thread waits for its own lock, and settings that can give a lock two holders.
   std::function<void(LogLevel, std::string_view)> log{};
-  // The least important lines that `log` gets. By default it gets one for each step of each lock, which takes
-  // longer than the lock itself. If you do not need these lines, choose `info` or `warning`.
-  LogLevel log_level = LogLevel::trace;
+  // The least important lines that `log` gets. With `trace`, it gets one for each step of each lock, which
+  // takes longer than the lock itself.
+  LogLevel log_level = LogLevel::info;
 
   // Gets an event whenever a lock is acquired, refused, released or lost, and the state of the nodes. Use an
   // observer for one client only. See observer.h.
@@ -140,12 +139,12 @@ struct AcquireOptionsView;
 
 // The options of a call that acquires a lock or adopts a detached lease.
 struct AcquireOptions {
-  static constexpr std::chrono::milliseconds kDefaultTtl = TtlOption::kUnsetValue;
+  static constexpr std::chrono::milliseconds kDefaultTtl{10000};
 
   // How long the lock stays on the nodes if its holder dies. While the holder runs, the watchdog extends the
-  // lock. From 5 ms to ClientOptions::max_ttl. Unless you set it, it reads as 10 s, and a lease with the
-  // watchdog gets ClientOptions::default_ttl.
-  mutable TtlOption ttl = TtlOption::unset();  // if it were const, `c ? options.ttl : 5ms` would not compile
+  // lock. From 5 ms to ClientOptions::max_ttl. Without a value, a lease with the watchdog gets
+  // ClientOptions::default_ttl, and any other gets kDefaultTtl.
+  std::optional<std::chrono::milliseconds> ttl{};
 
   // How long to wait if another client holds the lock, or if too few nodes vote. Without a value (the
   // default), or with milliseconds::max(), the call waits until it is cancelled. With 0 it does not wait for
@@ -212,7 +211,7 @@ struct AcquireOptionsView {
     const std::stop_token* token_;
   };
 
-  TtlOption ttl = TtlOption::unset();
+  std::optional<std::chrono::milliseconds> ttl{};
   std::optional<std::chrono::milliseconds> wait{};
   std::chrono::milliseconds min_validity{0};
   std::optional<std::chrono::milliseconds> max_hold{};

@@ -10,7 +10,7 @@
 //
 // Readers and writers wait in one queue, in order of arrival, so neither can starve. A reader that arrives
 // while a writer waits goes behind it, unless it joins waiting readers of its own manager. A Mutex or a lease
-// with the same name counts as a writer, also in programs with an older version of this library.
+// with the same name counts as a writer.
 //
 // Errors, threads and fork work as in mutex.h. A thread cannot turn its reader's lock into a writer's: lock()
 // then throws std::errc::resource_deadlock_would_occur.

@@ -30,16 +30,11 @@
 #include <cstddef>
 #include <memory>
 #include <optional>
-#include <string>
 #include <string_view>
-#include <utility>
-#include <vector>
 
 #include "redlock/error.h"
 #include "redlock/export.h"
-#include "redlock/lease.h"
 #include "redlock/lock_manager.h"
-#include "redlock/multi_lease.h"
 #include "redlock/options.h"
 #include "redlock/token.h"
 
@@ -58,7 +53,7 @@ class REDLOCK_API World {
   // Creates a manager that uses the simulated nodes and clock. Only max_ttl, default_ttl,
   // min_node_timeout and max_waiters_per_name of the options have an effect; `log` and `observer` are never
   // called. The list `nodes` may be empty, and is used only for the result of nodes().
-  [[nodiscard]] redlock::LockManager manager(ClientOptions options = {}) const;
+  [[nodiscard]] LockManager manager(ClientOptions options = {}) const;
 
   // Moves the clock forward. Everything that is due in this time happens in the right order: watchdogs extend
   // leases, leases end, keys expire, and waiting calls get the lock or their error. Stop callbacks of
@@ -95,57 +90,6 @@ class REDLOCK_API World {
 
  private:
   std::shared_ptr<detail::Model> model_;
-};
-
-// The following classes add nothing to the real ones. They are types of their own for tests that name or
-// overload on them.
-class Lease : public redlock::Lease {
- public:
-  Lease() = default;
-  // NOLINTNEXTLINE(google-explicit-constructor)
-  Lease(redlock::Lease&& lease) noexcept : redlock::Lease(std::move(lease)) {}
-};
-
-// See testing::Lease.
-class MultiLease : public redlock::MultiLease {
- public:
-  MultiLease() = default;
-  // NOLINTNEXTLINE(google-explicit-constructor)
-  MultiLease(redlock::MultiLease&& lease) noexcept : redlock::MultiLease(std::move(lease)) {}
-};
-
-// Like the result of World::manager(), but with the lease types above.
-class LockManager : public redlock::LockManager {
-  using Real = redlock::LockManager;
-
- public:
-  explicit LockManager(const World& world, ClientOptions options = {})
-      : Real(world.manager(std::move(options))) {}
-
-  [[nodiscard]] expected<Lease, Error> try_acquire(std::string_view name, AcquireOptions options = {}) {
-    return Real::try_acquire(name, std::move(options));
-  }
-  [[nodiscard]] expected<Lease, Error> acquire(std::string_view name, AcquireOptions options = {}) {
-    return Real::acquire(name, std::move(options));
-  }
-  [[nodiscard]] expected<MultiLease, Error> acquire_all(const std::vector<std::string>& names,
-                                                        AcquireOptions options = {}) {
-    return Real::acquire_all(names, std::move(options));
-  }
-  [[nodiscard]] expected<Lease, Error> acquire_shared(std::string_view name, AcquireOptions options = {}) {
-    return Real::acquire_shared(name, std::move(options));
-  }
-  [[nodiscard]] expected<Lease, Error> acquire_permit(std::string_view name, int permits,
-                                                      AcquireOptions options = {}) {
-    return Real::acquire_permit(name, permits, std::move(options));
-  }
-  [[nodiscard]] expected<Lease, Error> adopt(std::string_view name, const Token& token,
-                                             AcquireOptions options = {}) {
-    return Real::adopt(name, token, std::move(options));
-  }
-  [[nodiscard]] expected<Lease, Error> adopt(const Detached& lease, AcquireOptions options = {}) {
-    return Real::adopt(lease, std::move(options));
-  }
 };
 
 }  // namespace redlock::testing

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "lock/core/base/ttl.h"
 #include "testing/testing.h"
 
 namespace redlock::testing::detail {
@@ -93,7 +94,7 @@ void Model::start(Held& call) {
 void Model::start_on_hung_nodes(Held& call) {
   const AcquireOptions& options = call.request.options;
   const Micros timeout =
-      call.request.adopted ? core::wait_basis(options.ttl) / 2 : core::try_timeout(options);
+      call.request.adopted ? core::wait_basis(core::ttl_of(options)) / 2 : core::try_timeout(options);
   if (is_held_locally(call)) return answer(call, refusal(call, false));
   if (now_ - *managers_[call.manager].silent_since >= timeout) return answer(call, error_of(*cut_off_));
   call.deadline = {instant(), timeout};

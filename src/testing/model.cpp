@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "lock/core/base/ttl.h"
 #include "lock/core/vote/validity.h"
 #include "testing/testing.h"
 
@@ -86,11 +87,11 @@ void Model::due(Lock& lock) {
       lose(*lease, lock);
     } else if (options.watchdog && lease->extend_at <= now_) {
       if (cut_off_) {
-        lease->extend_at = now_ + std::max(Micros{options.ttl} / 20, Micros{5000});
+        lease->extend_at = now_ + std::max(Micros{core::ttl_of(options)} / 20, Micros{5000});
       } else if (is_taken(*lease)) {
         lose(*lease, lock);
       } else {
-        confirm(*lease, options.ttl);
+        confirm(*lease, core::ttl_of(options));
       }
     }
   }
@@ -112,7 +113,7 @@ bool Model::begin_lease(Held& lease) {
   const AcquireOptions& options = lease.request.options;
   if (options.max_hold) lease.hold_ends = now_ + *options.max_hold;
   lease.keep_until = now_ + options.min_hold;
-  if (!confirm(lease, options.ttl)) return false;
+  if (!confirm(lease, core::ttl_of(options))) return false;
   lease.live = true;
   held_.push_back(lease.shared_from_this());
   return true;
@@ -129,7 +130,7 @@ bool Model::confirm(Held& lease, Millis ttl) {
   }
   lease.valid_until = std::max(lease.valid_until, now_ + Micros{ttl} - core::drift(ttl));
   if (lease.hold_ends) lease.valid_until = std::min(lease.valid_until, *lease.hold_ends);
-  lease.extend_at = now_ + Micros{std::min(ttl, lease.request.options.ttl)} / 3;
+  lease.extend_at = now_ + Micros{std::min(ttl, core::ttl_of(lease.request.options))} / 3;
   return lease.valid_until - now_ > Micros{lease.request.options.min_validity};
 }
 
@@ -159,7 +160,7 @@ std::optional<Error> Model::extend(SimulatedLease& granted, std::optional<Millis
   Lock lock = enter();
   auto& lease = static_cast<Held&>(granted);
   if (managers_[lease.manager].closed) return error_of(ErrorCode::closed);
-  const Millis own = lease.request.options.ttl;
+  const Millis own = core::ttl_of(lease.request.options);
   const Millis wanted = ttl.value_or(own);
   const Micros timeout = std::min(core::wait_basis(std::max(wanted, own)) / 2, wanted - core::drift(wanted));
   if (lease.live) stall(lease, std::min(timeout, lease.valid_until - now_), lock);
@@ -170,7 +171,7 @@ std::optional<Error> Model::extend(SimulatedLease& granted, std::optional<Millis
     await_callbacks(lock);
     return error_of(ErrorCode::lost);
   }
-  confirm(lease, ttl.value_or(lease.request.options.ttl));
+  confirm(lease, ttl.value_or(core::ttl_of(lease.request.options)));
   return std::nullopt;
 }
 
@@ -182,7 +183,7 @@ Released Model::release(SimulatedLease& granted, bool at_once, Micros timeout) {
   end_lease(lease);
   const bool had_keys = has_all_keys(lease);
   if (hangs_) late_releases_.push_back(lease.shared_from_this());
-  stall(lease, std::min(timeout, core::wait_basis(lease.request.options.ttl) / 4), lock);
+  stall(lease, std::min(timeout, core::wait_basis(core::ttl_of(lease.request.options)) / 4), lock);
   if (cut_off_) return Released::unknown;
   remove_keys(lease);
   serve();
@@ -197,7 +198,7 @@ void Model::detach(SimulatedLease& granted) {
   if (lease.live && lease.request.options.watchdog && !cut_off_)
     for (std::size_t i = 0; i < lease.tokens.size(); ++i)
       if (Key* key = find_key(lease, i))
-        key->expires = std::max(key->expires, now_ + lease.request.options.ttl);
+        key->expires = std::max(key->expires, now_ + core::ttl_of(lease.request.options));
   end_lease(lease);
 }
 

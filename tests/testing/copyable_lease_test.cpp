@@ -15,9 +15,9 @@ namespace {
 
 using namespace std::chrono_literals;
 using redlock::CopyableLease;
+using redlock::Lease;
+using redlock::LockManager;
 using redlock::Released;
-using redlock::testing::Lease;
-using redlock::testing::LockManager;
 using redlock::testing::World;
 
 class CopyableLeaseTest : public ::testing::Test {
@@ -28,7 +28,7 @@ class CopyableLeaseTest : public ::testing::Test {
   bool held(const char* name) { return world_.owner(name).has_value(); }
 
   World world_;
-  LockManager locks_{world_};
+  LockManager locks_ = world_.manager();
 };
 
 TEST_F(CopyableLeaseTest, TheLastCopyReleasesTheLock) {

@@ -19,9 +19,9 @@ namespace {
 using namespace std::chrono_literals;
 using redlock::AcquireOptions;
 using redlock::ErrorCode;
+using redlock::Lease;
+using redlock::LockManager;
 using redlock::Released;
-using redlock::testing::Lease;
-using redlock::testing::LockManager;
 using redlock::testing::World;
 
 // Code that uses locks, as in a user's program. It must compile with the real lock manager and with the one
@@ -55,8 +55,8 @@ std::string use_all(Manager& locks) {
   auto adopted = locks.adopt(given.name, given.token);
   if (!adopted || adopted->name() != "a" || adopted->token() != given.token) return "not adopted";
   if (adopted->release() != Released::released) return "not released";
-  const auto doubled = locks.with_lock("a", {}, [](const std::stop_token&) { return 21 * 2; });
-  const auto nothing = locks.with_lock("a", {}, [](const std::stop_token&) {});
+  const auto doubled = locks.with_lock("a", {}, [](const Lease&) { return 21 * 2; });
+  const auto nothing = locks.with_lock("a", {}, [](const Lease&) {});
   return doubled && *doubled == 42 && nothing ? "" : "not under lock";
 }
 [[maybe_unused]] std::string (*const for_real)(redlock::LockManager&) = &use_all<redlock::LockManager>;
@@ -70,14 +70,14 @@ bool comes(const World& world, const std::string& name, std::size_t waiting) {
 
 TEST(TestingManager, HasTheInterfaceOfTheRealOne) {
   World world;
-  LockManager locks(world);
+  LockManager locks = world.manager();
   EXPECT_EQ(use_all(locks), "");
   EXPECT_FALSE(world.owner("a"));
 }
 
 TEST(TestingManager, ADetachedLeaseIsKeptForAFullTtl) {
   World world;
-  LockManager locks(world);
+  LockManager locks = world.manager();
   auto lease = locks.acquire("a", {.ttl = 3s});
   ASSERT_TRUE(lease);
   world.advance(900ms);
@@ -90,7 +90,7 @@ TEST(TestingManager, ADetachedLeaseIsKeptForAFullTtl) {
 
 TEST(TestingManager, OneHolderAtATime) {
   World world;
-  LockManager locks(world), others(world);
+  LockManager locks = world.manager(), others = world.manager();
   auto lease = locks.acquire("a");
   ASSERT_TRUE(lease);
   EXPECT_EQ(world.owner("a"), lease->token());
@@ -102,7 +102,7 @@ TEST(TestingManager, OneHolderAtATime) {
 
 TEST(TestingManager, TheWatchdogExtendsTheLeaseUntilNodesAreCutOff) {
   World world;
-  LockManager locks(world);
+  LockManager locks = world.manager();
   auto lease = locks.acquire("a", {.ttl = 10s});
   ASSERT_TRUE(lease);
   EXPECT_EQ(lease->valid_for(), 9898ms);
@@ -125,7 +125,7 @@ TEST(TestingManager, TheWatchdogExtendsTheLeaseUntilNodesAreCutOff) {
 
 TEST(TestingManager, ALeaseSurvivesAShortOutage) {
   World world;
-  LockManager locks(world);
+  LockManager locks = world.manager();
   auto lease = locks.acquire("a", {.ttl = 10s});
   world.cut_off();
   world.advance(8s);
@@ -136,7 +136,7 @@ TEST(TestingManager, ALeaseSurvivesAShortOutage) {
 
 TEST(TestingManager, KeysOfALostLeaseStayUntilTheyExpire) {
   World world;
-  LockManager locks(world), others(world);
+  LockManager locks = world.manager(), others = world.manager();
   auto lease = locks.acquire("a", {.ttl = 10s, .watchdog = false});
   world.cut_off();
   world.advance(9950ms);
@@ -149,7 +149,7 @@ TEST(TestingManager, KeysOfALostLeaseStayUntilTheyExpire) {
 
 TEST(TestingManager, MaxHoldEndsTheLease) {
   World world;
-  LockManager locks(world);
+  LockManager locks = world.manager();
   auto lease = locks.acquire("a", {.max_hold = 1min});
   world.advance(59s);
   EXPECT_EQ(lease->valid_for(), 1s);
@@ -160,7 +160,7 @@ TEST(TestingManager, MaxHoldEndsTheLease) {
 
 TEST(TestingManager, MinHoldKeepsOthersOut) {
   World world;
-  LockManager locks(world);
+  LockManager locks = world.manager();
   for (const auto worked : {1s, 25s, 40s}) {
     auto lease = locks.acquire("a", {.min_hold = 30s});
     ASSERT_TRUE(lease);
@@ -177,7 +177,7 @@ TEST(TestingManager, MinHoldKeepsOthersOut) {
 
 TEST(TestingManager, ReleaseNowFreesTheLockAtOnce) {
   World world;
-  LockManager locks(world);
+  LockManager locks = world.manager();
   auto lease = locks.acquire("a", {.min_hold = 30s});
   ASSERT_TRUE(lease);
   EXPECT_EQ(lease->release_now(), Released::released);
@@ -186,7 +186,7 @@ TEST(TestingManager, ReleaseNowFreesTheLockAtOnce) {
 
 TEST(TestingManager, WaitersAreServedInOrder) {
   World world;
-  LockManager locks(world);
+  LockManager locks = world.manager();
   auto lease = locks.acquire("a");
   std::mutex guard;
   std::vector<int> order;
@@ -207,7 +207,7 @@ TEST(TestingManager, WaitersAreServedInOrder) {
 
 TEST(TestingManager, AWaitEndsByDeadlineByStopRequestAndWithItsManager) {
   World world;
-  LockManager holder(world);
+  LockManager holder = world.manager();
   std::optional<LockManager> locks(std::in_place, world, redlock::ClientOptions{.max_waiters_per_name = 3});
   auto lease = holder.acquire("a");
   std::stop_source stop;
@@ -238,7 +238,7 @@ TEST(TestingManager, AWaitEndsByDeadlineByStopRequestAndWithItsManager) {
 
 TEST(TestingManager, ReturnsTheErrorsOfTheRealManager) {
   World world;
-  LockManager locks(world);
+  LockManager locks = world.manager();
   EXPECT_EQ(locks.acquire("").error().code, ErrorCode::invalid);
   EXPECT_EQ(locks.acquire("a", {.ttl = 31s}).error().code, ErrorCode::invalid);
   EXPECT_EQ(locks.adopt("a", {1, 2}).error().code, ErrorCode::lost);
@@ -255,7 +255,7 @@ TEST(TestingManager, ReturnsTheErrorsOfTheRealManager) {
 
 TEST(TestingManager, ForgottenKeysAllowASecondHolderUntilTheFirstIsLost) {
   World world;
-  LockManager locks(world), others(world);
+  LockManager locks = world.manager(), others = world.manager();
   auto first = locks.acquire("a");
   world.forget("a");
   world.advance(4s);
@@ -271,11 +271,11 @@ TEST(TestingManager, ForgottenKeysAllowASecondHolderUntilTheFirstIsLost) {
 
 TEST(TestingManager, SeveralLocksAreTakenTogetherAndLostTogether) {
   World world;
-  LockManager locks(world), others(world);
+  LockManager locks = world.manager(), others = world.manager();
   auto b = others.acquire("b");
   EXPECT_EQ(locks.acquire_all({"a", "b"}, {.wait = 0ms}).error().code, ErrorCode::contended);
   EXPECT_EQ(locks.acquire_all({}).error().code, ErrorCode::invalid);
-  redlock::testing::MultiLease both;
+  redlock::MultiLease both;
   std::thread waits([&] { both = *locks.acquire_all({"a", "b"}); });
   while (world.waiting("a") == 0) std::this_thread::yield();
   EXPECT_EQ(world.waiting("b"), 1U);
@@ -294,7 +294,7 @@ TEST(TestingManager, SeveralLocksAreTakenTogetherAndLostTogether) {
 
 TEST(TestingManager, ReadersHoldALockTogetherAndPermitsAreLimited) {
   World world;
-  LockManager locks(world), others(world);
+  LockManager locks = world.manager(), others = world.manager();
   auto first = locks.acquire_shared("a"), second = others.acquire_shared("a");
   ASSERT_TRUE(first && second);
   EXPECT_EQ(others.try_acquire("a").error().code, ErrorCode::contended);

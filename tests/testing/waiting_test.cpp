@@ -20,8 +20,8 @@ using ::testing::internal::GetCapturedStderr;
 class WaitingInWorld : public ::testing::Test {
  protected:
   testing::World world_;
-  testing::LockManager rival_{world_};
-  testing::LockManager locks_{world_};
+  LockManager rival_ = world_.manager();
+  LockManager locks_ = world_.manager();
 };
 
 class WaitingAlone : public WaitingInWorld {

@@ -164,8 +164,8 @@ class HealCall {
 
 }  // namespace
 
-expected<Init, Error> heal_nodes(const ClientOptions& given, const std::vector<std::string>& nodes,
-                                 const HealOptions& call) {
+expected<Init, Error> heal(const ClientOptions& given, const std::vector<std::string>& nodes,
+                           const HealOptions& call) {
   const ClientOptions options = options::with_split_nodes(given);
   if (!options.guard.enabled)
     return invalid("data-loss detection (the guard) is disabled, so the nodes need no initialization");

@@ -25,10 +25,15 @@
 namespace redlock::admin {
 namespace {
 
+// The options of either init() or reconfigure().
+struct InitRequest : InitOptions {
+  std::optional<ReconfigureOptions> reconfigure{};
+};
+
 class InitCall {
  public:
-  InitCall(const ClientOptions& options, const InitOptions& call, std::vector<bool> meant, bool old_is_off)
-      : options_(options), call_(call), meant_(std::move(meant)), old_is_off_(old_is_off) {}
+  InitCall(const ClientOptions& options, const InitRequest& call, std::vector<bool> meant)
+      : options_(options), call_(call), meant_(std::move(meant)) {}
 
   Init run(OneShot& shot) {
     probes_ = probe_nodes(shot, options_);
@@ -69,9 +74,8 @@ class InitCall {
   void read(std::size_t i, const MarkAnswer& answer);
 
   const ClientOptions& options_;
-  const InitOptions& call_;
+  const InitRequest& call_;
   std::vector<bool> meant_;
-  bool old_is_off_;
   std::vector<NodeProbe> probes_;
   std::vector<core::Millis> settling_;      // with reconfigure: how long each node settles
   core::VoterList list_;                    // the list of the nodes that vote, which this call stores
@@ -147,11 +151,11 @@ bool InitCall::may_drop_nodes(const net::Engine& engine) {
   const core::DroppedNodes dropped =
       core::dropped_nodes(found(), core::names_on_list(engine.labels(), engine.machine()));
   const auto is_empty = [](const NodeProbe& probe) { return probe.state == GuardState::unmarked; };
-  if (!old_is_off_ && std::all_of(probes_.begin(), probes_.end(), is_empty))
+  if (!call_.reconfigure->old_is_off && std::all_of(probes_.begin(), probes_.end(), is_empty))
     result_.notes.emplace_back(
         "none of these nodes has a record of the old settings; if you removed any nodes from the list, shut "
         "them down now so that they stop granting locks, and stop the holders of their long locks");
-  if (dropped.count == 0 || old_is_off_) return true;
+  if (dropped.count == 0 || call_.reconfigure->old_is_off) return true;
   std::string names;
   for (const std::string& name : dropped.names) (names += names.empty() ? "" : ", ") += name;
   const std::string left_out =
@@ -201,7 +205,7 @@ bool InitCall::keeps_long_locks(OneShot& shot, InitOutcome otherwise) {
 
 MarkOrder InitCall::order(std::size_t i) const {
   MarkOrder order = mark_order(probes_[i], options_);
-  order.reconfigure = call_.reconfigure;
+  order.reconfigure = call_.reconfigure.has_value();
   if (call_.reconfigure) order.voters = list_for(i);
   return order;
 }
@@ -317,7 +321,7 @@ void InitCall::read(std::size_t i, const MarkAnswer& answer) {
                                node.node);
 }
 
-expected<Init, Error> run_init(const ClientOptions& given, const InitOptions& call, bool old_is_off) {
+expected<Init, Error> run_init(const ClientOptions& given, const InitRequest& call) {
   const ClientOptions options = options::with_split_nodes(given);
   if (options::is_development(options) && !call.reconfigure && !validate(options)) {
     Init nothing;  // so that the same setup code works in every environment
@@ -327,10 +331,6 @@ expected<Init, Error> run_init(const ClientOptions& given, const InitOptions& ca
   }
   if (!options.guard.enabled)
     return invalid("data-loss detection (the guard) is disabled, so the nodes need no initialization");
-  if (call.reconfigure && (call.force || !call.force_nodes.empty()))
-    return invalid(
-        "the options 'reconfigure' and 'force' cannot be combined: reconfigured nodes cannot skip their "
-        "quarantine");
   if (options.guard.deployment == core::kBeingReconfigured)
     return invalid("'" + options.guard.deployment +
                    "' is reserved for nodes that are being reconfigured; choose another deployment name");
@@ -339,17 +339,17 @@ expected<Init, Error> run_init(const ClientOptions& given, const InitOptions& ca
   const bool all = call.force || call.force_nodes.empty();
   auto meant = find_nodes(all ? std::vector<std::string>{} : call.force_nodes, shot->engine().labels());
   if (!meant) return unexpected<Error>(std::move(meant.error()));
-  return InitCall(options, call, std::move(*meant), old_is_off).run(*shot);
+  return InitCall(options, call, std::move(*meant)).run(*shot);
 }
 
 }  // namespace
 
 expected<Init, Error> init(const ClientOptions& options, const InitOptions& call) {
-  return run_init(options, call, false);
+  return run_init(options, {call});
 }
 
 expected<Init, Error> reconfigure(const ClientOptions& options, const ReconfigureOptions& call) {
-  return run_init(options, {.reconfigure = true}, call.old_is_off);
+  return run_init(options, {{}, call});
 }
 
 std::string_view to_string(InitOutcome outcome) {

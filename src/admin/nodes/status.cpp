@@ -64,10 +64,6 @@ void sum_up(Status& status, bool client_refused) {
 
 }  // namespace
 
-expected<Status, Error> status(const ClientOptions& options) {
-  return status(options, StatusOptions{});
-}
-
 expected<Status, Error> status(const ClientOptions& options, const StatusOptions& call) {
   auto found = status_with_masters(options, call);
   if (!found) return unexpected<Error>(std::move(found.error()));

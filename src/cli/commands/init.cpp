@@ -27,6 +27,7 @@ using admin::InitOutcome;
 
 struct InitArguments {
   admin::InitOptions options;
+  bool reconfigure = false;
   bool yes = false;
   bool print_sql = false;
   std::vector<std::string> heal{};  // the nodes that --heal names
@@ -34,7 +35,7 @@ struct InitArguments {
 
   [[nodiscard]] bool forces() const { return options.force || !options.force_nodes.empty(); }
   // --force can let two clients hold one lock, and the others revoke locks. So they ask a person first.
-  [[nodiscard]] bool is_risky() const { return forces() || options.reconfigure || !heal.empty(); }
+  [[nodiscard]] bool is_risky() const { return forces() || reconfigure || !heal.empty(); }
 };
 
 std::string masked_nodes(const std::vector<std::string>& nodes) {
@@ -116,7 +117,7 @@ std::string init_json(const admin::Init& init) {
 Failure failure_of(const admin::Init& init, const InitArguments& arguments) {
   const auto any = [&](auto&& fits) { return std::ranges::any_of(init.nodes, fits); };
   const bool heals = !arguments.heal.empty();
-  const char* const done = heals ? "healed" : arguments.options.reconfigure ? "reconfigured" : "initialized";
+  const char* const done = heals ? "healed" : arguments.reconfigure ? "reconfigured" : "initialized";
   const std::string message =
       init.written ? fmt::format("init: not all nodes were {}; the table shows what to do", done)
       : any([](const auto& node) { return node.outcome == InitOutcome::failed; })
@@ -134,7 +135,7 @@ Failure failure_of(const admin::Init& init, const InitArguments& arguments) {
 
 expected<admin::Init, Error> mark_nodes(const ClientOptions& client, const InitArguments& arguments,
                                         const Output& output) {
-  if (arguments.options.reconfigure) return admin::reconfigure(client, {arguments.old_is_off});
+  if (arguments.reconfigure) return admin::reconfigure(client, {arguments.old_is_off});
   if (arguments.heal.empty()) return admin::init(client, arguments.options);
   const auto announce = [&output](std::chrono::milliseconds wait) {
     output.note(
@@ -154,9 +155,9 @@ int print_sql(const ClientOptions& client, Output& output) {
 int init_nodes(const ClientOptions& client, const InitArguments& arguments, Output& output) {
   if (arguments.print_sql) return print_sql(client, output);
   if (arguments.is_risky() && !arguments.yes &&
-      !confirmed(!arguments.heal.empty()         ? heal_question(arguments.heal)
-                 : arguments.options.reconfigure ? reconfigure_question(client)
-                                                 : force_question(client, arguments.options)))
+      !confirmed(!arguments.heal.empty() ? heal_question(arguments.heal)
+                 : arguments.reconfigure ? reconfigure_question(client)
+                                         : force_question(client, arguments.options)))
     return output.fail(cancelled(number(Exit::data_error), "nothing was written; answer y to confirm"));
   const auto init = mark_nodes(client, arguments, output);
   if (!init) return output.fail(failure(client, init.error()));
@@ -173,7 +174,8 @@ int init_nodes(const ClientOptions& client, const InitArguments& arguments, Outp
 
 Action prepare_init(const Input& input) {
   const ParsedOptions& options = input.line;
-  InitArguments init{{options.has("force"), options.texts("force-node"), options.has("reconfigure")},
+  InitArguments init{{options.has("force"), options.texts("force-node")},
+                     options.has("reconfigure"),
                      options.has("yes"),
                      options.has("print-sql"),
                      options.texts("heal"),
@@ -181,8 +183,8 @@ Action prepare_init(const Input& input) {
   for (const std::string& node : init.heal)
     if (node.starts_with('-'))
       reject(fmt::format("--heal: expected a node, but found '{}'", printable(node)));
-  if (init.old_is_off && !init.options.reconfigure) reject("--old-is-off requires --reconfigure");
-  if (!init.heal.empty() && (init.forces() || init.options.reconfigure))
+  if (init.old_is_off && !init.reconfigure) reject("--old-is-off requires --reconfigure");
+  if (!init.heal.empty() && (init.forces() || init.reconfigure))
     reject("--heal cannot be used with --force, --force-node or --reconfigure");
   if (init.print_sql && (init.is_risky() || options.has("json")))
     reject("--print-sql cannot be used with --json, --force, --force-node, --reconfigure or --heal");
@@ -190,7 +192,7 @@ Action prepare_init(const Input& input) {
     reject(
         fmt::format("init requires data-loss detection (the guard), but {} disables it; remove that setting",
                     input.settings.find("no-guard")->where));
-  if (init.forces() && init.options.reconfigure)
+  if (init.forces() && init.reconfigure)
     reject("--reconfigure cannot be used together with --force or --force-node");
   if (init.is_risky()) input.require_terminal_or_yes();
   return action(init_nodes, std::move(init));

@@ -123,6 +123,7 @@ void set_log(ClientOptions& client, int verbosity, bool json, const Output& outp
     return;
   }
   const Log log{verbosity, json, output.colored(STDERR_FILENO)};
+  client.log_level = log.wants(LogLevel::trace) ? LogLevel::trace : LogLevel::info;
   client.log = [log](LogLevel at, std::string_view line) {
     if (!log.wants(at)) return;
     log.json ? log.write_json(at, log_entry(at, std::chrono::system_clock::now(), line))

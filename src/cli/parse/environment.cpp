@@ -125,7 +125,7 @@ std::optional<std::string> error_in_context(const Settings& settings, const Comm
   if (const auto limit = settings.find("max-ttl"))
     client.max_ttl = parse_duration(limit->text).value_or(client.max_ttl);
   AcquireOptions acquire;
-  acquire.ttl = setting.name == "ttl" ? *duration : std::min(acquire.ttl, client.max_ttl);
+  acquire.ttl = setting.name == "ttl" ? *duration : std::min(AcquireOptions::kDefaultTtl, client.max_ttl);
   if (setting.name == "connect-timeout") client.connect_timeout = *duration;
   if (setting.name == "node-timeout") client.min_node_timeout = *duration;
   const auto error = setting.name == "ttl" ? validate(acquire, client) : validate(client);

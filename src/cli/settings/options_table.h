@@ -335,7 +335,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "force-node", .kind = Kind::text, .value = "NODE", .commands = "init", .repeatable = true,
    .field = "admin::InitOptions::force_nodes",
    .help = "like --force, but for one node; may be repeated. NODE is a URL or a node name shown by 'redlock status'"},
-  {.name = "reconfigure", .commands = "init", .field = "admin::InitOptions::reconfigure",
+  {.name = "reconfigure", .commands = "init",
    .help = "change the node count, --max-ttl or --deployment stored on the nodes. This invalidates all locks, except an agent's long locks",
    .more = "After the change, the nodes are quarantined for the old or new --max-ttl, whichever is longer. This ensures that clients with the old settings lose their locks before any new lock is granted."},
   {.name = "old-is-off", .commands = "init",

@@ -15,6 +15,7 @@
 #include "lock/config/text/prefix.h"
 #include "lock/config/text/url_parts.h"
 #include "lock/core/base/failure.h"
+#include "lock/core/base/ttl.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/core/messages/request.h"
 #include "lock/core/vote/validity.h"
@@ -246,12 +247,12 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
   constexpr milliseconds kMinTtl{5};
   static_assert(core::drift(kMinTtl) + core::kSignalMargin < kMinTtl);
   static_assert(core::drift(kMinTtl - milliseconds{1}) + core::kSignalMargin >= kMinTtl - milliseconds{1});
-  check_length("ttl", options.ttl, kMinTtl, errors);
+  check_length("ttl", core::ttl_of(options), kMinTtl, errors);
   const bool ttl_is_sane = errors.empty();
-  if (options.ttl > client.max_ttl)
+  if (core::ttl_of(options) > client.max_ttl)
     errors.push_back(
-        "ttl is " + format_duration(options.ttl) + "; " + options::setting_name("max_ttl") + " is " +
-        format_duration(client.max_ttl) +
+        "ttl is " + format_duration(core::ttl_of(options)) + "; " + options::setting_name("max_ttl") +
+        " is " + format_duration(client.max_ttl) +
         (options.watchdog ? " (leases are extended automatically, so the ttl need not cover the work)" : ""));
   if (options.wait) check_length("wait", *options.wait, milliseconds{0}, errors);
   if (options.try_timeout) check_length("try_timeout", *options.try_timeout, milliseconds{1}, errors);
@@ -260,11 +261,11 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
   if (ttl_is_sane && options.min_validity > milliseconds{0}) {
     // Compare in milliseconds, since a large min_validity would overflow in microseconds. min_validity is a
     // whole number of milliseconds, so rounding the limit up does not change the result.
-    const auto longest =
-        std::chrono::ceil<milliseconds>(core::Micros{options.ttl} - core::drift(options.ttl));
+    const auto longest = std::chrono::ceil<milliseconds>(core::Micros{core::ttl_of(options)} -
+                                                         core::drift(core::ttl_of(options)));
     if (options.min_validity >= longest)
       errors.push_back("min_validity is " + format_duration(options.min_validity) +
-                       ", but a lease with a ttl of " + format_duration(options.ttl) +
+                       ", but a lease with a ttl of " + format_duration(core::ttl_of(options)) +
                        " is valid for less than " + format_duration(longest));
   }
   if (options.max_hold) {

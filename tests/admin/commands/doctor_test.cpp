@@ -169,7 +169,7 @@ TEST_F(DoctorTest, GuardStates) {
   EXPECT_TRUE(found.only(Severity::warning, "guard-off", -1)) << found.text();
   auto changed = as("locker");
   changed.guard.deployment = "b";
-  ASSERT_TRUE(admin::init(changed, {.reconfigure = true})->done);
+  ASSERT_TRUE(admin::reconfigure(changed)->done);
   changed.user = "doctor";
   EXPECT_FALSE(doctor(changed).lacks("settling"));
 }

@@ -188,7 +188,7 @@ TEST_F(InitTest, ReconfigureSettlesForTheLongerMaxTtlAndRefusesOldClients) {
   ASSERT_TRUE(init().done);  // max_ttl 30 s
   auto changed = options();
   changed.max_ttl = 5s;
-  const auto result = init({.reconfigure = true}, changed);
+  const auto result = admin::reconfigure(changed).value();
   EXPECT_TRUE(result.done);
   EXPECT_EQ(result.nodes[0].found, GuardState::mismatched);
   EXPECT_EQ(result.nodes[0].settling, 30302ms);
@@ -202,7 +202,7 @@ TEST_F(InitTest, ReconfigureSettlesForTheLongerMaxTtlAndRefusesOldClients) {
   EXPECT_EQ(old.error().code, ErrorCode::invalid) << old.error().message();
 
   servers()[1].kill();
-  const auto refused = init({.reconfigure = true}, changed);
+  const auto refused = admin::reconfigure(changed).value();
   EXPECT_EQ(refused.nodes[1].outcome, InitOutcome::refused);
   EXPECT_FALSE(refused.written);
 }
@@ -215,7 +215,7 @@ TEST_F(InitTest, AReconfigurationThatFailsHalfWayLeavesNodesThatServeNobody) {
   changed.guard.deployment = "v2";
   auto limited = changed;
   limited.nodes[2].insert(std::string("redis://").size(), "looker:pw@");
-  const auto half = init({.reconfigure = true}, limited);
+  const auto half = admin::reconfigure(limited).value();
   EXPECT_FALSE(half.done);
   EXPECT_TRUE(half.written);
   for (const auto& node : half.nodes) EXPECT_EQ(node.outcome, InitOutcome::failed) << node.text;
@@ -228,7 +228,7 @@ TEST_F(InitTest, AReconfigurationThatFailsHalfWayLeavesNodesThatServeNobody) {
     EXPECT_EQ(lease.error().code, ErrorCode::invalid) << lease.error().message();
   }
   EXPECT_EQ(admin::status(changed)->nodes[0].state, GuardState::mismatched);
-  const auto again = init({.reconfigure = true}, changed);
+  const auto again = admin::reconfigure(changed).value();
   EXPECT_TRUE(again.done);
   EXPECT_EQ(again.nodes[0].outcome, InitOutcome::marked) << again.nodes[0].text;
   EXPECT_EQ(admin::status(changed)->nodes[0].state, GuardState::settling);

@@ -13,8 +13,7 @@ class NodesHeal : public NodesDriver {
     named.push_back(urls[n]);
   }
   std::string run() {
-    return outcomes(
-        heal_nodes(options, std::exchange(named, {}), {[this](Millis wait) { announced = wait; }}));
+    return outcomes(heal(options, std::exchange(named, {}), {[this](Millis wait) { announced = wait; }}));
   }
 
   std::vector<std::string> named;

@@ -93,8 +93,8 @@ TEST_F(NodesInit, AnUnfitNodeStopsEveryCallThatWouldMarkIt) {
   for (const auto& [fact, fault] : faults) {
     start_empty();
     nodes[1].on_probe = fault;
-    for (const InitOptions& how : {InitOptions{}, {.force = true}, {.reconfigure = true}}) {
-      EXPECT_EQ(run(how), "uru");
+    for (const auto& refused : {init(options), init(options, {.force = true}), reconfigure(options)}) {
+      EXPECT_EQ(outcomes(refused), "uru");
       EXPECT_TRUE(mentions(text(1), {fact}));
       EXPECT_EQ(result.nodes[1].cause == Cause::timed_out, fact == "reachable");
     }
@@ -169,8 +169,6 @@ TEST_F(NodesInit, AConcurrentMarkCountsOnlyIfTheNodeVotes) {
 }
 
 TEST_F(NodesInit, InvalidCallsWriteNothing) {
-  EXPECT_EQ(run({.force = true, .reconfigure = true}), "invalid");
-  EXPECT_EQ(run({.force_nodes = {urls[0]}, .reconfigure = true}), "invalid");
   EXPECT_EQ(force(3), "invalid");
   for (const char* deployment : {"being-reconfigured", "no spaces"}) {
     options.guard.deployment = deployment;
@@ -196,7 +194,7 @@ TEST_F(NodesInit, ADevelopmentClientWritesNothing) {  // I6
   const Init nothing = init(options).value();
   EXPECT_TRUE(nothing.done);
   EXPECT_EQ(nothing.notes.size(), 1U);
-  EXPECT_FALSE(init(options, {.reconfigure = true}));
+  EXPECT_FALSE(reconfigure(options));
   options.max_ttl = 0s;
   EXPECT_FALSE(init(options));
   EXPECT_EQ(writes(), 0U);

@@ -60,7 +60,7 @@ TEST_F(NodesReconfigure, DroppingAMajorityNeedsConfirmation) {
   EXPECT_EQ(run(), "rrr");
   EXPECT_TRUE(mentions(text(0), {"out " + label(1) + ", " + label(2), "--old-is-off"}));
   nodes[0].state.voters = "";
-  EXPECT_EQ(outcomes(init(options, {.reconfigure = true})), "rrr");
+  EXPECT_EQ(run(), "rrr");
   EXPECT_TRUE(mentions(text(0), {"2"}));
   EXPECT_EQ(writes(), 0U);
   EXPECT_EQ(run(true), "mmm done");

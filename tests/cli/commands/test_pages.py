@@ -15,7 +15,7 @@ from support import LIMIT, main
 ROOT = Path(__file__).resolve().parents[3]
 PAGES = os.environ["REDLOCK_PAGES"]
 MILLISECONDS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000}
-HEADERS = ("options.h", "credentials.h", "ttl_option.h")
+HEADERS = ("options.h", "credentials.h")
 STRUCT = re.compile(r"^struct (\w+) \{\n(.*?)^\};", re.MULTILINE | re.DOTALL)
 MEMBER = re.compile(r"^  [^\s/][^=;{}]*? (\w+)(?:\{\s*([^}]*)\}| = ([^;]*));", re.MULTILINE)
 
@@ -23,12 +23,10 @@ MEMBER = re.compile(r"^  [^\s/][^=;{}]*? (\w+)(?:\{\s*([^}]*)\}| = ([^;]*));", r
 def members() -> dict[str, str]:
     """Returns the default of each field of the library's options, by names such as "ClientOptions::tls.verify"."""
     text = "".join((ROOT / "include/redlock" / name).read_text(encoding="utf-8") for name in HEADERS)
-    text = text.replace("TtlOption::unset()", "kUnsetValue")
-    for constant, number in re.findall(r"\b(k[A-Z]\w+)\{(\d+)\};", text):
-        text = text.replace(f"= {constant};", f"= {number};")
     structs = {name: {member: (braces or value).strip() for member, braces, value in MEMBER.findall(body)}
                for name, body in STRUCT.findall(text)}
     found = {f"{struct}::{name}": value for struct, fields in structs.items() for name, value in fields.items()}
+    found["AcquireOptions::ttl"] = found.pop("AcquireOptions::kDefaultTtl")  # what an empty value stands for
     for inner, struct in (("tls", "TlsOptions"), ("guard", "GuardOptions"), ("credentials", "CredentialsOptions")):
         found.update({f"ClientOptions::{inner}.{name}": value for name, value in structs[struct].items()})
     return found

@@ -73,7 +73,7 @@ class Contract : public ::testing::TestWithParam<BackendKind> {
 // Its clock runs by itself, and never faster than the real one.
 class ContractInMemory : public ::testing::Test {
  public:
-  testing::LockManager manager() { return testing::LockManager(world_, {.max_ttl = 10s}); }
+  LockManager manager() { return world_.manager({.max_ttl = 10s}); }
   std::size_t waiting(const std::string& lock) { return world_.waiting(lock); }
 
  private:

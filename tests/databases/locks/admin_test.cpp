@@ -139,7 +139,7 @@ TEST_P(DatabaseAdmin, StatusAndInitKnowTheState) {
   ClientOptions longer = options();
   longer.max_ttl = 60s;
   EXPECT_EQ(admin::status(longer)->nodes.at(0).state, GuardState::mismatched);
-  const auto changed = admin::init(longer, {.reconfigure = true});
+  const auto changed = admin::reconfigure(longer);
   EXPECT_TRUE(changed->done) << changed->nodes.at(0).text;
   EXPECT_GT(changed->nodes.at(0).settling, 60s);
   EXPECT_EQ(admin::status(longer)->nodes.at(0).state, GuardState::settling);

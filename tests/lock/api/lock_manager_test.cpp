@@ -250,38 +250,34 @@ TEST_F(LockManagerTest, AMovedFromManagerAnswersClosed) {
 
 TEST_F(LockManagerTest, WithLockReturnsWhatTheWorkReturns) {
   auto locks = manager();
-  const auto value = locks.with_lock("a", {}, [&](std::stop_token lost) {
-    EXPECT_FALSE(lost.stop_requested());
+  const auto value = locks.with_lock("a", {}, [&](const Lease& lease) {
+    EXPECT_FALSE(lease.lost().stop_requested());
     return std::string("done");
   });
   ASSERT_TRUE(value) << value.error().message();
   EXPECT_EQ(*value, "done");
 
   bool ran = false;
-  const expected<void, Error> nothing = locks.with_lock("a", {}, [&](const std::stop_token&) { ran = true; });
+  const expected<void, Error> nothing = locks.with_lock("a", {}, [&](const Lease&) { ran = true; });
   EXPECT_TRUE(nothing);
   EXPECT_TRUE(ran);
 
-  EXPECT_THROW(
-      (void)locks.with_lock("a", {}, [](const std::stop_token&) -> int { throw std::logic_error("x"); }),
-      std::logic_error);
+  EXPECT_THROW((void)locks.with_lock("a", {}, [](const Lease&) -> int { throw std::logic_error("x"); }),
+               std::logic_error);
   // with_lock() released the lock although the function threw.
   EXPECT_TRUE(locks.acquire("a", {.wait = 20s}));
 }
 
-TEST_F(LockManagerTest, WithLockPassesTheLeaseUnlessTheWorkAcceptsAStopToken) {
+TEST_F(LockManagerTest, WithLockPassesTheLease) {
   auto locks = manager();
   EXPECT_EQ(locks.with_lock("a", {}, [](const Lease& lease) { return lease.name(); }), "a");
-  EXPECT_EQ(locks.with_lock("a", {}, [](auto lost) { return lost.stop_requested(); }), false);
-  EXPECT_EQ(locks.with_lock("a", {}, [](auto&& lost) { return lost.stop_possible(); }), true);
-  EXPECT_EQ(locks.with_lock("a", {}, [](const auto&... lost) { return (lost.stop_possible() && ...); }),
-            true);
+  EXPECT_EQ(locks.with_lock("b", {}, [](auto&& lease) { return lease.name(); }), "b");
 }
 
 TEST_F(LockManagerTest, WithLockReportsThatTheLockWasLost) {
   auto locks = manager();
-  const auto value = locks.with_lock("a", {.ttl = 1s, .max_hold = 100ms}, [](const std::stop_token& lost) {
-    eventually([&] { return lost.stop_requested(); });
+  const auto value = locks.with_lock("a", {.ttl = 1s, .max_hold = 100ms}, [](const Lease& lease) {
+    eventually([&] { return lease.lost().stop_requested(); });
     return 1;
   });
   ASSERT_FALSE(value);

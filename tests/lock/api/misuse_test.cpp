@@ -79,7 +79,7 @@ TEST_F(MisuseTest, AnotherThreadsTokenIgnoresLaterHolders) {
 
 TEST_F(MisuseTest, WithLockHasReleasedTheLockWhenAnExceptionLeavesIt) {
   auto locks = manager();
-  const auto fail = [](const std::stop_token&) {
+  const auto fail = [](const Lease&) {
     // Delays the release, but not the reads below.
     for (int i = 0; i < 5; ++i) servers()[i].command({"CLIENT", "PAUSE", "500", "WRITE"});
     throw std::logic_error("failed");

@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 constexpr auto kSentinel = "redis+sentinel://s1,s2/main";
 
 std::chrono::milliseconds ttl_of(const ClientOptions& client, AcquireOptions call = {}) {
-  return core::make_request("job", std::move(call), {}, with_default_ttl(client)).value().options.ttl;
+  return core::make_request("job", std::move(call), {}, with_default_ttl(client)).value().options.ttl.value();
 }
 
 TEST(DefaultTtl, IsLongerOnlyIfOneSentinelFailoverTakesAwayTheMajority) {
@@ -43,7 +43,13 @@ TEST(DefaultTtl, YieldsToAnExplicitTenSeconds) {
   EXPECT_EQ(ttl_of(client, {.ttl = 10s}), 10s);
   EXPECT_EQ(ttl_of(client, AcquireOptionsView{.ttl = 10s}.copy()), 10s);
   EXPECT_EQ(ttl_of({.nodes = {"redis://a"}, .default_ttl = 2s}, {.ttl = 10s}), 10s);
-  EXPECT_EQ(ttl_of({.nodes = {"redis://a"}, .max_ttl = 5s}, {.ttl = 10s}), 5s);
+}
+
+TEST(DefaultTtl, MaxTtlShortensOnlyATtlThatNobodyChoseAndTheWatchdogExtends) {
+  const ClientOptions client{.nodes = {"redis://a"}, .max_ttl = 5s};
+  EXPECT_EQ(ttl_of(client), 5s);
+  EXPECT_EQ(core::make_request("job", {.ttl = 10s}, {}, client).error().code, ErrorCode::invalid);
+  EXPECT_EQ(core::make_request("job", {.watchdog = false}, {}, client).error().code, ErrorCode::invalid);
 }
 
 TEST(DefaultTtl, AppliesToCopiesOfAnUnsetTtl) {
@@ -52,33 +58,6 @@ TEST(DefaultTtl, AppliesToCopiesOfAnUnsetTtl) {
   EXPECT_EQ(ttl_of({.nodes = {kSentinel}}, {.ttl = unset.ttl}), 30s);
   EXPECT_EQ(ttl_of({.nodes = {kSentinel}}, view.copy()), 30s);
   EXPECT_EQ(ttl_of({.nodes = {kSentinel}}, AcquireOptionsView{}.copy()), 30s);
-}
-
-TEST(DefaultTtl, TheFieldWorksAsMilliseconds) {
-  AcquireOptions call;
-  EXPECT_EQ(call.ttl.count(), 10000);
-  EXPECT_EQ(call.ttl / 2 + 1s, 6s);
-  EXPECT_EQ(std::chrono::duration_cast<std::chrono::seconds>(call.ttl).count(), 10);
-  EXPECT_EQ(std::min(call.ttl, 5ms), 5ms);
-  EXPECT_EQ(std::max(5ms, call.ttl), 10s);
-  EXPECT_EQ(std::clamp(call.ttl, 5ms, 7ms), 7ms);
-  EXPECT_EQ(std::clamp(1ms, 5ms, call.ttl), 5ms);
-  std::chrono::milliseconds& reference = call.ttl;
-  reference = 3s;
-  auto other = 4000ms;
-  std::swap(call.ttl, other);
-  EXPECT_EQ(other, 3s);
-  call.ttl += 1s;
-  EXPECT_EQ(ttl_of({.nodes = {kSentinel}}, call), 5s);
-}
-
-TEST(DefaultTtl, TheFieldMixesWithMillisecondsWhereTypesMustMatch) {
-  const AcquireOptions call{.ttl = 4s};
-  EXPECT_EQ(call.watchdog ? call.ttl : 5ms, 4s);
-  EXPECT_EQ(std::min({call.ttl, 5ms, 7ms}), 5ms);
-  EXPECT_EQ(std::max({5ms, call.ttl, 7ms}), 4s);
-  EXPECT_EQ(std::chrono::duration_cast<decltype(call.ttl)>(2500us), 2ms);
-  static_assert(std::is_same_v<decltype(std::min({1s, 2s})), std::chrono::seconds>);
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "lock/config/password_file.h"
+#include "lock/core/base/ttl.h"
 #include "lock/core/messages/request.h"
 #include "lock/core/vote/validity.h"
 #include "redlock/node_url.h"
@@ -299,7 +300,7 @@ TEST(AcquireOptions, TtlIsLongerThanItsDrift) {
   for (int ms = -10; ms <= 1000; ++ms) {
     AcquireOptions options;
     options.ttl = milliseconds{ms};
-    const bool works = options.ttl > core::drift(options.ttl) + core::kSignalMargin;
+    const bool works = core::ttl_of(options) > core::drift(core::ttl_of(options)) + core::kSignalMargin;
     EXPECT_EQ(errors(options).empty(), works) << ms;
   }
 }

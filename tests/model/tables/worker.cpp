@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "databases/record/record_text.h"
+#include "lock/core/base/ttl.h"
 
 namespace redlock::sim {
 
@@ -73,7 +74,7 @@ void Worker::try_beside() {
       host_->client().release(call, nullptr);
     });
   };
-  const AcquireOptions tries{.ttl = job_.options.ttl, .wait = core::Millis{0}, .watchdog = false};
+  const AcquireOptions tries{.ttl = core::ttl_of(job_.options), .wait = core::Millis{0}, .watchdog = false};
   if (!host_->client().acquire({*LockName::make(job_.name), tries, job_.sharing}, done, events))
     database_.fail("progress", "a try was refused");
 }

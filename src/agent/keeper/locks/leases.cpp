@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/keeper/locks/by_token.h"
+#include "lock/core/base/ttl.h"
 #include "lock/core/vote/validity.h"
 
 namespace redlock::keeper {
@@ -62,7 +63,7 @@ std::uint64_t Leases::acquire(std::uint64_t client, Request request, const Acqui
   const bool is_plain = request.is_plain();
   AcquireOptions& options = request.options;
   options.watchdog = !is_plain;
-  options.min_validity = options.ttl / 3;  // with less, its first extension might come too late
+  options.min_validity = core::ttl_of(options) / 3;  // with less, its first extension might come too late
   const auto granted = [=, this](expected<client::Granted, Error> lease) {
     const auto holder = holders_.find(client);
     if (holder == holders_.end() || holder->second.calls.erase(number) == 0) {
@@ -116,7 +117,7 @@ Leases::Lease& Leases::add(const Request& request, const Ticket& ticket, const c
   lease.change = {.kind = Change::Kind::extend,
                   .name = request.names.front().str(),
                   .value = std::string(request.options.note.view()),
-                  .ttl = request.options.ttl,
+                  .ttl = core::ttl_of(request.options),
                   .token = token,
                   .holder = request.holder};
   lease.names = request.names;

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "lock/core/base/ttl.h"
 #include "lock/core/vote/grant.h"
 #include "lock/core/vote/validity.h"
 
@@ -67,9 +68,9 @@ expected<void, Error> Adoptions::ask_for_lock(CallId id, core::Millis wait) {
   Adoption& adoption = *find(id);
   core::LockRequest request{adoption_lock_of(adoption.request->adopted->token, adoption.uses_fallback)};
   AcquireOptions& options = request.options;
-  options.ttl = adoption.request->options.ttl;
+  options.ttl = core::ttl_of(adoption.request->options);
   options.watchdog = adoption.request->options.watchdog;
-  options.try_timeout = std::chrono::ceil<core::Millis>(core::wait_basis(options.ttl) / 2);
+  options.try_timeout = std::chrono::ceil<core::Millis>(core::wait_basis(core::ttl_of(options)) / 2);
   options.wait = std::min(wait, *options.try_timeout);
   // The keys of the adoption lock must outlast those of the lease.
   const KeySpec keys{.is_own = true, .extra_ttl = core::max_key_lifetime(context_.config.max_ttl)};

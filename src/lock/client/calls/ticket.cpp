@@ -2,13 +2,15 @@
 
 #include <chrono>
 
+#include "lock/core/base/ttl.h"
+
 namespace redlock::client {
 
 Ticket::Ticket(core::LockRequest&& request)
     : called_at(request.called_at),
       is_excess(request.is_excess),
       stop_(std::move(request.options.stop)),
-      ttl_(request.options.ttl),
+      ttl_(core::ttl_of(request.options)),
       wait_(request.options.wait),
       hash_(HashedName(request.name.str()).hash),
       sharing_(request.sharing),

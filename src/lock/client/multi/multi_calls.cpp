@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "lock/core/api/lock_request.h"
+#include "lock/core/base/ttl.h"
 #include "lock/core/vote/validity.h"
 
 namespace redlock::client {
@@ -287,7 +288,7 @@ void MultiCalls::look(MultiCall& call) {
     part.value.round = core::next(part.value.round);
     send(context_,
          core::send_action(core::NodeSet::first(context_.nodes), part.value.round,
-                           core::LookRequest{part.value.token}, call.options.ttl),
+                           core::LookRequest{part.value.token}, core::ttl_of(call.options)),
          held->key, {part.slot, part.generation, {}, Machine::multi});
   });
 }
@@ -366,7 +367,7 @@ void MultiCalls::begin_raise(PartEntry& part, MultiCall& call) {
   part.value.round = core::next(part.value.round);
   part.value.raise =
       core::CounterRaise(context_.nodes, part.value.token, call.fencing, context_.config.max_ttl,
-                         call.options.ttl, part.value.round, scheduler_.now(), sends_);
+                         core::ttl_of(call.options), part.value.round, scheduler_.now(), sends_);
   for (const core::Action& action : sends_)
     send(context_, action, held->key, {part.slot, part.generation, {}, Machine::multi});
   sends_.clear();

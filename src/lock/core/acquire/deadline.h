@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "lock/core/base/time.h"
+#include "lock/core/base/ttl.h"
 #include "lock/core/vote/stall.h"
 #include "redlock/options.h"
 
@@ -14,7 +15,7 @@ namespace redlock::core {
 
 // How long a try waits for nodes that are late.
 inline Micros try_timeout(const AcquireOptions& options) {
-  const Micros longest = stall_timeout(options.ttl, options.min_validity);
+  const Micros longest = stall_timeout(ttl_of(options), options.min_validity);
   return options.try_timeout ? std::min<Micros>(*options.try_timeout, longest) : longest;
 }
 

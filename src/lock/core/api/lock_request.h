@@ -97,11 +97,11 @@ inline expected<Sharing, Error> sharing_of(bool shared, std::optional<int> permi
 
 // Interprets the values that are not meant literally.
 inline void adapt_options(AcquireOptions& options, const ClientOptions& client) {
-  // Released programs rely on max_ttl shortening even an explicit 10 s. Without the watchdog, the caller may
-  // need the whole time, so that stays an error.
-  if (options.ttl == AcquireOptions::kDefaultTtl && options.watchdog) {
-    if (!options.ttl.is_set() && client.default_ttl) options.ttl = *client.default_ttl;
-    options.ttl = std::min(options.ttl, client.max_ttl);
+  if (!options.ttl) {
+    // Without the watchdog, the caller may need the whole time, so a shorter max_ttl is an error.
+    options.ttl = options.watchdog
+                      ? std::min(client.default_ttl.value_or(AcquireOptions::kDefaultTtl), client.max_ttl)
+                      : AcquireOptions::kDefaultTtl;
   }
   constexpr std::chrono::years kUnlimited{100};  // also covers nanoseconds::max(), which is 292 years
   if (options.wait >= kUnlimited) options.wait.reset();

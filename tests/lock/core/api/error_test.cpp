@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include <sstream>
+
 #include <set>
 #include <string>
 #include <vector>
@@ -150,6 +152,26 @@ TEST(Message, ManyNodesWithOneAnswerAreOneClause) {
   const auto line = error.message();
   EXPECT_EQ(line.find("connection lost"), line.rfind("connection lost"));
   for (const auto& node : error.nodes) EXPECT_THAT(line, HasSubstr(node.node));
+}
+
+// A wrapper that an Error converts to, and whose operator prints a temporary Error.
+class ErrorWrapper {
+ public:
+  ErrorWrapper(Error error) : error_(std::move(error)) {}  // NOLINT(google-explicit-constructor)
+  [[nodiscard]] Error error() const { return error_; }
+
+ private:
+  Error error_;
+};
+std::ostream& operator<<(std::ostream& out, const ErrorWrapper& wrapper) {
+  return out << wrapper.error();
+}
+
+TEST(Message, IsWhatAStreamGetsEvenThroughAWrapper) {
+  const Error error{ErrorCode::contended, "by a test", {}, {}};
+  std::ostringstream out;
+  out << error << ErrorWrapper(error);
+  EXPECT_EQ(out.str(), error.message() + error.message());
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "lock/core/base/ttl.h"
 #include "lock/core/vote/validity.h"
 
 namespace redlock::sim {
@@ -297,7 +298,7 @@ void LibraryWorkload::request(int repetitions, std::optional<std::size_t> sectio
   }
   if (dice_.chance(100000)) requests_.end(kConnection);
   const bool goes_on = is_held || (status && status->state == State::waiting && !section);
-  const Micros pause = dice_.skewed(Micros{wish.options.ttl} / 2);
+  const Micros pause = dice_.skewed(Micros{core::ttl_of(wish.options)} / 2);
   if (goes_on && repetitions > 0)
     return process_.post(sent + pause, [=, this] { request(repetitions - 1, section); });
   if (dice_.coin()) return think();

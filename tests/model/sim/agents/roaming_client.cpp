@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "lock/core/base/ttl.h"
+
 namespace redlock::sim {
 
 using namespace std::chrono_literals;
@@ -54,7 +56,7 @@ void RoamingClient::repeat(const SharedCall& call, int repetitions) {
   const Micros sent = world_.queue.now();
   const bool has_expired = !call->sections.empty() && history_.sections[call->sections.front()].until <= sent;
   if (repetitions == 0 || has_expired || call->is_over || world_.calm()) return end(*call);
-  const Micros ttl{call->request.options.ttl};
+  const Micros ttl{core::ttl_of(call->request.options)};
   world_.queue.at(sent + dice_.between(1us, ttl / 4), [=, this] { repeat(call, repetitions - 1); });
   const Agent agent = choose_agent();
   if (agent.is_released && call->sections.empty()) call->ticket.reset();

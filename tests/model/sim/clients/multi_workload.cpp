@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "lock/core/base/ttl.h"
+
 namespace redlock::sim {
 
 using core::Micros;
@@ -77,10 +79,10 @@ AcquireOptions MultiWorkload::draw_options() {
   } else if (dice_.coin()) {
     options.wait = Millis{dice_.between(1, 3000)};
   }
-  if (dice_.chance(200000)) options.min_validity = options.ttl / 2;
+  if (dice_.chance(200000)) options.min_validity = core::ttl_of(options) / 2;
   if (dice_.chance(100000) && !s.keeps_leases)
-    options.max_hold = options.ttl * dice_.between(1, 4) / 2 + Millis{20};
-  if (!options.max_hold && dice_.chance(s.min_hold_per_million)) options.min_hold = options.ttl / 2;
+    options.max_hold = core::ttl_of(options) * dice_.between(1, 4) / 2 + Millis{20};
+  if (!options.max_hold && dice_.chance(s.min_hold_per_million)) options.min_hold = core::ttl_of(options) / 2;
   return options;
 }
 
@@ -92,7 +94,7 @@ void MultiWorkload::acquire(std::size_t who) {
   if (winding_down_ && !in_ring) return;
   const AcquireOptions options = draw_options();
   actor.names = draw_names(who);
-  actor.ttl = options.ttl;
+  actor.ttl = core::ttl_of(options);
   std::string all;
   std::vector<LockName> names;
   for (const std::string& name : actor.names) {
@@ -102,7 +104,8 @@ void MultiWorkload::acquire(std::size_t who) {
   std::optional<Micros> bound;
   // With a `wait` of 0, a call tries only once. That may take several rounds of requests, for split
   // votes, the fencing token and enough validity. So the call must be answered within three times the ttl.
-  if (options.wait) bound = options.wait->count() > 0 ? Micros{*options.wait} : Micros{options.ttl} * 3;
+  if (options.wait)
+    bound = options.wait->count() > 0 ? Micros{*options.wait} : Micros{core::ttl_of(options)} * 3;
   const auto id = begin("acquire" + all, bound);
   // When a run begins, some processes are not yet subscribed to hand-over messages. Nodes hand no lock to
   // these, so later calls overtake theirs. Do not count that during the first 100 ms.
@@ -111,8 +114,8 @@ void MultiWorkload::acquire(std::size_t who) {
     return process_.alive() && process_.client().is_in_lobby(actors_[who].call);
   };
   actor.waits = begins ? 0 : observer_.crossings().waits(actor.names, process_.truth(), is_in_lobby);
-  world_.trace(process_.truth(), process_.name(), "ACQUIRES", all, "ttl", options.ttl.count(), "wait",
-               options.wait ? options.wait->count() : -1, "watchdog", options.watchdog);
+  world_.trace(process_.truth(), process_.name(), "ACQUIRES", all, "ttl", core::ttl_of(options).count(),
+               "wait", options.wait ? options.wait->count() : -1, "watchdog", options.watchdog);
   client::LeaseEvents events;
   events.extended = [this, who](core::Instant end) {
     each_token(who, [&](Token token) { observer_.extended(process_, token, end); });

@@ -4,6 +4,8 @@
 #include <string>
 #include <utility>
 
+#include "lock/core/base/ttl.h"
+
 namespace redlock::sim {
 
 using namespace std::chrono_literals;
@@ -131,7 +133,7 @@ core::LockRequest Overload::draw_request(int service) {
       break;
     case Sale::Kind::like_an_agent:
       options.watchdog = false;
-      options.min_validity = options.ttl / 3;
+      options.min_validity = core::ttl_of(options) / 3;
       break;
     case Sale::Kind::permits:
       request.sharing = core::permits(2);

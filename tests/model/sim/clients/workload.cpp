@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "lock/core/base/ttl.h"
+
 namespace redlock::sim {
 
 using core::Micros;
@@ -67,11 +69,12 @@ AcquireOptions Workload::draw_options() {
   } else if (dice_.chance(700000)) {
     options.wait = Millis{dice_.between(1, s.is_slow() ? s.max_ttl.count() * 2 : 3000)};
   }
-  if (dice_.chance(200000)) options.min_validity = options.ttl / 2;
+  if (dice_.chance(200000)) options.min_validity = core::ttl_of(options) / 2;
   if (dice_.chance(s.max_hold_per_million))
-    options.max_hold = options.ttl * dice_.between(1, 4) / 2 + Millis{20};
+    options.max_hold = core::ttl_of(options) * dice_.between(1, 4) / 2 + Millis{20};
   if (s.min_hold_per_million > 0 && !options.max_hold && dice_.chance(s.min_hold_per_million))
-    options.min_hold = std::min(options.ttl * dice_.between(1, 6) / 2, s.guard ? s.max_ttl : s.ttl_high);
+    options.min_hold =
+        std::min(core::ttl_of(options) * dice_.between(1, 6) / 2, s.guard ? s.max_ttl : s.ttl_high);
   options.watchdog = dice_.chance(s.watchdog_per_million);
   options.want_time_left = dice_.coin();
   options.fencing = s.fenced_per_million > 0 && dice_.chance(s.fenced_per_million);
@@ -83,7 +86,8 @@ AcquireOptions Workload::draw_options() {
 void Workload::draw_for_cohort(AcquireOptions& options) {
   if (cohorts_.chance(50000)) options.value = cohorts_.coin() ? "a" : "b";
   if (options.min_hold > Millis{0} && cohorts_.coin()) options.min_hold = Millis{cohorts_.between(1, 10)};
-  if (options.wait > Millis{0} && cohorts_.chance(100000)) options.min_validity = options.ttl * 9 / 10;
+  if (options.wait > Millis{0} && cohorts_.chance(100000))
+    options.min_validity = core::ttl_of(options) * 9 / 10;
 }
 
 core::Sharing Workload::draw_sharing() {
@@ -135,16 +139,17 @@ void Workload::call(std::size_t who, const std::string& name, const AcquireOptio
                     std::optional<Token> adopted, core::Sharing sharing) {
   auto& actor = actors_[who];
   actor.name = name;
-  actor.ttl = options.ttl;
+  actor.ttl = core::ttl_of(options);
   std::optional<Micros> bound;
   // Split votes take several round trips to resolve, and each may take a third of the TTL.
-  const Micros longest_try =
-      world_.swarm.wait_queue ? std::min<Micros>(3 * options.ttl, Millis{30000}) : options.ttl;
+  const Micros longest_try = world_.swarm.wait_queue
+                                 ? std::min<Micros>(3 * core::ttl_of(options), Millis{30000})
+                                 : core::ttl_of(options);
   if (options.wait) bound = options.wait->count() > 0 ? Micros{*options.wait} : longest_try;
-  if (adopted) bound = 2 * Micros{options.ttl} + Micros{world_.swarm.connect_timeout};
+  if (adopted) bound = 2 * Micros{core::ttl_of(options)} + Micros{world_.swarm.connect_timeout};
   const auto id = begin((adopted ? "adopt " : "acquire ") + name, bound);
   world_.trace(process_.truth(), process_.name(), adopted ? "ADOPTS" : "ACQUIRES", name, "ttl",
-               options.ttl.count(), "wait", options.wait ? options.wait->count() : -1, "watchdog",
+               core::ttl_of(options).count(), "wait", options.wait ? options.wait->count() : -1, "watchdog",
                options.watchdog);
   actor.asked = {observer_.cohorts().began(), options, sharing};
   actor.watched = observer_.liveness().began(process_, name, options);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "lock/core/base/ttl.h"
 #include "tests/model/sim/agents/agent_workload.h"
 
 namespace redlock::sim {
@@ -162,7 +163,7 @@ void Routine::arrive(std::size_t service, Micros at, const core::LockRequest& re
 
 void Routine::end(Instance& instance, RoutineCall& call) {
   call.ended = instance.process->truth();
-  if (!call.agent_error.empty()) call.ended += 2 * Millis{call.request.options.ttl};
+  if (!call.agent_error.empty()) call.ended += 2 * Millis{core::ttl_of(call.request.options)};
   --instance.busy;
   close_if_drained(instance);
 }
@@ -223,7 +224,7 @@ void Routine::keep(Instance& instance, RoutineCall& call, Micros until) {
   using Kind = verify::Command::Kind;
   Process& process = *instance.process;
   const Micros from = process.truth();
-  const Micros next = std::min(from + Millis{call.request.options.ttl} / 4, until);
+  const Micros next = std::min(from + Millis{core::ttl_of(call.request.options)} / 4, until);
   process.post(next, [&, this, from, next, until] {
     observer_.held_by_outsider(call.request.name.str(), from, process.truth());
     command(instance, call, next == until ? Kind::release : Kind::extend,
@@ -239,8 +240,8 @@ void Routine::command(Instance& instance, RoutineCall& call, verify::Command::Ki
                       std::function<void(bool)> then) {
   const auto position = std::ranges::find(calls_, &call, [](const RoutineCall& one) { return &one; });
   const std::string value = std::to_string(position - calls_.begin());
-  keeper::Program program =
-      program_for({kind, call.who, call.request.name.str(), value, value}, call.request.options.ttl);
+  keeper::Program program = program_for({kind, call.who, call.request.name.str(), value, value},
+                                        core::ttl_of(call.request.options));
   instance.agent->start(std::move(program), [&, this, kind, then = std::move(then)](
                                                 const keeper::Reply& reply, auto /*good_until*/) {
     AgentHistory::Entry entry{{kind}};

@@ -13,7 +13,6 @@
 #include <redlock/duration.h>
 #include <redlock/error.h>
 #include <redlock/export.h>
-#include <redlock/fallback.h>
 #include <redlock/fencing.h>
 #include <redlock/guard_admin.h>
 #include <redlock/leader.h>
@@ -37,7 +36,6 @@
 #include <redlock/slots.h>
 #include <redlock/testing.h>
 #include <redlock/token.h>
-#include <redlock/ttl_option.h>
 #include <redlock/version.h>
 
 #include <prometheus/registry.h>
@@ -203,7 +201,7 @@ void on_a_loop() {
 
 void in_memory() {
   redlock::testing::World world;
-  redlock::testing::LockManager ours(world), others(world);
+  redlock::LockManager ours = world.manager(), others = world.manager();
   auto lease = ours.acquire("a", {.fencing = true});
   expect(lease && lease->fencing_token() > 0U, "with a fencing token");
   expect(lease && lease->valid_for() > 0ms && world.owner("a") == lease->token(), "the lock is ours");
@@ -215,7 +213,7 @@ void in_memory() {
   const auto second = first;
   expect(!first.release() && second.lost().stop_requested(), "a copy shares its end");
   world.restore();
-  expect(others.with_lock("a", {}, [](const std::stop_token&) { return 42; }) == 42, "then it is another's");
+  expect(others.with_lock("a", {}, [](const redlock::Lease&) { return 42; }) == 42, "then it is another's");
 }
 
 void metrics() {
