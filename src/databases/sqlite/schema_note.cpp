@@ -1,7 +1,8 @@
 #include "databases/sqlite/schema_note.h"
 
 #include <algorithm>
-#include <cstdint>
+
+#include "databases/sql/access/fnv.h"
 
 namespace redlock::sqlite {
 namespace {
@@ -12,19 +13,12 @@ std::string_view take_line(std::string_view& text) {
   return line;
 }
 
-// FNV-1a, which is the same in every build.
-std::string hash_of(std::string_view text) {
-  std::uint64_t value = 0xcbf29ce484222325U;
-  for (const char c : text) value = (value ^ static_cast<unsigned char>(c)) * 0x100000001b3U;
-  return std::to_string(value);
-}
-
 }  // namespace
 
 SchemaNote check_schema(std::string_view read) {
   SchemaNote found{std::string(take_line(read)), {}};
   const std::string_view stored = take_line(read);
-  const std::string hash = ' ' + hash_of(read);
+  const std::string hash = ' ' + std::to_string(sql::fnv1a(read));
   const std::string note = found.version + hash;
   if (stored == note) return found;
   // Of several processes, only the first one changes the id.

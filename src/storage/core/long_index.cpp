@@ -26,17 +26,6 @@ std::optional<Millis> read_ttl(std::string_view digits) {
   return Millis{static_cast<std::int64_t>(*ms)};
 }
 
-std::optional<std::string> unescape_key(std::string_view text) {
-  std::string key(take_field(text, '%'));
-  while (!text.empty()) {
-    const auto byte = unhex(text.substr(0, 2));
-    if (!byte) return std::nullopt;
-    text.remove_prefix(2);
-    (key += *byte) += take_field(text, '%');
-  }
-  return key;
-}
-
 std::optional<Defect> defect_of(const LockCopies& lock, int nodes) {
   if (!lock.may_be_held(nodes))
     return Defect{lock.token, std::string(lock.key), Defect::Kind::leftover, lock.listing};
@@ -49,15 +38,7 @@ std::optional<Defect> defect_of(const LockCopies& lock, int nodes) {
 }  // namespace
 
 std::string escape_key(std::string_view key) {
-  std::string text;
-  for (const char& byte : key) {
-    if (static_cast<unsigned char>(byte) <= ' ' || byte == '%') {
-      (text += '%') += hex({&byte, 1});
-    } else {
-      text += byte;
-    }
-  }
-  return text;
+  return percent_encoded(key, [](char c) { return static_cast<unsigned char>(c) > ' ' && c != '%'; });
 }
 
 std::string index_text(const IndexPage& page) {
@@ -78,7 +59,7 @@ std::optional<IndexPage> read_index(std::string_view text) {
     const auto expected_ttl = read_ttl(take_field(line, ' '));
     const auto token = Token::parse(take_field(line, ' '));
     const std::string_view version = take_field(line, ' ');
-    auto key = unescape_key(line);
+    auto key = percent_decoded(line);
     if (!ttl || !expected_ttl || !token || !key) return std::nullopt;
     page.entries.push_back({*token, std::move(*key), std::string(version), *expected_ttl, *ttl});
   }

@@ -3,6 +3,8 @@
 #include <chrono>
 
 #include "databases/sql/access/fields.h"
+#include "databases/sql/access/fnv.h"
+#include "lock/core/base/fields.h"
 #include "redlock/token.h"
 
 namespace redlock::sql {
@@ -13,11 +15,7 @@ using core::ServerId;
 // Maps a text to a number that differs for different texts. These texts are not secret, and nobody gains from
 // a collision, so a simple hash (FNV-1a) is enough.
 ServerId id_of(std::string_view text) {
-  const auto hash = [text](std::uint64_t value) {
-    for (const char c : text) value = (value ^ static_cast<unsigned char>(c)) * 0x100000001b3U;
-    return value;
-  };
-  return {hash(0xcbf29ce484222325U), hash(0x84222325cbf29ce4U)};
+  return {fnv1a(text), fnv1a(text, 0x84222325cbf29ce4U)};
 }
 
 std::string text_of(const ServerId& id) {
@@ -27,7 +25,7 @@ std::string text_of(const ServerId& id) {
 }  // namespace
 
 std::optional<std::int64_t> number(const Cell& cell) {
-  return cell ? read_number<std::int64_t>(*cell) : std::nullopt;
+  return cell ? core::parse_number<std::int64_t>(*cell) : std::nullopt;
 }
 
 std::optional<core::Verification> read_facts(const Row& row, const core::Instant& sent,
@@ -77,8 +75,8 @@ std::optional<core::Mark> read_mark(std::string_view text) {
   const auto& fields = *found;
   const auto server = Token::parse(fields[1]);
   const auto history = Token::parse(fields[2]);
-  const auto nodes = read_number<std::uint8_t>(fields[3]);
-  const auto max_ttl = read_number<std::int64_t>(fields[4]);
+  const auto nodes = core::parse_number<std::uint8_t>(fields[3]);
+  const auto max_ttl = core::parse_number<std::int64_t>(fields[4]);
   if (fields[0] != "1" || !server || !history || !nodes || !max_ttl || !core::Deployment::fits(fields[5]))
     return std::nullopt;
   core::Mark mark;

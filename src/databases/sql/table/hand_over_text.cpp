@@ -3,6 +3,7 @@
 #include <cstdint>
 
 #include "databases/sql/access/fields.h"
+#include "lock/core/base/fields.h"
 #include "lock/core/base/hex.h"
 #include "redlock/token.h"
 
@@ -23,9 +24,9 @@ std::optional<HeardHandOver> read_hand_over_text(std::string_view text) {
   if (!found) return std::nullopt;
   const auto& fields = *found;
   const auto token = Token::parse(fields[1]);
-  const auto heartbeat = read_number<std::uint32_t>(fields[2]);
-  const auto fencing = read_number<core::Fencing>(fields[3]);
-  const auto share = read_number<std::uint16_t>(fields[4]);
+  const auto heartbeat = core::parse_number<std::uint32_t>(fields[2]);
+  const auto fencing = core::parse_number<core::Fencing>(fields[3]);
+  const auto share = core::parse_number<std::uint16_t>(fields[4]);
   auto key = core::unhex(fields[5]);
   if (fields[0] != "1" || !token || !heartbeat || !fencing || !share || !key || key->empty())
     return std::nullopt;

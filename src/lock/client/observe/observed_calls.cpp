@@ -11,6 +11,7 @@
 #include "lock/client/calls/adoptions.h"
 #include "lock/client/calls/ticket.h"
 #include "lock/client/multi/multi_calls.h"
+#include "lock/core/base/hex.h"
 
 namespace redlock::client {
 namespace {
@@ -20,9 +21,9 @@ constexpr std::size_t kShownDigits = 8;
 
 // Writes the first digits of Token::to_string().
 void write_digits(Token token, std::string& text) {
-  text.resize(kShownDigits);
-  for (std::size_t i = 0; i < kShownDigits; ++i)
-    text[i] = "0123456789abcdef"[(token.high >> (60U - 4U * i)) & 15U];
+  char digits[16];
+  core::write_hex(token.high, digits);
+  text.assign(digits, kShownDigits);
 }
 
 }  // namespace

@@ -5,8 +5,9 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
-#include <charconv>
+#include <utility>
 
+#include "lock/core/base/fields.h"
 #include "lock/core/base/hex.h"
 
 namespace redlock::options {
@@ -36,36 +37,22 @@ ParseError parse_host(std::string_view text, bool bracketed, std::string& host) 
 }  // namespace
 
 ParseError decode(std::string_view part, std::string_view what, std::string& out) {
-  out.clear();
-  for (std::size_t i = 0; i < part.size(); ++i) {
-    if (part[i] != '%') {
-      out += part[i];
-      continue;
-    }
-    unsigned char byte = 0;
-    const char* const digits = part.data() + i + 1;
-    if (i + 2 >= part.size() || std::from_chars(digits, digits + 2, byte, 16).ptr != digits + 2)
-      return std::string(what) + ": % must be followed by two hexadecimal digits (encode a literal % as %25)";
-    out += static_cast<char>(byte);
-    i += 2;
-  }
+  auto bytes = core::percent_decoded(part);
+  if (!bytes)
+    return std::string(what) + ": % must be followed by two hexadecimal digits (encode a literal % as %25)";
+  out = std::move(*bytes);
   return std::nullopt;
 }
 
 std::string encoded(std::string_view text) {
-  std::string result;
-  for (const char& c : text) {
-    const bool plain = std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '.' || c == '-' || c == '_';
-    result += plain ? std::string(1, c) : '%' + core::hex({&c, 1});
-  }
-  return result;
+  return core::percent_encoded(text, [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '.' || c == '-' || c == '_';
+  });
 }
 
 std::optional<std::uint32_t> parse_number(std::string_view digits, std::uint32_t max) {
-  std::uint32_t value = 0;
-  const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), value);
-  if (read.ec != std::errc{} || read.ptr != digits.data() + digits.size() || value > max) return std::nullopt;
-  return value;
+  const auto value = core::parse_number<std::uint32_t>(digits);
+  return value <= max ? value : std::nullopt;
 }
 
 std::string lower(std::string_view text) {

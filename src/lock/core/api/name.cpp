@@ -2,6 +2,7 @@
 #include "redlock/name.h"
 
 #include "lock/core/base/failure.h"
+#include "lock/core/base/hex.h"
 
 namespace redlock {
 
@@ -16,16 +17,7 @@ expected<LockName, Error> LockName::make(std::string name) {
 std::string printable(std::string_view bytes) {
   std::string out;
   out.reserve(bytes.size());
-  for (const char c : bytes) {
-    if (c >= ' ' && c <= '~') {
-      out += c;
-      continue;
-    }
-    const auto byte = static_cast<unsigned char>(c);
-    out += "\\x";
-    out += "0123456789abcdef"[byte >> 4U];
-    out += "0123456789abcdef"[byte & 15U];
-  }
+  for (const char& c : bytes) out += c >= ' ' && c <= '~' ? std::string(1, c) : "\\x" + core::hex({&c, 1});
   return out;
 }
 

@@ -2,8 +2,7 @@
 // tokens from other tools.
 #include "redlock/token.h"
 
-#include <array>
-#include <cstring>
+#include "lock/core/base/hex.h"
 
 namespace redlock {
 namespace {
@@ -18,26 +17,11 @@ int digit_value(char c) {
   return -1;
 }
 
-// Each request to each node contains a token, so the digits are written in pairs.
-constexpr auto kDigitsOfByte = [] {
-  constexpr std::string_view kHex = "0123456789abcdef";
-  std::array<std::array<char, 2>, 256> pairs{};
-  for (std::size_t byte = 0; byte < pairs.size(); ++byte) pairs[byte] = {kHex[byte / 16], kHex[byte % 16]};
-  return pairs;
-}();
-
-void write_half(std::uint64_t half, char* out) {
-#pragma GCC unroll 8
-  for (std::size_t end = kDigitsPerHalf; end > 0; end -= 2, half >>= 8U) {
-    std::memcpy(out + end - 2, kDigitsOfByte[half & 255U].data(), 2);
-  }
-}
-
 }  // namespace
 
 void Token::write_to(char* out) const {
-  write_half(high, out);
-  write_half(low, out + kDigitsPerHalf);
+  core::write_hex(high, out);
+  core::write_hex(low, out + kDigitsPerHalf);
 }
 
 std::string Token::to_string() const {

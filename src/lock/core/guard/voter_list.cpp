@@ -9,11 +9,10 @@
 #include "lock/core/guard/voter_list.h"
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 #include <utility>
 
 #include "lock/core/base/fields.h"
+#include "lock/core/base/hex.h"
 #include "redlock/name.h"
 
 namespace redlock::core {
@@ -23,10 +22,9 @@ constexpr std::string_view kVotersFormat = "voters1";
 constexpr std::size_t kMaxText = 65536;
 
 std::string hex_digits(std::uint64_t value) {
-  std::array<char, 16> digits{};
-  const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), value, 16).ptr;
-  const std::string text(digits.data(), end);
-  return std::string(digits.size() - text.size(), '0') + text;
+  std::string digits(16, '0');
+  write_hex(value, digits.data());
+  return digits;
 }
 
 bool is_plain(char c) {
@@ -34,31 +32,8 @@ bool is_plain(char c) {
 }
 
 std::string encode(std::string_view name) {
-  std::string text;
-  for (const char c : name) {
-    if (is_plain(c) && (c != '-' || !text.empty())) {
-      text += c;
-    } else {
-      text += '%' + hex_digits(static_cast<unsigned char>(c)).substr(14);
-    }
-  }
-  return text;
-}
-
-std::optional<std::string> decode(std::string_view text) {
-  std::string name;
-  while (!text.empty()) {
-    if (text.front() != '%') {
-      name += text.front();
-      text.remove_prefix(1);
-      continue;
-    }
-    const auto code = text.size() < 3 ? std::nullopt : parse_number<std::uint8_t, 16>(text.substr(1, 2));
-    if (!code) return std::nullopt;
-    name += static_cast<char>(*code);
-    text.remove_prefix(3);
-  }
-  return name;
+  const std::string text = percent_encoded(name, is_plain);
+  return text.starts_with('-') ? "%2d" + text.substr(1) : text;
 }
 
 std::optional<VoterNode> parse_node(std::string_view field) {
@@ -67,12 +42,12 @@ std::optional<VoterNode> parse_node(std::string_view field) {
   if (node.leaving) {
     field.remove_prefix(1);
     const auto names = take_field(field, '>');
-    auto successor = decode(std::exchange(field, names));
+    auto successor = percent_decoded(std::exchange(field, names));
     if (!successor) return std::nullopt;
     node.successor = std::move(*successor);
   }
   while (!field.empty()) {
-    auto name = decode(take_field(field, ','));
+    auto name = percent_decoded(take_field(field, ','));
     if (!name) return std::nullopt;
     node.names.push_back(std::move(*name));
   }

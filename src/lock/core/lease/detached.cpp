@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "lock/core/base/fields.h"
+#include "lock/core/base/hex.h"
 #include "lock/core/vote/fencing.h"
 #include "redlock/duration.h"
 #include "redlock/name.h"
@@ -15,7 +16,6 @@ namespace {
 
 constexpr std::string_view kMark = "redlock1";
 constexpr std::string_view kFencedMark = "redlock2";
-constexpr std::string_view kHex = "0123456789ABCDEF";
 
 bool stands_as_it_is(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
@@ -23,38 +23,7 @@ bool stands_as_it_is(char c) {
 }
 
 std::string escaped(std::string_view bytes) {
-  std::string text;
-  for (const char c : bytes) {
-    if (stands_as_it_is(c)) {
-      text += c;
-      continue;
-    }
-    const auto byte = static_cast<unsigned char>(c);
-    text += '%';
-    text += kHex[byte >> 4U];
-    text += kHex[byte & 15U];
-  }
-  return text;
-}
-
-// The inverse of escaped(). Detached::parse accepts only text that escaped() can produce, so that each lease
-// has exactly one text form.
-std::optional<std::string> unescaped(std::string_view text) {
-  std::string bytes;
-  while (!text.empty()) {
-    if (text.front() != '%') {
-      bytes += text.front();
-      text.remove_prefix(1);
-      continue;
-    }
-    if (text.size() < 3) return std::nullopt;
-    const auto high = kHex.find(text[1]);
-    const auto low = kHex.find(text[2]);
-    if (high == std::string_view::npos || low == std::string_view::npos) return std::nullopt;
-    bytes += static_cast<char>(high * 16 + low);
-    text.remove_prefix(3);
-  }
-  return bytes;
+  return core::percent_encoded(bytes, stands_as_it_is, core::Letters::upper);
 }
 
 std::optional<std::uint64_t> fencing_of(std::string_view field) {
@@ -87,7 +56,8 @@ expected<Detached, std::string> Detached::parse(std::string_view text) {
   std::optional<std::uint64_t> fencing;
   if (mark == kFencedMark && !(fencing = fencing_of(core::take_field(text))))
     return invalid("the fourth field must be a fencing token (a number without leading zeros)");
-  auto name = unescaped(text);
+  // Accept only what escaped() writes, so that each lease has exactly one text form.
+  auto name = core::percent_decoded(text);
   if (!name || escaped(*name) != text) return invalid("the lock name is not escaped correctly");
   if (const auto checked = LockName::make(*name); !checked) return invalid(checked.error().detail);
   return Detached{std::move(*name), *token, *validity, fencing};
