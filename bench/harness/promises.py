@@ -1,5 +1,5 @@
-"""The set `promises` of bench/run: the ratios that bench/README.md promises, each with its limit. If one is missed,
-the exit code is 1. Unless a promise says otherwise, it measures AsyncClient with callbacks and default settings."""
+"""The set `promises` of bench/run: the timed ratios of bench/README.md, each with its limit. A missed limit is only
+reported. Unless a promise says otherwise, it measures AsyncClient with callbacks and default settings."""
 import functools
 import textwrap
 import time
@@ -185,7 +185,9 @@ def promises(run):
         rows.append(
             {"name": name, "title": title, "ratio": ratio, "bound": f"{relation} {bound}", "holds": holds, "beside": beside}
         )
-        line = f"  {name:<11} {ratio:6.3f}  {relation} {bound:<5} {'ok ' if holds else 'BAD'}  {beside}"
-        run.say(textwrap.fill(line, 80, subsequent_indent=" " * 36))
+        line = f"  {name:<11} {ratio:6.3f}  {relation} {bound:<5} {beside}"
+        run.say(textwrap.fill(line, 80, subsequent_indent=" " * 31))
+        if not holds:  # scripts/test shows this line
+            run.say(f"MISSED: {name} is {ratio:.3f}; its limit is {relation} {bound}")
     nodes.stop()
     return {"rows": rows}

@@ -37,7 +37,7 @@ SETS = {
     "agent": ("clients of other languages, with the nodes themselves and through redlock agent", agent, 15),
     "dotnet": ("the NuGet package, RedLock.net and DistributedLock.Redis: 64 locks, and a hot one", package, 18),
     "core": ("machines and codec without any node: ns, allocations, MB/s", core, 5),
-    "promises": ("the promised ratios, with their bounds; the exit code is theirs", promises, 5),
+    "promises": ("the timed ratios, with their limits", promises, 5),
 }
 BUNDLES = {
     "quick": ("a small part of every set but promises, in about two minutes", [name for name in SETS if name != "promises"]),
