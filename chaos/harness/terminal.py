@@ -63,6 +63,9 @@ class Terminal:
         for problem in verdict["problems"]:
             self.say(f"     {problem}")
         if series.expect == "clean":
+            overlaps, inversions = len(verdict["overlaps"]), len(verdict["inversions"])
+            if overlaps or inversions:  # scripts/test shows this line
+                self.say(f"SAFETY: {series.id}: {overlaps} overlaps of two holders, {inversions} misordered fencing tokens")
             for breach in verdict.get("breaches", [])[:1]:
                 self.say(breach)
             self.figures(verdict)

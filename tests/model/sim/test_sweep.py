@@ -19,8 +19,14 @@ def sweep(seeds: int, *findings: str, status: int = 1) -> subprocess.CompletedPr
 
 class Sweep(unittest.TestCase):
     def test_a_safety_violation_or_a_crash_fails_it(self) -> None:
-        self.assertEqual(sweep(100_000, "FAULT seed 7: S1: two holders").returncode, 1)
-        self.assertEqual(sweep(100_000, status=134).returncode, 1)
+        for done in (sweep(100_000, "FAULT seed 7: S1: two holders"), sweep(100_000, status=134)):
+            self.assertEqual(done.returncode, 1)
+            self.assertIn("\nSAFETY: ", done.stdout)
+
+    def test_a_lease_lost_in_routine_operation_fails_it_as_a_liveness_failure(self) -> None:
+        done = sweep(100_000, "FAULT seed 7: L9: lost")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("\nLIVENESS: seed 7", done.stdout)
 
     def test_liveness_failures_are_listed_and_fail_it_above_one_in_2000_seeds(self) -> None:
         findings = ("LIVENESS seed 7: L13: one", "LIVENESS seed 8: L10: two")
@@ -28,6 +34,8 @@ class Sweep(unittest.TestCase):
         self.assertEqual(rare.returncode, 0, rare.stdout)
         self.assertIn("--seed 7", rare.stdout)
         self.assertIn("--seed 8", rare.stdout)
+        self.assertIn("\nLIVENESS: 2 of 4000 seeds", rare.stdout)
+        self.assertNotIn("SAFETY", rare.stdout)
         self.assertEqual(sweep(2000, *findings).returncode, 1)
 
 
