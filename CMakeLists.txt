@@ -51,7 +51,7 @@ endif()
 option(REDLOCK_BUILD_CLI "Build the program redlock" ${PROJECT_IS_TOP_LEVEL})
 set(REDLOCK_BUILD_TESTS ${redlock_tools_by_default} CACHE STRING
   "Build the tests: ON, OFF, or AUTO, which is ON if GoogleTest and Python are installed, unless BUILD_TESTING is OFF")
-option(REDLOCK_ALL_TESTS "Also register the tests that take hours or need further tools; scripts/test and scripts/soak run them" OFF)
+option(REDLOCK_ALL_TESTS "Also register the tests that take hours or need further tools; scripts/test runs them" OFF)
 set(REDLOCK_BUILD_BENCH ${redlock_tools_by_default} CACHE STRING "Build the benchmarks: ON, OFF, or AUTO for only on demand")
 set(REDLOCK_BUILD_EXAMPLES ${redlock_tools_by_default} CACHE STRING "Build the examples: ON, OFF, or AUTO for only on demand")
 option(REDLOCK_BUILD_MUTANTS "Build cores that are broken on purpose, with the tests" ON)

@@ -1,8 +1,8 @@
 # The functions that add tests. Each test is in exactly one group, which is its label in ctest and decides when
-# scripts/test or scripts/soak runs it. The target tests_LABEL builds what the tests with a label need, and nothing else.
+# scripts/test runs it. The target tests_LABEL builds what the tests with a label need, and nothing else.
 #
 # All functions take:
-#   GROUP name            the part of scripts/test or scripts/soak that runs it
+#   GROUP name            the part of scripts/test that runs it
 #   NEEDS target...       further programs that the test starts
 #   LABELS label...       `redis`, `postgresql`, `mariadb`: scripts/servers also runs it with other servers of that kind;
 #                         `threads`: ThreadSanitizer runs it
@@ -18,7 +18,7 @@ find_package(GTest REQUIRED)
 find_program(REDLOCK_DEBIAN_PYTHON python3 HINTS /usr/bin)
 mark_as_advanced(REDLOCK_DEBIAN_PYTHON)
 
-foreach(group quick basic main search mutants seeds fuzz examples outside tools packages builds soak files deploy windows managers contracts dotnet redis postgresql mariadb threads computes extra)
+foreach(group quick basic main search mutants spin fuzz examples outside tools packages builds endurance files deploy windows managers contracts dotnet redis postgresql mariadb threads computes extra)
   add_custom_target(tests_${group})
 endforeach()
 

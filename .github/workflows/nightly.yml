@@ -1,5 +1,5 @@
-# Runs scripts/soak, which resumes from the previous night's results. A failed run keeps the log of each failure, and prints how
-# to replay it.
+# Runs each part of `scripts/test nightly` in a job of its own, with a new seed. A failed job prints the command that replays it.
+# docs/internals/contributing.md says which failures block a release.
 name: nightly
 
 on:
@@ -14,9 +14,25 @@ concurrency:
   group: nightly
 
 jobs:
-  soak:
+  list:
     runs-on: ubuntu-24.04
-    timeout-minutes: 360 # the steps that have begun after four hours still finish
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "parts=$(scripts/test --list nightly | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  test:
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.list.outputs.parts) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
     container:
       image: debian:12
       options: --privileged --init
@@ -25,7 +41,7 @@ jobs:
         run: apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git curl bzip2 libatomic1 libicu72
       - uses: actions/checkout@v6
         with:
-          fetch-depth: 0 # the released versions are built from their commits
+          fetch-depth: 0 # the previous release is built from its commit
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
@@ -36,28 +52,22 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2 # for MySQL, other Redis versions, zig, helm and actionlint
         with:
           init-shell: none
-      - uses: actions/cache/restore@v5
+      - name: Continue with the inputs that the fuzzers have found
+        if: matrix.part == 'fuzz'
+        uses: actions/cache@v5
         with:
-          path: |
-            build/soak
-            build/asan/tests/model/fuzz/found
-          key: soak-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: soak-
-      - name: Soak
-        run: git config --global --add safe.directory "$PWD" && scripts/soak --minutes 240
+          path: build/asan/tests/model/fuzz/found
+          key: fuzz-corpus-${{ github.run_id }}
+          restore-keys: fuzz-corpus-
+      - name: Test
+        run: git config --global --add safe.directory "$PWD" && scripts/test "$PART"
         env:
+          PART: ${{ matrix.part }}
           FAIL_ON_SKIP: 1
       - if: always()
-        uses: actions/cache/save@v5
-        with:
-          path: |
-            build/soak
-            build/asan/tests/model/fuzz/found
-          key: soak-${{ github.run_id }}-${{ github.run_attempt }}
-      - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: soak-${{ github.sha }}
+          name: logs-${{ matrix.part }}
           path: |
-            build/soak
+            build/logs
             build/asan/tests/model/fuzz/found

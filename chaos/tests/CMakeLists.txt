@@ -16,7 +16,7 @@ if(TARGET chaos_worker_no_drift)
   add_dependencies(chaos_programs chaos_worker_no_drift chaos_worker_q_minus_1 chaos_worker_collapsing)
 endif()
 
-# Plain processes are killed, and fail over to a stale replica. scripts/test and scripts/soak run the other scenarios and series.
+# Plain processes are killed, and fail over to a stale replica. scripts/test runs the other scenarios and series.
 if(NOT REDLOCK_SANITIZE)
   redlock_python_test(chaos_short_run GROUP basic SECONDS 60 FILE test_short_run.py
     NEEDS redlock_program chaos_proxy chaos_worker chaos_judge clock_shim ${build} "CHAOS_CONFIG=$<CONFIG>")

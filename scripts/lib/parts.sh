@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The kinds of steps that scripts/test and scripts/soak have in common. To be sourced after common.sh.
+# The kinds of steps that the parts of scripts/test are made of. To be sourced after common.sh.
 # shellcheck disable=SC2154,SC2317  # common.sh sets root; the steps call their commands by name
 # shellcheck source=scripts/lib/build.sh
 source "$root/scripts/lib/build.sh"
@@ -59,15 +59,13 @@ with_server() { # SERVER COMMAND...
   say "SKIPPED: $1, which needs micromamba"
 }
 
-# A shallow clone does not have the released versions and cannot compare. That is no failure.
+# A shallow clone does not have the previous release and cannot compare. That is no failure.
 old_and_new() { # OPTION...
   local status=0
   scripts/old-and-new --build build/dev "$@" || status=$?
   ((status == 69)) || return "$status"
-  say 'SKIPPED: the released versions, for the reason in this log'
+  say 'SKIPPED: the comparison with the previous release, for the reason in this log'
 }
-
-released_versions() { awk 'NF && !/^#/ { print $1 }' tests/release/old_and_new/versions.txt; }
 
 with_dotnet() { if command -v dotnet >/dev/null; then "$@"; else say 'SKIPPED: it needs the .NET 11 SDK'; fi; } # COMMAND...
 
@@ -101,6 +99,13 @@ groups() { # NAME PRESET "KIND..." GROUP...
 server_tests() { # LABEL SERVER
   needs dev "tests_$1"
   step --after build-dev quiet "$2" with_server "$2" "${run_tests[@]}" build/dev "$2" -L "^$1\$" "${waiting[@]}"
+}
+
+# Builds the previous release, and compares today's version with it.
+comparison() { # NAME OPTION...
+  needs dev chaos_proxy chaos_worker chaos_judge redlock_program clock_shim
+  step --after build-dev cpu build-old old_and_new --build-old
+  step --after build-old old-and-new "$1" old_and_new "${@:2}"
 }
 
 check_step() { step other check scripts/check --all format python layers shape shell markers paths links mutants docs; }

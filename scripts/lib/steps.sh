@@ -1,6 +1,5 @@
 # shellcheck shell=bash
-# Runs the steps of scripts/test and scripts/soak, each with a log of its own, and summarizes them. To be sourced after
-# common.sh.
+# Runs the steps of scripts/test, each with a log of its own, and summarizes them. To be sourced after common.sh.
 #
 # CTest schedules them. Each step belongs to a queue, which runs one step at a time. These queues are special:
 #   cpu     runs at the lowest priority, so that it does not delay the steps that mostly wait
@@ -9,6 +8,9 @@
 # Of the other queues, only one per processor runs at a time, but at least two. More would only make tests miss their timeouts.
 #
 # Lines of a log that begin with one of these words are shown, whatever the step's result:
+#   SAFETY:       a sweep or a chaos series violated a safety rule, or a sweep crashed
+#   LIVENESS:     a seed of a sweep violated a liveness rule, or the rate of such seeds
+#   MISSED:       a timed ratio of scripts/bench is outside its limit
 #   REPEATED:     a test missed a deadline while the machine stalled, and ran again
 #   REPLAY:       the command that repeats a failure
 #   SKIPPED:      something did not run; with FAIL_ON_SKIP=1 the step fails, unless only test cases were skipped
@@ -16,10 +18,11 @@
 # A line "COUNTS: PASSED FAILED SKIPPED" adds test cases to the summary.
 
 logs=build/logs
+shown='SAFETY|LIVENESS|MISSED|REPEATED|REPLAY|SKIPPED|NO REGISTRY'
+replay= # followed by the name of a step, the command that runs it again
 steps=()
 progress_interval=30 # seconds between the progress lines of a log
 declare -A queue_of=() prerequisite_of=() command_of=() state_of=() start_of=()
-declare -A last_start_of=() # in seconds since the epoch; after that time, the step stays pending
 
 # Adds a step, unless one of that name exists. It runs only if the step NEEDED has passed.
 step() { # [--after NEEDED] QUEUE NAME COMMAND...
@@ -29,6 +32,17 @@ step() { # [--after NEEDED] QUEUE NAME COMMAND...
   steps+=("$2")
   queue_of[$2]=$1 prerequisite_of[$2]=$needed state_of[$2]=pending
   command_of[$2]=$(printf '%q ' "${@:3}")
+}
+
+# Leaves only this step and those that it needs. Fails if there is no such step.
+keep_only() { # NAME
+  local name=$1
+  [[ -n ${queue_of[$name]:-} ]] || return 1
+  steps=()
+  while [[ -n $name ]]; do
+    steps=("$name" "${steps[@]}")
+    name=${prerequisite_of[$name]}
+  done
 }
 
 print_steps() {
@@ -50,7 +64,7 @@ report_step() { # NAME [REMARK]
   read -r result seconds <"$records/$1"
   [[ ! -t 1 ]] || printf '\r\e[K'
   printf '%-26s %-7s %4d s%s\n' "$1" "${result/-/ }" "$seconds" "${2:+  $2}"
-  sed -nE 's/^(REPEATED|REPLAY|SKIPPED|NO REGISTRY): /    &/p' "$records/$1"
+  sed -nE "s/^($shown): /    &/p" "$records/$1"
 }
 
 # Skips the steps that have passed for this source. A build still runs if a remaining step needs it.
@@ -83,7 +97,6 @@ has_skipped_work() { grep -aPq '^SKIPPED: (?!\d+ of |the reasons are in )' "$1";
 # Runs a step and records its result. CTest calls this, in a shell of its own.
 run_step() { # NAME
   local log=$logs/$1.log record=$records/$1.running status=0 result=ok
-  ((EPOCHSECONDS <= ${last_start_of[$1]:-EPOCHSECONDS})) || return 1
   exec </dev/null >"$log" 2>&1
   : >"$record"
   (
@@ -95,7 +108,7 @@ run_step() { # NAME
     result=FAILED
     ! only_registry_failed "$log" "$status" || result=not-run
   fi
-  { say "$result $SECONDS" && grep -aE '^(REPEATED|REPLAY|SKIPPED|NO REGISTRY|COUNTS): ' "$log"; } >"$record"
+  { say "$result $SECONDS" && grep -aE "^($shown|COUNTS): " "$log"; } >"$record"
   # A failed build or check has no test cases, but the summary must not say "0 failed".
   [[ $result != FAILED ]] || grep -qE '^COUNTS: [0-9]+ [1-9]' "$record" || say 'COUNTS: 0 1 0' >>"$record"
   # The step may have seen an edit, so a later run must not rely on it.
@@ -149,11 +162,8 @@ show_progress() {
 }
 
 # shellcheck disable=SC2317  # called by a trap
-before_stop() { :; } # a script may replace this; the exit code of an interrupted step means nothing
-# shellcheck disable=SC2317
 stop_steps() { # SIGNAL EXIT_CODE
   trap '' INT TERM HUP
-  before_stop
   kill -s "$1" -- "-$scheduler" 2>/dev/null || true
   wait_for 30 eval "! kill -0 -- -$scheduler 2>/dev/null" || kill -s KILL -- "-$scheduler"
   say ''
@@ -203,10 +213,11 @@ end_steps() {
   for name in $failed; do
     say ''
     say "the first failures in $logs/$name.log:"
-    grep -anE -A4 ': Failure$|^(FAIL|ERROR): |(Error|Exception): |(error|ERROR): |Sanitizer: |^FAILED' "$logs/$name.log" |
-      head -n 40 | sed 's/^/    /' || true
+    grep -anE -A4 -e ': Failure$|^(FAIL|ERROR): |(Error|Exception): |(error|ERROR): |Sanitizer: |^FAILED' \
+      -e 'assertion failed: |NOT AS EXPECTED|^EXCESS' "$logs/$name.log" | head -n 40 | sed 's/^/    /' || true
     # A fuzzer tries other inputs in each run. To repeat a failure, one needs the broken check and the input.
     grep -aE '^(fuzz|Base64): ' "$logs/$name.log" | head -n 10 | sed 's/^/    /' || true
+    say "    REPLAY: $replay $name"
   done
   say ''
   say "$SECONDS s in total"

@@ -5,11 +5,11 @@ A mutant is a table under its name:
     what, rule   the bug in one sentence, and the rules that it breaks
     edits        pairs of an old and a new text. The old one occurs exactly once in DIRECTORIES, so it names no file
     sim, sim_tables, search, search_agents
-                 options with which that program must find the bug in `scripts/soak mutants`. These mutants share one
+                 options with which that program must find the bug in `scripts/test mutants`. These mutants share one
                  copy of the sources, so their edits of C++ must change nothing unless the word MUTATED is true
     chaos        for the control of a chaos run: the entry of ctest that must fail with a worker that has the bug
 
-Each mutant needs one of these programs, or `chaos`, so that `scripts/soak mutants` runs it.
+Each mutant needs one of these programs, or `chaos`, so that `scripts/test mutants` runs it.
 
 As a program, it writes that shared copy and its tests for CMake:  mutants.py ROOT TARGET LAYER...
 """

@@ -17,76 +17,66 @@ target_link_libraries(redlock_sim_world PUBLIC redlock_keeper redlock_record red
 add_executable(sim_run "${run_source}")
 target_link_libraries(sim_run PRIVATE redlock_sim_world redlock_flags)
 
-# redlock_simulation(name group seeds option...) runs the first seeds of one mode. Sanitizers find their errors with a
+# redlock_simulation(name seeds option...) runs the first seeds of one mode. Sanitizers find their errors with a
 # third of the seeds.
-function(redlock_simulation name group seeds)
+function(redlock_simulation name seeds)
   if(REDLOCK_SANITIZE)
     math(EXPR seeds "${seeds} / 3")
   endif()
-  redlock_command_test(${name} GROUP ${group} LABELS computes SECONDS 10 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> ${ARGN} --count ${seeds})
+  redlock_command_test(${name} GROUP main LABELS computes SECONDS 10 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> ${ARGN} --count ${seeds})
 endfunction()
 
-# The group `main` has every mode. The group `seeds` continues with further seeds, and scripts/soak with new ones.
+# The group `main` has every mode. `scripts/test sweep` tries new seeds.
 set(seeds 1000)
 if(REDLOCK_SANITIZE)
   set(seeds 300)
 endif()
 redlock_test(sim_test GROUP main OPTIMISED LABELS computes SECONDS 20 SOURCES ${sim_tests} LINK redlock_sim_world
   ENVIRONMENT REDLOCK_SIM_SEEDS=${seeds})
-redlock_command_test(sim_test_long GROUP seeds LABELS computes SECONDS 100 NEEDS sim_test ENVIRONMENT REDLOCK_SIM_SEEDS=5000
-  COMMAND $<TARGET_FILE:sim_test> --gtest_filter=Simulation.*-*.NoSeedBreaksARule)
 foreach(mode turns lists isolation cluster restarts agents libraries resumes durable slow)
-  redlock_simulation(sim_${mode} main 300 --${mode})
+  redlock_simulation(sim_${mode} 300 --${mode})
 endforeach()
 foreach(mode agents cluster lists several)
-  redlock_simulation(sim_restarts_${mode} main 60 --restarts --${mode})
-  redlock_simulation(sim_restarts_${mode}_long seeds 300 --restarts --${mode} --from 61)
+  redlock_simulation(sim_restarts_${mode} 60 --restarts --${mode})
 endforeach()
 foreach(mode cluster lists several)
-  redlock_simulation(sim_cohorts_${mode} main 60 --cohorts --${mode})
+  redlock_simulation(sim_cohorts_${mode} 60 --cohorts --${mode})
 endforeach()
-redlock_simulation(sim_one_shard main 300 --one-shard)
-redlock_simulation(sim_restarts_one_shard main 60 --restarts --one-shard)
-redlock_simulation(sim_replicas main 300 --replicas)
-redlock_simulation(sim_replicas_agents main 60 --replicas --agents)
-redlock_simulation(sim_development main 100 --development)
-redlock_simulation(sim_deletions main 100 --deletions)
-redlock_simulation(sim_ttls_settling main 60 --restarts --ttls)
-redlock_simulation(sim_ttls_migrating main 60 --restarts --ttls --cluster)
-redlock_simulation(sim_adoptions main 300 --adoptions)
+redlock_simulation(sim_one_shard 300 --one-shard)
+redlock_simulation(sim_restarts_one_shard 60 --restarts --one-shard)
+redlock_simulation(sim_replicas 300 --replicas)
+redlock_simulation(sim_replicas_agents 60 --replicas --agents)
+redlock_simulation(sim_development 100 --development)
+redlock_simulation(sim_deletions 100 --deletions)
+redlock_simulation(sim_ttls_settling 60 --restarts --ttls)
+redlock_simulation(sim_ttls_migrating 60 --restarts --ttls --cluster)
+redlock_simulation(sim_adoptions 300 --adoptions)
 foreach(mode cluster restarts)
-  redlock_simulation(sim_adoptions_${mode} main 60 --adoptions --${mode})
+  redlock_simulation(sim_adoptions_${mode} 60 --adoptions --${mode})
 endforeach()
-redlock_simulation(sim_slow_long seeds 1500 --slow --from 501)
-redlock_simulation(sim_contention main 40 --contention)
-redlock_simulation(sim_overload main 300 --overload)
-redlock_simulation(sim_flood main 30 --flood)
-redlock_simulation(sim_routine main 300 --routine)
-redlock_simulation(sim_routine_agents main 100 --routine --agents)
-redlock_simulation(sim_upkeep main 100 --upkeep)
-redlock_simulation(sim_upkeep_agents main 40 --upkeep --agents)
-redlock_simulation(sim_rival_votes main 1 --slow --from 190172045706205) # nodes fail while a waiter has a key that the holder needs
-redlock_simulation(sim_replaced_link main 1 --slow --from 190172045700220) # an extension is repeated on a new connection
+redlock_simulation(sim_contention 40 --contention)
+redlock_simulation(sim_overload 300 --overload)
+redlock_simulation(sim_flood 30 --flood)
+redlock_simulation(sim_routine 300 --routine)
+redlock_simulation(sim_routine_agents 100 --routine --agents)
+redlock_simulation(sim_upkeep 100 --upkeep)
+redlock_simulation(sim_upkeep_agents 40 --upkeep --agents)
+redlock_simulation(sim_rival_votes 1 --slow --from 190172045706205) # nodes fail while a waiter has a key that the holder needs
+redlock_simulation(sim_replaced_link 1 --slow --from 190172045700220) # an extension is repeated on a new connection
 # Rare situations: a node that settles and then dies, a replaced connection, a second round in the queue, permits that differ,
 # two bursts at once, a wait that hears no answer, a network that slows down quickly, a holder's node that dies while a waiter has
 # the third key, a try that only a distant node can refuse, and two readers that meet a leftover key.
 foreach(seed 6002677 6011055 6041968 6006089 6040987 8027753 10008366 10021527 13007430 13007994 13000736 14020393)
-  redlock_simulation(sim_routine_${seed} main 1 --routine --from ${seed})
+  redlock_simulation(sim_routine_${seed} 1 --routine --from ${seed})
 endforeach()
 # A take meets a lock of its own agent while a node hangs, and a distant node completes a majority.
 foreach(seed 7001434 7003670 9004084)
-  redlock_simulation(sim_routine_${seed} main 1 --routine --agents --from ${seed})
+  redlock_simulation(sim_routine_${seed} 1 --routine --agents --from ${seed})
 endforeach()
-foreach(mode agents libraries resumes durable cluster one-shard replicas isolation cohorts overload adoptions routine)
-  redlock_simulation(sim_${mode}_long seeds 1000 --${mode} --from 301)
-endforeach()
-foreach(mode contention flood)
-  redlock_simulation(sim_${mode}_long seeds 100 --${mode} --from 41)
-endforeach()
-redlock_simulation(sim_lists_agents main 60 --lists --agents)
-redlock_simulation(sim_release_without_proof main 1 --durable --from 7182043) # the exception of rule A6
+redlock_simulation(sim_lists_agents 60 --lists --agents)
+redlock_simulation(sim_release_without_proof 1 --durable --from 7182043) # the exception of rule A6
 # Seed 326 loses a long lock in a failover to a replica that lacks it, and so keeps the exemption `data-loss` tested.
-redlock_simulation(sim_cluster_agents main 60 --cluster --agents --from 301)
+redlock_simulation(sim_cluster_agents 60 --cluster --agents --from 301)
 set(seeds 30)
 if(REDLOCK_ALL_TESTS)
   set(seeds 200)
@@ -122,10 +112,10 @@ redlock_command_test(agent_histories GROUP main LABELS computes NEEDS search_age
 redlock_command_test(search_agents_quick GROUP main LABELS computes NEEDS search_agents COMMAND $<TARGET_FILE:search_agents> 2)
 redlock_command_test(search_agents_deep GROUP search LABELS computes SECONDS 200 NEEDS search_agents COMMAND $<TARGET_FILE:search_agents> 3)
 
-# The independent specification.
+# The independent specification. It runs no code of the product, so its result changes only with the models.
 if(NOT REDLOCK_SANITIZE)
-  redlock_python_test(spin_small GROUP main LABELS computes SECONDS 20 FILE spin/test_spin.py ARGUMENTS Small)
-  redlock_python_test(spin_large GROUP search LABELS computes SECONDS 80 FILE spin/test_spin.py ARGUMENTS Large)
+  redlock_python_test(spin_small GROUP spin LABELS computes SECONDS 20 FILE spin/test_spin.py ARGUMENTS Small)
+  redlock_python_test(spin_large GROUP spin LABELS computes SECONDS 80 FILE spin/test_spin.py ARGUMENTS Large)
 endif()
 
 # The core, the client, the records of locks and the agent's decisions must use no clock, socket, thread or randomness. The last test shows that

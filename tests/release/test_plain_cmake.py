@@ -50,7 +50,7 @@ class PlainCMake(unittest.TestCase):
 
         said = self.configure("-DREDLOCK_ALL_TESTS=ON")
         self.assertEqual([name for name in ("glib", "cpp-httplib", "asio") if name not in said], [])
-        self.assertIn("soak_holders", self.entries())
+        self.assertIn("endurance_holders", self.entries())
 
     def test_build_testing_turns_the_tests_off_and_on(self) -> None:
         for setting in ("ON", "OFF"):

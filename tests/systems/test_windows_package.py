@@ -1,4 +1,4 @@
-"""Installs the Windows build, and runs a program with its DLL under Wine. `scripts/soak windows` builds it first."""
+"""Installs the Windows build, and runs a program with its DLL under Wine. `scripts/test windows` builds it first."""
 
 import re
 import subprocess

@@ -1,6 +1,6 @@
 """Notices within a minute that a change breaks the Windows build, without its libraries: Debian's headers serve both systems.
 
-It leaves out the layers that only compute. `scripts/soak windows` builds and runs everything.
+It leaves out the layers that only compute. `scripts/test windows` builds and runs everything.
 """
 
 import hashlib

@@ -1,4 +1,4 @@
-"""Credentials that expire while the agent, `run` and `bench` use the nodes. soak_credentials.py runs for longer."""
+"""Credentials that expire while the agent, `run` and `bench` use the nodes. endurance_credentials.py runs for longer."""
 
 import subprocess
 

@@ -1,4 +1,4 @@
-"""Slots of a real Redis Cluster as nodes. What has to wait until a slot has settled is in agent/soak_cluster.py."""
+"""Slots of a real Redis Cluster as nodes. What has to wait until a slot has settled is in agent/endurance_cluster.py."""
 
 import contextlib
 import json

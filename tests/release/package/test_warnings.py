@@ -1,6 +1,6 @@
 """The builds that users run print no warning.
 
-The preset dev covers RelWithDebInfo, the preset asan clang++ with assertions, and `scripts/soak files` the release
+The preset dev covers RelWithDebInfo, the preset asan clang++ with assertions, and `scripts/test files` the release
 artifacts. The builds stay in build/warnings, so that a later run compiles only what has changed.
 """
 

@@ -29,7 +29,7 @@ class Agents(ClusterTest):
         for tag in self.tags:
             owner = self.redis.owner(tag)
             support.eventually(lambda: owner.call("PUBSUB", "SHARDCHANNELS"), "the agents subscribe")
-        self.assertTrue(any(self.redis.owner(tag).call("KEYS", f"{{{tag}}}redlock:long1:*") for tag in self.tags))
+        self.assertTrue(any(self.redis.owner(tag).call("KEYS", f"{{{tag}}}redlock:index1:*") for tag in self.tags))
         for tag in self.tags:
             self.redis.fail_over(self.redis.replica_of(self.redis.owner(tag)))
             until = time.monotonic() + 20

@@ -1,11 +1,25 @@
 # shellcheck shell=bash
-# The steps of scripts/soak. To be sourced after parts.sh. The word SEED in a command stands for a new seed in each run.
-# shellcheck disable=SC2154,SC2317  # parts.sh sets the arrays; the parts and commands are called by name
+# The parts of `scripts/test nightly`. To be sourced after parts.sh.
+# shellcheck disable=SC2034,SC2154,SC2317  # scripts/test reads the list, sets the seed, and calls the parts by name
+
+nightly=(sweep fuzz chaos-nodes chaos-failovers mutants search newest-redis databases old-and-new-full outside endurance asan tsan
+  tools bench lint builds files deploy windows macos managers nuget)
 
 # ---- commands
 
-# Gives each seed of a step its own range of seeds for a simulator.
-with_first_seed() { "${@:2}" --from "$(($1 * 1000000))"; } # SEED COMMAND...
+# Sweeps every scenario, even after one has failed. Each SEED has its own range of a million simulator seeds.
+sweep_scenarios() { # SEED
+  local scenario status=0 from=(--from $(($1 * 1000000))) programs=build/dev/tests/model
+  for scenario in '' --{several,ring,lists,agents,libraries,resumes,durable,cluster,one-shard,replicas,isolation,development} \
+    --{deletions,restarts,cohorts,adoptions,slow,contention,turns,overload,flood,routine,upkeep} '--routine --agents' \
+    '--restarts --'{ttls,agents,cluster,lists,several}; do
+    # shellcheck disable=SC2086  # up to two options
+    scripts/sweep --minutes 1 "${from[@]}" $scenario "$programs/sim_run" && continue
+    say "FAILED: scripts/sweep --minutes 1 ${from[*]} $scenario $programs/sim_run"
+    status=1
+  done
+  "$programs/sim_tables" "${from[@]}" --count 100000 && return "$status"
+}
 
 chaos_processes() { chaos_server=${3:-} chaos_run "$1" "$2" --processes; } # SEED SERIES [SERVER]
 
@@ -48,70 +62,52 @@ in_processes() { # QUEUE SEED SERIES [SERVER]
 }
 
 part_sweep() {
-  local mode
   needs dev sim_run sim_tables
-  for mode in '' several ring lists agents libraries resumes durable cluster one-shard replicas isolation development deletions \
-    restarts cohorts adoptions slow contention turns overload flood routine upkeep; do
-    step --after build-dev cpu "sweep-${mode:-plain}" \
-      with_first_seed SEED scripts/sweep --minutes 1 ${mode:+"--$mode"} build/dev/tests/model/sim_run
-  done
-  step --after build-dev cpu sweep-routine-agents with_first_seed SEED scripts/sweep --minutes 1 --routine --agents build/dev/tests/model/sim_run
-  step --after build-dev cpu sweep-ttls with_first_seed SEED scripts/sweep --minutes 1 --restarts --ttls build/dev/tests/model/sim_run
-  step --after build-dev cpu sweep-tables with_first_seed SEED build/dev/tests/model/sim_tables --count 100000
+  step --after build-dev cpu sweep sweep_scenarios "$seed"
 }
-part_chaos() {
+part_chaos-nodes() {
   local series
   needs dev chaos_programs
   for series in guarded sentinel agent agent-several cohorts single-waiter adoption overload flood many-readers isolation election \
     trees mistakes restarts rollout-three rollout-five replacement agent-restarts agent-applications; do
-    in_containers SEED "$series"
+    in_containers "$seed" "$series"
   done
   # scripts/test all runs the other controls, with the same seed.
   for series in plain-one-node broken-quorum broken-drift broken-overload; do in_containers 1 "$series"; done
   if [[ $(node --version 2>/dev/null) =~ ^v([0-9]+) ]] && ((BASH_REMATCH[1] >= 26)); then
     step --after build-dev other npm-adapter chaos/adapters/npm-redlock/run --install-only build/dev/chaos/adapters/npm-redlock
-    step --after npm-adapter containers chaos-agent-npm chaos_suite SEED agent-npm
+    step --after npm-adapter containers chaos-agent-npm chaos_suite "$seed" agent-npm
   else
     step other chaos-agent-npm say 'SKIPPED: it needs Node.js 26'
   fi
-  if ((EUID == 0)); then in_containers SEED names; else step other chaos-names say 'SKIPPED: it needs root'; fi
-  in_processes other SEED rotation redis-8.0
+  if ((EUID == 0)); then in_containers "$seed" names; else step other chaos-names say 'SKIPPED: it needs root'; fi
+  in_processes other "$seed" rotation redis-8.0
 }
-part_failovers() {
+part_chaos-failovers() {
   local series
   needs dev chaos_programs
-  for series in cluster cluster-one-shard; do in_processes either SEED "$series" redis-next; done
+  for series in cluster cluster-one-shard; do in_processes either "$seed" "$series" redis-next; done
   in_processes either 1 plain-cluster redis-next
   for series in sites upkeep hung-master{,-agent} long-locks-{sentinel,address,cluster} \
     leases-{restart,standby,reshard,failover,one-shard,crash,crash-five,promotion}; do
-    in_processes either SEED "$series"
+    in_processes either "$seed" "$series"
   done
   for series in sites-unsafe unproven-agent; do in_processes either 1 "$series"; done
-  for series in upkeep-sentinel sentinel-minority leases-{one-replica,two-replicas,hostname}; do in_processes quiet SEED "$series"; done
-  in_processes alone SEED cluster-five
+  for series in upkeep-sentinel sentinel-minority leases-{one-replica,two-replicas,hostname}; do in_processes quiet "$seed" "$series"; done
+  in_processes alone "$seed" cluster-five
 }
-part_servers() {
-  server_tests redis redis-6.0
-  server_tests redis redis-next
-}
+part_newest-redis() { server_tests redis redis-next; }
 part_databases() {
   local server series
   server_tests postgresql postgresql-18
   # The oldest and the newest MySQL; the chaos run uses 8.4.
   for server in mariadb-11 mysql-8.0 mysql-9; do server_tests mariadb "$server"; done
   needs dev chaos_programs
-  for series in restarts-database postgresql mariadb sqlite; do in_processes either SEED "$series"; done
+  for series in restarts-database postgresql mariadb sqlite; do in_processes either "$seed" "$series"; done
   in_processes either 1 plain-database
-  if command -v micromamba >/dev/null; then in_processes either SEED mysql; else step other chaos-mysql say 'SKIPPED: it needs micromamba'; fi
+  if command -v micromamba >/dev/null; then in_processes either "$seed" mysql; else step other chaos-mysql say 'SKIPPED: it needs micromamba'; fi
 }
-part_released() {
-  local version
-  needs dev all
-  for version in $(released_versions); do
-    step --after build-dev released "released-$version" old_and_new --untimed --version "$version"
-  done
-  step --after build-dev alone released-timed old_and_new --timed
-}
+part_old-and-new-full() { comparison old-and-new-full --seed "$seed"; }
 part_lint() {
   step cpu lint scripts/check --all clients tidy
   step other workflows check_workflows
@@ -123,8 +119,8 @@ part_mutants() {
   step --after build-dev other chaos-mutants scripts/mutants
 }
 part_endurance() {
-  needs dev tests_soak
-  step --after build-dev endurance endurance "${run_tests[@]}" build/dev endurance -L '^soak$' "${waiting[@]}"
+  needs dev tests_endurance
+  step --after build-dev endurance endurance "${run_tests[@]}" build/dev endurance -L '^endurance$' "${waiting[@]}"
 }
 part_outside() { groups outside dev 'waiting timed' outside; }
 part_tools() { groups tools dev 'waiting timed' tools; }
@@ -150,7 +146,7 @@ part_windows() {
   local wine=(--after build-windows wine) session=(scripts/wine --session)
   step "${wine[@]}" windows "${session[@]}" "${run_tests[@]}" build/windows windows -j $(($(cores) * 2)) -LE '^timed$'
   step "${wine[@]}" windows-package "${session[@]}" "${run_tests[@]}" build/dev windows-package -L '^windows$'
-  step "${wine[@]}" chaos-windows "${session[@]}" "${chaos[@]}" --processes --seed SEED --series windows
+  step "${wine[@]}" chaos-windows "${session[@]}" "${chaos[@]}" --processes --seed "$seed" --series windows
   step --after build-windows alone windows-timed "${session[@]}" "${run_tests[@]}" build/windows windows-timed -L '^timed$'
 }
 part_macos() {
@@ -159,11 +155,11 @@ part_macos() {
   tests posix posix 'waiting timed' -R '^(threads|redis)_test\.'
 }
 part_managers() { groups managers dev computing managers; }
-part_dotnet() {
+part_nuget() {
   needs dev tests_dotnet chaos_proxy chaos_worker chaos_judge clock_shim
   step --after build-dev cpu nuget with_dotnet scripts/nuget
   step --after nuget wine dotnet scripts/wine --session "${run_tests[@]}" build/dev dotnet -L '^dotnet$'
-  step --after nuget other chaos-dotnet with_dotnet "${chaos[@]}" --processes --seed SEED --series dotnet
+  step --after nuget other chaos-dotnet with_dotnet "${chaos[@]}" --processes --seed "$seed" --series dotnet
 }
 part_asan() { groups asan asan 'waiting computing timed' quick basic main outside; }
 part_tsan() { groups tsan tsan 'waiting timed' threads; }

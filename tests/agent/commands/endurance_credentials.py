@@ -3,7 +3,7 @@
 from expiring import UnderLoad, support
 
 
-class Soak(UnderLoad):
+class Endurance(UnderLoad):
     patient = False
 
     def test_no_call_fails_and_no_connection_is_ended(self) -> None:
