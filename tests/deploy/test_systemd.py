@@ -33,7 +33,8 @@ ASK_NODE = "redis-cli -e -p 7000 --tls --cacert /etc/ssl/node.pem --cert /etc/ss
 ASK_AGENT = "redis-cli -e -s /run/redlock/agent.sock"
 CONTROL = "Package: redlock\nVersion: 1\nArchitecture: all\nMaintainer: nobody\nDescription: the units and their scripts\n"
 INSTALL = "dpkg --install /package.deb"
-POSTINST = "/var/lib/dpkg/info/redlock.postinst configure"
+# As packages up to 0.8 generated it for an agent that had run as root.
+KEEP_ROOT = "[Service]\nUser=\nEnvironmentFile=\nExecStartPre=\nExecStartPost=\nExecStopPost=\n"
 
 
 def sh(script: str, given: str = "") -> str:
@@ -55,7 +56,7 @@ def setUpModule() -> None:
         "usr/bin/redlock": PROGRAM,
         "usr/lib/sysusers.d/redlock.conf": ROOT / "deploy/systemd/redlock.sysusers",
         **{f"DEBIAN/{name}": ROOT / "deploy/systemd" / name for name in ("postinst", "prerm", "postrm")},
-        **{f"usr/libexec/redlock/{name}": ROOT / "deploy/systemd" / name for name in ("hand-over", "keep-root")},
+        "usr/libexec/redlock/hand-over": ROOT / "deploy/systemd/hand-over",
         **{
             f"usr/lib/systemd/system/{unit}.service": ROOT / f"src/cli/units/{unit}.service"
             for unit in (*UNITS, "redlock-probe@", "redlock-run@")
@@ -107,7 +108,6 @@ class Units(unittest.TestCase):
         eventually(exports, "the exporter finds the node ready")
 
     def test_they_are_not_root_and_use_files_that_only_root_can_read(self) -> None:
-        self.assertEqual(sh(f"{POSTINST} 0.2.0"), "")
         self.start()
         eventually(locks, "the agent gives a lock")
         for unit, other in (UNITS, UNITS[::-1]):
@@ -230,32 +230,15 @@ class Units(unittest.TestCase):
             eventually(lambda: works("redlock status"), f"the node votes after systemctl {action}", 20)
             eventually(lambda: sh(f"systemctl show -P ActiveState {probe}") == "inactive", "the probe exits with 0", 20)
 
-    def test_an_upgrade_leaves_root_to_a_changed_command(self) -> None:
-        sh("umask 077; echo secret >/etc/redlock/clients.password")
-        command = "/usr/bin/redlock agent --client-password-file /etc/redlock/clients.password"
-        drop_in("redlock-agent", f"[Service]\nExecStart=\nExecStart={command}\n")
-        drop_in("redlock-exporter", GROUP)
-        self.assertEqual(sh(POSTINST) + sh(f"{POSTINST} 0.3.0"), "")
-        self.assertRegex(sh(f"{POSTINST} 0.2.0"), "^redlock: redlock-agent keeps its user, because .*override.conf.*$")
+    def test_a_generated_drop_in_survives_an_upgrade_but_not_a_purge(self) -> None:
+        directory = "/etc/systemd/system/redlock-agent.service.d"
+        sh(f"mkdir -p {directory} && cat >{directory}/00-keep-root.conf", KEEP_ROOT)
+        sh(INSTALL)
         self.start("root", "redlock-exporter")
-        eventually(lambda: locks("redis-cli -p 6380 -a secret"), "the agent gives a lock")
-
-    def test_an_upgrade_leaves_root_to_nodes_that_may_admit_only_root(self) -> None:
-        for nodes, kept in (
-            ("redis://u:a%2Fb@127.0.0.1:1/2, rediss://[::1]:2,redis+sentinel://127.0.0.1:3,127.0.0.1:4/name", 0),
-            ("redis://127.0.0.1:1,redis://127.0.0.1:2,unix:///node/socket", 2),
-            ("localhost:1,localhost:2,localhost:3", 0),
-            ("redis://127.0.0.1:1,redis://127.0.0.1:2,postgresql://127.0.0.1:3/locks", 2),
-            ("sqlite:/node/locks.db", 2),
-            ("no URL", 2),
-            ("unix:///node/socket", 2),
-        ):
-            sh("rm -rf /etc/systemd/system/redlock-*; cat >/etc/redlock/redlock.conf", f"nodes = {nodes}\n")
-            self.assertEqual(sh(f"{POSTINST} 0.1.0").count("keeps its user"), kept, nodes)
-        sh("systemd-run --unit local redis-server --port 0 --unixsocket /node/socket --dir /node")
-        eventually(lambda: works("redlock init"), "the node is marked")
-        self.start("root", "root")
         eventually(locks, "the agent gives a lock")
+        self.addCleanup(sh, INSTALL)
+        sh("dpkg --purge redlock")
+        self.assertFalse(works(f"test -e {directory}"))
 
 
 if __name__ == "__main__":
