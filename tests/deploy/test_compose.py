@@ -29,7 +29,7 @@ NODES = [f"node{number}" for number in range(1, 6)]
 # Tries to store 150 MB on a node.
 FILL = """REDISCLI_AUTH=$(cat /etc/redlock/locker) redis-cli --user locker -r 150 EVAL \
   "redis.call('SET', 'redlock:filler:' .. table.concat(redis.call('TIME')), string.rep('x', 1e6))" 0"""
-RELEASE = "9174648"  # 0.3.0, the first with compose.yaml
+RELEASE = "0c8d0bf8"  # 0.8.0
 
 
 def find_compose() -> None:
@@ -243,16 +243,15 @@ class Compose(unittest.TestCase):
     def test_a_released_installation_upgrades_with_its_passwords_and_locks(self) -> None:
         released = DEPLOY / "released.yaml"
         released.write_text(run("git", "show", f"{RELEASE}:deploy/compose.yaml", cwd=ROOT))
-        images.import_tree(images.redis_tree(), "redis:7.4-bookworm", images.REDIS_SETTINGS)
+        images.import_tree(images.redis_tree(), "redis:7.4.12-bookworm", images.REDIS_SETTINGS)
         carry_out(REMOVE)
         compose("--file", released.name, "up", "--wait")
         before, agent = passwords(), connect()
         self.assertTrue(agent.set("upgraded", "first", nx=True, ex=3600))
         self.setUp()
         with locks_in_use():  # the first step of a rolling upgrade
-            compose("up", "--detach", "--no-deps", "node1")
+            compose("up", "--detach", "--no-deps", "--force-recreate", "node1")
             self.setUp()
-        self.assertIn("user default off ~* +@all", compose("exec", "-T", "node1", "cat", "/tmp/redis.conf"))
         compose("up", "--wait")
         self.setUp()
         self.assertEqual(passwords(), before)

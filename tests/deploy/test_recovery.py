@@ -121,10 +121,11 @@ class OneNode(unittest.TestCase):
         self.assertFalse(node.starts())
         self.assertEqual(node.file(".aof").read_bytes(), torn)
 
-    def test_transactions_are_replayed_with_the_configuration_of_an_old_compose_volume(self) -> None:
+    def test_transactions_are_replayed_with_the_settings_volume_of_compose_0_3(self) -> None:
+        """The file was recorded from the `setup` service of that version's compose.yaml, with the password `secret`."""
         node = self.node("node")
-        users = "user default off\nuser locker on >secret ~* +@all\n"
-        (node.etc / "redis.conf").write_text(f"dir {node.data}\nappendonly yes\n{users}")
+        recorded = Path(__file__).with_name("compose-0.3.0-redis.conf").read_text(encoding="ascii")
+        (node.etc / "redis.conf").write_text(recorded.replace("dir /data", f"dir {node.data}"))
         self.restart(node)
         node.kill()
         node.tear_log(MULTI + resp(b"SET", b"lock:held", b"first") + EXEC)

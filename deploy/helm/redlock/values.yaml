@@ -14,8 +14,8 @@ fullnameOverride: ""
 global:
   # The registry for every image whose repository does not name one.
   imageRegistry: ""
-# Set to false to ignore global.imageRegistry. With null, it applies unless `helm upgrade` finds a release that ignores it.
-useGlobalImageRegistry: null
+# Set to false to ignore global.imageRegistry, if a parent chart sets it only for its other subcharts.
+useGlobalImageRegistry: true
 
 # The image of deploy/Dockerfile, for the probe and the exporter. The default tag is the chart's appVersion.
 image:
@@ -76,7 +76,7 @@ podSecurityContext:
 
 # The nodes and the exporter need no permissions and mount no token.
 serviceAccount:
-  # With null, the account is created, but only a new `helm install` uses it. Existing pods keep the account that they have.
+  # With null, the account is created, but the pods of rendered manifests use it only if it has a name or annotations.
   create: null
   # The default is NAME, or the namespace's default account if create is false.
   name: ""

@@ -22,7 +22,7 @@ CHART = manual.ROOT / "deploy/helm/redlock"
 EXAMPLES = manual.ROOT / "deploy/helm/examples"
 PAGE = "docs/operate/kubernetes.md"
 NODES = "app.kubernetes.io/component=node"
-RELEASED = "9174648"  # the commit whose chart must upgrade without losing a lock
+RELEASED = "0c8d0bf8"  # 0.8.0, whose chart must upgrade without losing a lock
 HELM_UPGRADE = ["helm", "upgrade", "redlock", str(CHART), "--reset-then-reuse-values"]
 IN_A_NODE = ["kubectl", "exec", "--stdin", "redlock-0", "-c", "probe", "--"]
 

@@ -8,7 +8,6 @@
   mistakes   an invalid extraConfig and a rollback to another Secret do no harm
   memory     full nodes refuse new locks and keep the held ones
   gitops     rendered manifests can be applied repeatedly
-  upgrades   releases and rendered manifests of earlier charts keep their images and service account
   spreading  the nodes spread over hosts
 
 Without a PART, all run, three at a time, in about 13 minutes.
@@ -37,7 +36,6 @@ import options
 import provide
 import recovery
 import updates
-import upgrades
 from clients import recording
 from commands import CannotRun, namespace, say
 from shared.manual import ROOT
@@ -49,7 +47,6 @@ ON_A_CLUSTER = {
     "tls": options.tls_and_exporter,
     "fixed": options.fixed_values,
     "gitops": gitops.applies_repeatedly,
-    "upgrades": upgrades.keep_images_and_accounts,
     "spreading": options.spreading,
     "ping": updates.loses_locks_with_ping,
 }

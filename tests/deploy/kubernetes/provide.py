@@ -13,7 +13,7 @@ from shared import images, manual
 from shared.engine import NoEngine, own_engine
 
 PACKAGES = [*(f"kubernetes-{part}=1.34" for part in ("server", "node", "client")), "kubernetes-helm=4", "etcd", "coredns"]
-RELEASED_REDIS = "redis:7-bookworm"
+RELEASED_REDIS = "redis:7.4.12-bookworm"
 RELEASED_LIBRARIES = ["libhiredis0.14", "libprometheus-cpp-pull1.0"]
 APPLICATION = f"""FROM redlock
 COPY app.py /app/shop

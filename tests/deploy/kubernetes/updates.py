@@ -99,12 +99,12 @@ def start_job_twice(record: Record) -> None:
 
 
 def upgrade_released_chart(record: Record) -> None:
-    preserved = {name: get(name)["data"] for name in ("secret/redlock-passwords", "configmap/redlock", "configmap/redlock-redis")}
+    preserved = {name: get(name)["data"] for name in ("secret/redlock-passwords", "configmap/redlock")}
     run("helm", "upgrade", "redlock", page.CHART, "--reuse-values", "--dry-run=server")
     roll(record, "helm upgrade from the released chart", page.UPGRADE)
     assert {name: get(name)["data"] for name in preserved} == preserved
-    follow(Claim("deploy/helm/redlock/README.md", "updateStrategy"))
     assert get("statefulset/redlock")["spec"]["updateStrategy"] == {"type": "RollingUpdate"}
+    assert {pod["spec"]["serviceAccountName"] for pod in page.pods("team=shop")} == {"redlock"}
     assert [pod["spec"]["containers"][0]["image"] for pod in page.pods("team=shop")] == ["redlock:latest"] * 6
 
 

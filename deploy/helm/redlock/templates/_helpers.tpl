@@ -14,41 +14,34 @@
 {{ .Values.existingSecret | default (print (include "redlock.name" .) "-passwords") }}
 {{- end }}
 
-{{/* The running StatefulSet as JSON. It is an empty object during installation, or if the chart is only rendered. */}}
-{{- define "redlock.running" -}}
-{{ lookup "apps/v1" "StatefulSet" .Release.Namespace (include "redlock.name" .) | toJson }}
-{{- end }}
-
 {{- define "redlock.createsAccount" -}}
 {{ if ne (toString (.Values.serviceAccount).create) "false" }}true{{ end }}
 {{- end }}
 
-{{/* The pods' service account. Unless the values choose one, running pods keep theirs, because pull secrets or policies may
-be tied to it: chart 0.3.0 used `default`. Rendered manifests achieve that by naming none. */}}
+{{/* The pods' service account. Rendered manifests name none unless the values choose one, because the chart's account can
+inherit the pull secrets of `default` only with access to the cluster. */}}
 {{- define "redlock.serviceAccount" -}}
 {{- $values := .Values.serviceAccount | default dict -}}
-{{- $running := include "redlock.running" . | fromJson -}}
 {{- if $values.name }}{{ $values.name }}
 {{- else if not (include "redlock.createsAccount" .) }}default
-{{- else if or $values.create $values.annotations }}{{ include "redlock.name" . }}
-{{- else if and $running (dig "spec" "template" "spec" "serviceAccountName" "default" $running | eq "default") }}default
-{{- else if include "redlock.connected" . }}{{ include "redlock.name" . }}
-{{- end }}
-{{- end }}
-
-{{/* Says whether global.imageRegistry is `used` or `ignored`. A parent chart may set it only
-for its other subcharts, since chart 0.3.0 ignored it. So a running release keeps its behavior. */}}
-{{- define "redlock.globalRegistry" -}}
-{{- $running := include "redlock.running" . | fromJson -}}
-{{- if kindIs "bool" .Values.useGlobalImageRegistry }}{{ ternary "used" "ignored" .Values.useGlobalImageRegistry }}
-{{- else if dig "spec" "template" "metadata" "annotations" "redlock/redis-files" "" $running }}ignored
-{{- else }}{{ dig "metadata" "annotations" "redlock/global-registry" "used" $running }}
+{{- else if or $values.create $values.annotations (include "redlock.connected" .) }}{{ include "redlock.name" . }}
 {{- end }}
 {{- end }}
 
 {{/* Empty if the chart is only rendered, as by `helm template` or Argo CD. A cluster returns a list object even for no items. */}}
 {{- define "redlock.connected" -}}
 {{ if lookup "v1" "ConfigMap" .Release.Namespace "" }}true{{ end }}
+{{- end }}
+
+{{- define "redlock.redisConfig" -}}
+dir /data
+appendonly yes
+appendfsync always
+save ""
+maxmemory-policy noeviction
+aclfile /run/redis/users.acl
+{{ with .Values.redis.extraConfig }}{{ trim . }}
+{{ end }}
 {{- end }}
 
 {{/* What all clients must agree on, in the words of the values. */}}
@@ -98,9 +91,9 @@ labels:
 {{- $root := first . -}}
 {{- $image := last . -}}
 {{- $repository := $image.repository -}}
-{{- if and ($root.Values.global).imageRegistry (not (regexMatch "^(localhost|[^/]*[.:][^/]*)/" $repository)) -}}
-{{- $mirrored := print (trimSuffix "/" $root.Values.global.imageRegistry) "/" $repository -}}
-{{- $repository = include "redlock.globalRegistry" $root | eq "used" | ternary $mirrored $repository -}}
+{{- $registry := ne (toString $root.Values.useGlobalImageRegistry) "false" | ternary ($root.Values.global).imageRegistry "" -}}
+{{- if and $registry (not (regexMatch "^(localhost|[^/]*[.:][^/]*)/" $repository)) -}}
+{{- $repository = print (trimSuffix "/" $registry) "/" $repository -}}
 {{- end -}}
 image: "{{ $repository }}{{ with $image.digest }}@{{ . }}{{ else }}:{{ $image.tag | default $root.Chart.AppVersion }}{{ end }}"
 imagePullPolicy: {{ $image.pullPolicy }}

@@ -5,9 +5,6 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   {{- include "redlock.metadata" (list . "") | nindent 2 }}
-  {{- if and (.Values.global).imageRegistry (eq (include "redlock.globalRegistry" .) "ignored") }}
-  annotations: {redlock/global-registry: ignored}
-  {{- end }}
 spec:
   serviceName: {{ $name }}
   replicas: {{ .Values.nodes }}
