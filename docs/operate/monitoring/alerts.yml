@@ -221,8 +221,7 @@ groups:
         annotations:
           summary: Node {{ $labels.node }} uses more than 80% of its maxmemory.
           description: >-
-            A full node grants no locks. Raise its maxmemory or delete other data. Fencing counters of clients older than 0.6.0
-            stay for an hour, so upgrade those clients.
+            A full node grants no locks. Raise its maxmemory or delete other data.
 
       # The ratio is estimated from a sample, so it is averaged.
       - alert: RedlockManyLongLocks

@@ -360,8 +360,7 @@ tests:
             exp_annotations:
               summary: Node redis1:6379 uses more than 80% of its maxmemory.
               description: >-
-                A full node grants no locks. Raise its maxmemory or delete other data. Fencing counters of clients older than 0.6.0
-                stay for an hour, so upgrade those clients.
+                A full node grants no locks. Raise its maxmemory or delete other data.
   - name: A node has a quarter of its memory left
     interval: 1m
     input_series:
