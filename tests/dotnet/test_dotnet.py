@@ -6,7 +6,6 @@
 import contextlib
 import http.client
 import os
-import re
 import shutil
 import subprocess
 import sys
@@ -123,21 +122,6 @@ class NewUser(support.OwnNodesTest):
 
     def test_on_linux(self) -> None:
         self.assert_locks(self.serve("dotnet", self.publish(manual.DOTNET_PROGRAM.block().code) / "Shop.dll"))
-
-    def test_a_project_for_dotnet_8_with_its_own_health_checks(self) -> None:
-        """Released versions supported such projects. This one runs on the installed runtime."""
-        self.project = Path(shutil.copytree(self.project, self.path("Shop"), ignore=shutil.ignore_patterns("bin", "obj")))
-        file = self.project / "Shop.csproj"
-        file.write_text(re.sub(r">net\d+\.0<", ">net8.0<", file.read_text(encoding="utf-8")), encoding="utf-8")
-        self.shell("dotnet add package Microsoft.Extensions.Diagnostics.HealthChecks --version 8.0.11", self.project)
-        app = self.publish(manual.DOTNET_PROGRAM.block().code)
-        self.assert_locks(self.serve("dotnet", "--roll-forward", "Major", app / "Shop.dll"))
-
-    def test_a_project_keeps_its_earlier_version_of_the_health_checks(self) -> None:
-        project = Path(shutil.copytree(self.project, self.path("Shop"), ignore=shutil.ignore_patterns("bin", "obj")))
-        file = project / "Shop.csproj"
-        file.write_text(file.read_text(encoding="utf-8").replace("Sdk.Web", "Sdk"), encoding="utf-8")
-        self.shell("dotnet add package Microsoft.Extensions.Diagnostics.HealthChecks --version 8.0.11 && dotnet restore", project)
 
     def test_the_leader_and_the_password_callback(self) -> None:
         token = 'var objectId = "default"; Task<string> GetTokenAsync(CancellationToken _) => Task.FromResult("any");\n'

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 
 namespace QuorumLock.Internal;
@@ -30,25 +29,12 @@ internal static class Telemetry
 
     public static void Lost(LockRequest request, LossCause cause) => Losses.Add(1, ModeOf(request), new("cause", cause.ToString()));
 
-    // OpenTelemetry's default buckets suit milliseconds, so the histogram recommends its own. That API came with version 9 of
-    // System.Diagnostics.DiagnosticSource. A reference to it would break the restore of applications that pin version 8.
-    [DynamicDependency(nameof(Meter.CreateHistogram) + "``1", typeof(Meter))]
-    [UnconditionalSuppressMessage("Trimming", "IL2060", Justification = "The type parameter has no requirements.")]
-    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "The overload without advice calls the same instantiation.")]
-    private static Histogram<double> CreateDuration(string name, string description)
-    {
-        var type = Type.GetType("System.Diagnostics.Metrics.InstrumentAdvice`1[[System.Double]], System.Diagnostics.DiagnosticSource");
-        var create = Array.Find(
-            typeof(Meter).GetMethods(), method => method.Name == nameof(Meter.CreateHistogram) && method.GetParameters().Length == 5);
-        if (type is null || create is null)
+    // OpenTelemetry's default buckets suit milliseconds, so the histogram recommends its own.
+    private static Histogram<double> CreateDuration(string name, string description) =>
+        Meter.CreateHistogram<double>(name, "s", description, advice: new()
         {
-            return Meter.CreateHistogram<double>(name, "s", description);
-        }
-        double[] bounds = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000];
-        var advice = Activator.CreateInstance(type);
-        type.GetProperty("HistogramBucketBoundaries")!.SetValue(advice, bounds);
-        return (Histogram<double>)create.MakeGenericMethod(typeof(double)).Invoke(Meter, [name, "s", description, null, advice])!;
-    }
+            HistogramBucketBoundaries = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000],
+        });
 
     private static KeyValuePair<string, object?> ModeOf(LockRequest request) => new("mode", Enum.GetName(request.Mode));
 
