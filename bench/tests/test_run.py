@@ -11,9 +11,10 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
 import uuid
+
+from shared.polling import poll
 
 RUN = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "run")
 BUILD = os.environ["BENCH_BUILD"]
@@ -119,14 +120,11 @@ class Run(unittest.TestCase):
 
     def test_ctrl_c(self):
         run = self.start("contention")
-        until = time.monotonic() + 60
         # Wait until bench/run, its five nodes and a client are running.
-        while len(running(self.mark, self.tmp)) < 7 and time.monotonic() < until:
-            time.sleep(0.05)
+        poll(lambda: len(running(self.mark, self.tmp)) >= 7, interval=0.05)
         run.send_signal(signal.SIGINT)
-        while run.poll() is None and time.monotonic() < until + 60:
-            run.send_signal(signal.SIGTERM)  # more signals arrive while the runner cleans up and exits
-            time.sleep(0.001)
+        # More signals arrive while the runner cleans up and exits.
+        poll(lambda: run.send_signal(signal.SIGTERM) or run.poll() is not None, interval=0.001)
         _, err = run.communicate(timeout=60)
         self.assertEqual(run.returncode, 130, err)
         self.assertEqual(err.splitlines()[-1], "bench/run: stopped")

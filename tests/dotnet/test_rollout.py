@@ -13,6 +13,7 @@ from pathlib import Path
 
 import support
 from shared import registry
+from shared.polling import poll
 from test_dotnet import QUIET, ROOT, ask
 
 REPLACEMENTS = 20
@@ -29,10 +30,9 @@ class Rollout(support.ProgramTest):
         self.addCleanup(instance.wait)
         self.addCleanup(instance.kill)
 
-        deadline = time.monotonic() + 90  # the first start with QuorumLock waits for the server's quarantine
-        while ask(port, "GET", "/")[0] != 200:
-            self.assertTrue(instance.poll() is None and time.monotonic() < deadline, Path(log.name).read_text("utf-8"))
-            time.sleep(0.1)
+        # The first start with QuorumLock waits for the server's quarantine.
+        poll(lambda: instance.poll() is not None or ask(port, "GET", "/")[0] == 200, 90, interval=0.1)
+        self.assertEqual(ask(port, "GET", "/")[0], 200, Path(log.name).read_text("utf-8"))
 
         def keep_asking() -> None:
             while ask(port, "POST", "/")[0]:

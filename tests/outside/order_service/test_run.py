@@ -10,7 +10,6 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
 import urllib.request
 from pathlib import Path
@@ -22,9 +21,9 @@ sys.path.insert(0, str(RUN.parent))
 from proof import arguments, main, safeguards  # noqa: E402  pylint: disable=C0413
 from proof.settings import DATABASES, DEADLINE_MS  # noqa: E402  pylint: disable=C0413
 from shared import manual  # noqa: E402  pylint: disable=C0413
+from shared.polling import LIMIT, poll  # noqa: E402  pylint: disable=C0413
 
 PAGE = (RUN.parents[2] / "docs/use/order-service.md").read_text(encoding="utf-8")
-LIMIT = 60  # seconds until a wait is a failure
 
 
 def in_the_text(beginning: str) -> list[str]:
@@ -151,9 +150,7 @@ class RunTest(unittest.TestCase):
             with urllib.request.urlopen(f"{url}api/stock", timeout=LIMIT) as answer:
                 self.assertEqual(json.load(answer), [{"product": "teapot", "quantity": 100, "sold": 0}])
             run.send_signal(signal.SIGKILL)
-        until = time.monotonic() + LIMIT
-        while processes_of(self.directory) and time.monotonic() < until:
-            time.sleep(0.05)
+        poll(lambda: not processes_of(self.directory), interval=0.05)
         self.assertEqual(processes_of(self.directory), [])
 
     def test_the_page_quotes_the_service(self) -> None:
