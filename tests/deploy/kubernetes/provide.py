@@ -48,10 +48,7 @@ def tools() -> Path:
 
 
 def released_program() -> Path:
-    return Path(
-        run(manual.ROOT / "scripts/old-and-new", "--build-old", "--version", RELEASED, seconds=1800).strip(),
-        "build/src/cli/redlock",
-    )
+    return Path(run(manual.ROOT / "scripts/old-and-new", "--build-old", seconds=1800).strip(), "build/src/cli/redlock")
 
 
 def build_images(program: Path, released: Path, archive: Path) -> None:
