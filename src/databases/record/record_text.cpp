@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "lock/core/base/fields.h"
 #include "lock/core/vote/fencing.h"
 
 namespace redlock::record {
@@ -79,20 +80,12 @@ std::string written(const Holders& holders, const std::optional<WaitQueue>& queu
   return out;
 }
 
-// Returns the text up to `end`, and removes both from `rest`.
-std::string_view cut(std::string_view& rest, char end) {
-  const auto size = std::min(rest.find(end), rest.size());
-  const auto first = rest.substr(0, size);
-  rest.remove_prefix(std::min(size + 1, rest.size()));
-  return first;
-}
-
 // The fields of one line. After a field that does not fit, `good` is false.
 struct Line {
   std::string_view rest;
   bool good = true;
 
-  std::string_view field() { return cut(rest, ' '); }
+  std::string_view field() { return core::take_field(rest, ' '); }
   std::uint64_t number(std::uint64_t min, std::uint64_t max) {
     const auto digits = field();
     std::uint64_t value = 0;
@@ -181,9 +174,9 @@ std::string more_text(const LockRecord& record) {
 std::optional<More> read_more(std::string_view text) {
   More more;
   std::string_view rest = text;
-  if (!text.empty() && cut(rest, '\n') != kVersion) return std::nullopt;
+  if (!text.empty() && core::take_field(rest, '\n') != kVersion) return std::nullopt;
   while (!rest.empty())
-    if (!read_line({cut(rest, '\n')}, more)) return std::nullopt;
+    if (!read_line({core::take_field(rest, '\n')}, more)) return std::nullopt;
   if (!compatible(more.holders) || (more.queue && more.queue->entries.size() > kQueueEntries))
     return std::nullopt;
   if (written(more.holders, more.queue) != text) return std::nullopt;

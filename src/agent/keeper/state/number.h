@@ -2,23 +2,19 @@
 #pragma once
 
 #include <cerrno>
-#include <charconv>
 #include <cstdlib>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <system_error>
+
+#include "lock/core/base/fields.h"
 
 namespace redlock::keeper {
 
 // Returns nothing if `text` is anything but a number that fits into the type.
 template <class Number>
 std::optional<Number> read_number(std::string_view text) {
-  Number value = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, value);
-  if (error != std::errc{} || stopped != end) return std::nullopt;
-  return value;
+  return core::parse_number<Number>(text);
 }
 
 // libc++ 19 has no std::from_chars() for fractions. Unlike that, strtod() would accept a space, a '+' and
