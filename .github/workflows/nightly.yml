@@ -23,7 +23,9 @@ jobs:
         with:
           persist-credentials: false
       - id: list
-        run: echo "parts=$(scripts/test --list nightly | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+        run: |
+          parts=$(scripts/test --list nightly)
+          echo "parts=$(jq -Rnc '[inputs]' <<<"$parts")" >>"$GITHUB_OUTPUT"
 
   test:
     needs: list

@@ -1,6 +1,6 @@
 """Runs the tests of the NuGet package on real nodes, and uses it outside the source tree as docs/use/dotnet.md says.
 
-`scripts/soak dotnet` builds the package first.
+`scripts/test nuget` builds the package first.
 """
 
 import contextlib

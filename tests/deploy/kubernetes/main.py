@@ -99,7 +99,7 @@ def arguments() -> argparse.Namespace:
             parser.error(f"{logs} was not created by this test, which would replace it; choose another directory with --logs")
     for program in (given.program, given.judge):
         if given.parts != ["chart"] and not program.is_file():
-            parser.error(f"{program} is missing; 'scripts/soak deploy' builds it")
+            parser.error(f"{program} is missing; 'scripts/test deploy' builds it")
     return given
 
 
