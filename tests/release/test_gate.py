@@ -2,7 +2,6 @@
 
 import re
 import subprocess
-import time
 import unittest
 from pathlib import Path
 
@@ -26,8 +25,7 @@ class Plan(unittest.TestCase):
         self.assertEqual(dry_run("all", "--seed", "4711").returncode, 64)
 
     def test_the_nightly_run_takes_a_new_seed(self) -> None:
-        began = int(time.time())
-        self.assertGreaterEqual(int(steps("sweep")["sweep"].split()[-1]), began)
+        self.assertNotEqual(steps("sweep"), steps("sweep"))
 
     def test_one_step_can_be_replayed(self) -> None:
         replay = steps("nightly", "--seed", "4711", "--only", "old-and-new-full")
