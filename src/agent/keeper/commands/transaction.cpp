@@ -148,7 +148,7 @@ std::optional<std::string> Transaction::watch(const std::string& key) {
   const KeyState& state = found.before;
   if (!found.exists) return "";
   found.compared = true;
-  const bool has_record = state.token != Token{} && !state.noted;
+  const bool has_record = state.token != Token{};
   return state.token.to_string() + std::to_string(state.change) + (has_record ? "" : found.contents.text);
 }
 
@@ -295,8 +295,9 @@ void Transaction::check(const std::vector<Change>& changes) {
     const bool takes = change.kind == Change::Kind::take;
     const bool is_new_value = change.kind == Change::Kind::extend && change.value != change.before;
     if (is_new_value && key.before.noted)
-      fail("ERR a version 0.2 agent granted " + quoted_key(change.name) +
-           ", and only that agent can change the lock's value");
+      fail(
+          "ERR the value of " + quoted_key(change.name) +
+          " cannot be changed, because a version 0.2 agent stored it; release the lock and acquire it again");
     if (!takes && (change.kind != first->kind || (has_takes && !key.compared)))
       fail("ERR " + quoted_key(changes.front().name) + " and " +
            quoted_key(change.name == changes.front().name ? changes.back().name : change.name) +

@@ -73,7 +73,7 @@ class Transaction {
   // yet.
   std::optional<std::string> watch(const std::string& key);
 
-  // An agent of version 0.2 stores only a digest of a long value. `reveal` gets the stored text. It returns
+  // A noted lock has only a digest of a long value. `reveal` gets the stored text. It returns
   // the argument of the client's command that has this digest, or else the stored text.
   void reveal_by(std::function<std::string(const std::string&)> reveal) { reveal_ = std::move(reveal); }
 

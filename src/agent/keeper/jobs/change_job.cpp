@@ -34,8 +34,7 @@ PendingChange ChangeJob::pending() const {
 }
 
 std::optional<Value> ChangeJob::initial_value() const {
-  return Value{.kind = is_lease_ ? Value::Kind::lease : Value::Kind::noted,
-               .since = std::chrono::floor<Millis>(nodes_.wall())};
+  return Value{.kind = Value::Kind::lease, .since = std::chrono::floor<Millis>(nodes_.wall())};
 }
 
 void ChangeJob::on_lead() {

@@ -10,8 +10,6 @@
 namespace redlock::keeper {
 namespace {
 
-// An agent of version 0.2 lets a key last longer than its client asked for, by the drift and this time.
-constexpr Millis kOldMargin{52};
 // After this many retries, a read gets an epoch of its own to make the nodes agree. It does not do so
 // earlier, because that would interrupt the agent with the current epoch, which may be about to write.
 constexpr int kRetriesBeforeEpoch = 2;
@@ -41,7 +39,7 @@ Seen seen_in(const Round& round) {
   const auto value = round.value_at(source);
   // A lock that an agent only keeps for the next try of a polling client (polling.h) is reported as free.
   if (!value && core::is_for_poller(state.token)) return no_holder(round);
-  state.left = std::max(without_drift(seen.key_ttl) - kOldMargin, Millis{1});
+  state.left = std::max(without_drift(seen.key_ttl), Millis{1});
   if (value) {
     const auto ttls = round.key_ttls(holders & round.with(round.version_at(source)), *value);
     const Millis max_ttl = round.request.max_ttl;
@@ -53,7 +51,8 @@ Seen seen_in(const Round& round) {
     seen.is_due = seen.is_long && ttls.front() <= max_ttl - core::refresh_due(max_ttl);
   }
   if (value && value->kind == Value::Kind::stored) state.value = value->text;
-  if (!value || value->kind == Value::Kind::noted) {
+  // Without a record, the lock is foreign, even if its note has a value, such as a leader's address.
+  if (value && value->kind == Value::Kind::noted) {
     if (const auto holder = core::read_holder_text(seen.note)) state.value = holder->value;
     state.noted = state.value.has_value();
   }
@@ -83,8 +82,8 @@ bool ReadJob::on_read(const Round& round, bool last) {
       spread(round);
       break;
     case ReadVerdict::cut_short:
-      // The agent of a take is about to lengthen it. Otherwise this needs a new epoch: an agent of version
-      // 0.3 that went on refreshing the lock would let its record expire before its keys.
+      // The agent of a take is about to lengthen it. Otherwise the lock was stored by version 0.3, and
+      // its record would expire before lengthened keys. So write it again, in a new epoch.
       if (!round.with(kTaken).empty() && retries() < kRetriesBeforeEpoch) {
         restart();
       } else {

@@ -38,7 +38,7 @@ struct KeyState {
   std::optional<std::string> value{};
   Millis left{0};            // how long the client may rely on the lock
   std::uint64_t change = 0;  // identifies the latest command that changed the lock
-  bool noted = false;        // taken through an agent of version 0.2; only such an agent can change the value
+  bool noted = false;        // the record is of Value::Kind::noted, so the value cannot change
   bool remembered = false;   // the nodes were not asked, so another agent may have changed the lock since
   bool is_counter = false;   // a client has used the key with INCR
 

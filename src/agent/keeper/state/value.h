@@ -18,7 +18,7 @@ namespace redlock::keeper {
 struct Value {
   enum class Kind : char {
     stored = 's',    // `text` is the client's value
-    noted = 'n',     // the value is in the holder's note, where an agent of version 0.2 may change it
+    noted = 'n',     // the value is in the holder's note; for extended locks that version 0.2 stored
     lease = 'l',     // of REDLOCK.ACQUIRE; `text` is its note
     released = 'r',  // a tombstone
   };

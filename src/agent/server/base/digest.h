@@ -11,8 +11,8 @@ namespace redlock::agent {
 // `method`: for instance EVP_sha1().
 std::string digest(const std::string& text, const EVP_MD* method);
 
-// Returns a lock's value in the form that agents of version 0.2 expect in the holder's note: a short value
-// unchanged, a long one as its digest.
+// Returns a lock's value in the form that it has in the holder's note: a short value unchanged, a long one as
+// its digest.
 std::string noted_value(const std::string& value);
 
 // Reverses noted_value(): returns the element of `args` whose digest is `noted`. If there is none, returns

@@ -66,7 +66,7 @@ TEST_F(CommandsTogether, HeldLocksAreAllChangedInTheSameWayAndComparedIfTakesCom
   EXPECT_TRUE(test::mentions(keys.error().value(), {"'hash'", "'held'"}));
 }
 
-TEST_F(CommandsTogether, OnlyAnOldAgentChangesTheValueThatItHasNoted) {
+TEST_F(CommandsTogether, ANotedValueCannotChange) {
   expect({{"SET noted a XX", "refused"},
           {"SET noted me XX PX 9", "OK => extend noted=me 9"},
           {"DEL noted", "1 => release noted"}});
@@ -91,7 +91,7 @@ TEST_F(CommandsTogether, AChangeNamesTheStateThatItsClientSaw) {
 TEST_F(CommandsTogether, WatchSeesAValueThatChangesWithoutARecord) {
   states["old"] = states["held"];
   states["old"].token = {};
-  for (const char* name : {"noted", "old", "held"}) {
+  for (const char* name : {"old", "held"}) {
     const auto before = begin().watch(name);
     states[name].value = "another";
     EXPECT_EQ(begin().watch(name) == before, name == std::string("held")) << name;

@@ -62,22 +62,22 @@ TEST_F(ReadJobTest, ALongLockHasItsShortestTtlAndIsDueIfNoNodeHasARecentRefresh)
   }
 }
 
-TEST_F(ReadJobTest, ALockWithoutARecordHasNoValueAndLosesTheMarginOfOldAgents) {
-  for (const auto& [ttl, left] : {std::pair{10'000ms, 9848ms}, {20ms, 1ms}}) {
+TEST_F(ReadJobTest, ALockWithoutARecordHasNoValueAndLosesOnlyTheDrift) {
+  for (const auto& [ttl, left] : {std::pair{10'000ms, 9900ms}, {1ms, 1ms}}) {
     set_keys("012", kRival, ttl);
     read();
     EXPECT_EQ(seen.state, (KeyState{KeyState::Kind::held, kRival, {}, left}));
   }
 }
 
-TEST_F(ReadJobTest, TheNoteHasTheValueOnlyIfNoRecordHasIt) {
+TEST_F(ReadJobTest, TheNoteHasTheValueOnlyIfTheRecordSaysSo) {
   show([](int /*node*/, core::Found& found) {
     found.note = core::holder_text("1\nhost\nprogram", 1s, "", "old");
   });
   set_keys("012", token);
   read();
-  EXPECT_EQ(seen.state.value, "old");
-  EXPECT_TRUE(seen.state.noted);
+  EXPECT_EQ(seen.state.value, std::nullopt) << "a leader's lock looks like this";
+  EXPECT_FALSE(seen.state.noted);
   using Kind = Value::Kind;
   for (const auto& [kind, value] :
        {std::pair{Kind::noted, "old"}, {Kind::stored, "a"}, {Kind::lease, "none"}}) {
