@@ -35,8 +35,7 @@ std::string remedy_of_refusal(const NodeProbe& probe, bool guarded) {
 const char* remedy_of_write_error(Cause cause) {
   switch (cause) {
     case Cause::out_of_memory:
-      return "raise maxmemory, or delete other data on this node; if it has many keys redlock:fence:*, "
-             "upgrade clients older than 0.6.0, which keep these fencing counters for an hour";
+      return "raise maxmemory, or delete other data on this node";
     case Cause::misconfigured:
       return "for MISCONF, check the node's disk and log; for NOREPLICAS, restore its replicas";
     case Cause::permission:

@@ -88,7 +88,7 @@ class Planner {
   }
 
   // Makes a list from all nodes but the new one. That is needed if none stores a list, for example because
-  // only clients of an older version have used them.
+  // they were last used by version 0.1.
   void make_list() {
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
       if (i == new_) continue;

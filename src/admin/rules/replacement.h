@@ -23,8 +23,8 @@
 
 namespace redlock::core {
 
-// The settling time of the old node, which in practice never ends. It also stops clients of older versions,
-// which do not read the list, from counting that node's votes.
+// The settling time of the old node, which in practice never ends. It also stops a client that may not read
+// the list, or has not yet done so, from counting that node's votes.
 inline constexpr Millis kSettlesForEver = std::chrono::hours(10000);
 
 // What `redlock replace` has read from one node.

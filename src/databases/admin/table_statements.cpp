@@ -11,20 +11,6 @@
 #include "redlock/node_url.h"
 
 namespace redlock::admin {
-namespace {
-
-std::string statements_of(const sql::Dialect& dialect) {
-  std::string text;
-  for (const sql::Statement& statement : dialect.create) {
-    // Skip BEGIN ... END blocks, which an older MariaDB driver uses to check the table. Many SQL clients
-    // would split such a block at its semicolons.
-    if (!statement.text.starts_with("BEGIN ")) text += statement.text + ";\n";
-  }
-  return text;
-}
-
-}  // namespace
-
 expected<std::vector<NodeTables>, Error> table_statements(const ClientOptions& given) {
   const ClientOptions options = options::with_split_nodes(given);
   if (auto error = validate(options)) return unexpected<Error>(std::move(*error));
@@ -33,7 +19,8 @@ expected<std::vector<NodeTables>, Error> table_statements(const ClientOptions& g
     const auto url = parse_node_url(node);
     const sql::Driver* driver = url && url->is_database() ? sql::find_driver(url->transport) : nullptr;
     if (driver == nullptr || url->session_locks) continue;
-    std::string text = statements_of(*driver->dialect);
+    std::string text;
+    for (const sql::Statement& statement : driver->dialect->create) text += statement.text + ";\n";
     if (url->transport != NodeUrl::Transport::sqlite)
       text += "-- Clients need the SELECT, INSERT, UPDATE and DELETE privileges on these tables.\n";
     tables.push_back({url->label(), std::move(text)});

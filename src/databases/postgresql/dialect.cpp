@@ -190,8 +190,8 @@ void add_administration(sql::Dialect& d) {
 
 void add_diagnosis(sql::Dialect& d) {
   // A dump in plain format is restored with psql. The queries of other users are hidden, but their locks are
-  // not. Other clients with the same URL may use tables in another schema: older ones through a pooler's own
-  // search_path, and any that connected before the default search_path was changed.
+  // not. Other clients with the same URL may use tables in another schema, if they connected before the
+  // default search_path was changed.
   d.creation_veto = {
       "SELECT 'its tables are missing, and are not created while ' || application_name ||"
       " ' may be restoring the database' FROM pg_stat_activity a WHERE datname = current_database()"
