@@ -10,7 +10,7 @@ TEST(ValueRequest, KeepsEveryFieldAsAGuestRequest) {
   const ValueTexts texts;
   const ValueRequest request{.token = {1, 2},
                              .step = ValueRequest::Step::write,
-                             .listing = ValueRequest::Listing::add,
+                             .updates_index = true,
                              .hand_over = HandOver::nobody,
                              .shortens = true,
                              .sets_key = true,

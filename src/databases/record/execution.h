@@ -65,9 +65,6 @@ class Execution {
   core::Reply renew(const core::EnterRequest& request, Entry& key, bool has_exchanged);
   core::Reply position(const core::EnterRequest& request, const WaitQueue& queue, core::Arrival arrival);
   void limit(WaitQueue& queue) const;
-  // Removes the entries beyond the limit Scripts::entries that belong to clients of older versions. Those
-  // clients cannot use WaitQueue::later.
-  void drop_older(WaitQueue& queue) const;
   static void remove_entry(WaitQueue& queue, Token token);
   // Hands the lock to the first clients in the queue. If the client whose request runs the hand-over gets the
   // lock itself, returns the reply to it.

@@ -68,7 +68,7 @@ core::Reply Execution::answer(const core::CountRequest& request) {
 }
 
 core::Reply Execution::answer(const core::ExtendRequest& request) {
-  if (request.share != core::Share::whole && scripts_.shares) return extend_share(request);
+  if (request.share != core::Share::whole) return extend_share(request);
   Entry* key = find_key();
   if (key == nullptr && !request.heal) return {ReplyKind::missing, Cause::missing};
   if (key != nullptr && key->owner != request.token)
@@ -109,22 +109,21 @@ core::Reply Execution::count(Proposal proposal, core::Fencing step) {
   const core::Fencing slack = core::Micros{proposal.max_ttl}.count() / 4;
   core::Fencing& value = counter();
   if (value < scripts_.floor) {
-    value = *scripts_.floor;
+    value = scripts_.floor;
     step = std::max<core::Fencing>(step, 1);
   }
   if (step > 1 && value + step > time + slack) step = 1;
   const core::Fencing next = std::max(value + step, std::clamp(proposal.value, time - slack, time + slack));
   core::Reply granted{ReplyKind::granted};
   if (next > core::kMaxFencing) return granted;
-  if (scripts_.skips)
-    granted.skipped =
-        static_cast<std::uint16_t>(std::clamp<core::Fencing>(next - value - 1, 0, core::kMaxSkipped));
+  granted.skipped =
+      static_cast<std::uint16_t>(std::clamp<core::Fencing>(next - value - 1, 0, core::kMaxSkipped));
   granted.fencing = value = next;
   return granted;
 }
 
 core::Fencing Execution::raise(Proposal wanted) {
-  const core::Fencing most = largest_token(clock_, wanted.max_ttl, scripts_.floor.value_or(core::kNoFencing));
+  const core::Fencing most = largest_token(clock_, wanted.max_ttl, scripts_.floor);
   core::Fencing& value = counter();
   if (value < wanted.value && wanted.value <= most) value = wanted.value;
   return value;

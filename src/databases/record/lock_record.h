@@ -110,26 +110,18 @@ struct LockRecord {
 // A node that may still fail to store the record must keep the messages back until it is stored.
 using Publish = std::function<bool(core::Waiter, const core::HandOverMessage&, bool with_check)>;
 
-// Selects the features with which a request is executed. The defaults match the current scripts for Redis. A
-// database has no later entries and no reservations. The simulator also imitates the scripts of older
-// versions, and uses shorter queues.
+// Selects the features with which a request is executed. The defaults match the scripts for Redis. A database
+// has no later entries and no reservations, and the simulator also uses shorter queues.
 struct Scripts {
-  bool shares = true;  // false: like the scripts of versions without shared locks
   std::size_t entries = kQueueEntries;
-  // 0: like the scripts of versions without later entries, which neither read nor change them
   std::size_t later = kLaterEntries;
   // Who gets no hand-over, because the node settles. In a database, the entry of a client that polls does not
   // show whether it has the guard.
   enum class Barred : std::uint8_t { nobody, guarded, guarded_and_polling };
   Barred barred = Barred::nobody;
-  // false: like the scripts of versions without cohorts, which report no skipped values of the fencing
-  // counter, and skip none on purpose
-  bool skips = true;
-  // false: like the scripts of versions that neither reserve nor exchange permits. Those versions reject a
-  // database's row that has a permit twice
+  // Whether permits are reserved and exchanged. Clients reject a database's row that has a permit twice.
   bool reserves = true;
-  // New counter values exceed this (fencing_floor.lua). Empty: like the scripts of versions without a floor
-  std::optional<core::Fencing> floor = core::kNoFencing;
+  core::Fencing floor = core::kNoFencing;  // new counter values exceed this (fencing_floor.lua)
 };
 
 // Executes the request at the time `now` of the node's clock. Returns the node's reply.

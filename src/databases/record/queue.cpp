@@ -47,14 +47,6 @@ void Execution::gather_queue() {
   if (queue.later.empty()) return;
   queue.entries.merge(queue.later);
   queue.later.clear();
-  drop_older(queue);
-}
-
-void Execution::drop_older(WaitQueue& queue) const {
-  if (queue.entries.size() <= scripts_.entries) return;
-  const auto order = in_order(queue);
-  for (std::size_t i = scripts_.entries; i < order.size(); ++i)
-    if (!core::may_be_later(order[i].second)) queue.entries.erase(order[i].second);
 }
 
 void Execution::part_queue() {
@@ -154,16 +146,13 @@ core::Reply Execution::position(const core::EnterRequest& request, const WaitQue
   // There may be no entry of this client. Either the queue is full, or the hand-over removed the entry since
   // another one with the same token got a share. The client then ranks after all others.
   if (!queue.entries.contains(request.waiter)) reply.rank = static_cast<std::uint16_t>(queue.entries.size());
-  const auto has_it = [&](Token token) {
-    return key->owner == token || (scripts_.shares && has_share(key->holders, token));
-  };
-  reply.after = key != nullptr && queue.last && has_it(queue.last->token) &&
+  reply.after = key != nullptr && queue.last &&
+                (key->owner == queue.last->token || has_share(key->holders, queue.last->token)) &&
                 before(queue.last->arrival, queue.last->waiter);
   return reply;
 }
 
 void Execution::limit(WaitQueue& queue) const {
-  if (scripts_.later > 0) drop_older(queue);
   const std::size_t most = scripts_.entries + scripts_.later;
   if (queue.entries.size() <= most) return;
   std::erase_if(queue.entries, [&](const auto& queued) { return queued.second.expires <= now_; });
@@ -254,7 +243,7 @@ std::optional<core::Reply> Execution::hand_over(const Giver& giver, WaitQueue& q
       queue.entries.erase(waiter);
       continue;
     }
-    const bool exclusive = queued.sharing == core::Sharing::exclusive || !scripts_.shares;
+    const bool exclusive = queued.sharing == core::Sharing::exclusive;
     const auto share = exclusive ? Share::whole : free_share(holders, queued.sharing, queued.token);
     if (!share || (exclusive && !holders.empty())) break;
     const bool gives_up = !giver.enters && waiter == giver.waiter;
@@ -290,7 +279,7 @@ std::optional<core::Reply> Execution::hand_to(const Giver& giver, Waiter waiter,
     holders.push_back({queued.token, now_ + ttl, share});
     store(std::move(holders));
   }
-  const bool takes_range = scripts_.skips && share == Share::whole && core::reads_skipped(waiter);
+  const bool takes_range = share == Share::whole;
   core::Reply granted{ReplyKind::granted};
   if (queued.fenced) granted = count(giver.proposal, takes_range ? kCohortStep : 1);
   granted.share = share;

@@ -205,7 +205,6 @@ core::Reply Execution::leave(const core::RemoveRequest& request) {
   WaitQueue* queue = find_queue();
   if (queue == nullptr) return answer;
   remove_entry(*queue, request.token);
-  if (!scripts_.shares) return answer;
   if (had ? request.hand_over != HandOver::nobody : !holders.empty())
     hand_over({request.waiter, false, {request.proposal, request.max_ttl}}, *queue);
   drop_if_empty();

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "lock/core/base/hex.h"
 #include "lock/core/vote/fencing.h"
 #include "lock/redis/codec.h"
 #include "lock/redis/guard_wire.h"
@@ -14,7 +15,7 @@
 namespace redlock::redis {
 namespace {
 
-// The number of fields in a message. Scripts of older versions send only the shorter forms.
+// The number of fields in a message.
 constexpr std::size_t kFields = 5;
 constexpr std::size_t kFieldsWithShare = 6;
 constexpr std::size_t kFieldsWithSkipped = 7;
@@ -52,8 +53,7 @@ std::vector<Value> decode(std::string_view message) {
 }  // namespace
 
 void write_waiter(core::Waiter waiter, char* to) {
-  for (std::size_t i = 0; i < kWaiterChars; ++i)
-    to[i] = "0123456789abcdef"[(static_cast<std::uint64_t>(waiter) >> (60U - 4U * i)) & 15U];
+  core::write_hex(static_cast<std::uint64_t>(waiter), to);
 }
 
 std::string channel_of(core::Waiter waiter) {

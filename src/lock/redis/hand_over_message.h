@@ -4,9 +4,8 @@
 // The message is an array in RESP, so that keys may contain any bytes, and the decoder for replies can read
 // it. The array has the version, token, heartbeat, fencing counter and key. The heartbeat is the number of
 // the request by which the client last renewed its queue entry. If the client wants only a share of the lock,
-// the share comes next. If the counter has skipped values and the client can read that (reads_skipped()), the
-// share 0 and their number come next. If the client asked for the guard's check, the node's replies to that
-// check follow the array (guard_wire.h).
+// the share comes next. If the counter has skipped values, the share 0 and their number come next. If the
+// client asked for the guard's check, the node's replies to that check follow the array (guard_wire.h).
 #pragma once
 
 #include <cstddef>
@@ -28,7 +27,7 @@ std::string channel_of(core::Waiter waiter);
 
 // Returns the number that names a heartbeat in the wait queue and in messages. The number also says what the
 // client wants: the whole lock, a reader's share or a permit. The queue's records have no other room for
-// that. Older versions copy the number without reading it.
+// that.
 //
 // The number has only ten digits. So for shares, the count of heartbeats starts again from 0 after some
 // millions. A message may then name a heartbeat that the client no longer knows. The client does not count

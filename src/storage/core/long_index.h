@@ -48,8 +48,8 @@ std::string escape_key(std::string_view key);
 std::string index_text(const IndexPage& page);
 std::optional<IndexPage> read_index(std::string_view text);
 
-// Whether a long lock's key lacks its full lifetime. Versions up to 0.3 write such keys, and trim longer
-// ones.
+// Whether a long lock's key lacks its full lifetime. The first write of a take leaves such keys, and version
+// 0.3 stored no others.
 bool is_cut_short(Millis ttl, Millis expected_ttl, Millis max_ttl);
 
 // A long lock about which the nodes differ.

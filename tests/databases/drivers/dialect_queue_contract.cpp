@@ -78,7 +78,7 @@ TEST_P(DialectContract, QueueChangesDoNotMakeEachOtherFail) {
   EXPECT_EQ(row.read().record.queue->expires, row.now + std::chrono::seconds(10));
   const auto version = row.read().version;
   row.serve({enters(3, 3)});
-  EXPECT_EQ(row.read().version, version) << "heartbeats must not starve older clients";
+  EXPECT_EQ(row.read().version, version) << "heartbeats must not starve agents";
 }
 
 TEST_P(DialectContract, QueueKeepsItsOrderAndCapacity) {

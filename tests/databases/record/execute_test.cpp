@@ -89,25 +89,6 @@ TEST_F(Execute, LaterEntriesMoveUpInOrder) {
   EXPECT_EQ(queue.later.size(), 1U) << "client 3 has given up";
 }
 
-// A client of an older version works on the stored queue, and leaves the later entries alone.
-TEST_F(Execute, AnOlderClientDoesNotSeeLaterEntries) {
-  const Scripts current{.entries = 1, .later = 3};
-  lock_.scripts = current;
-  lock_.does(core::AcquireRequest{.token = token_of(1000), .ttl = 4000ms});
-  for (std::uint64_t client = 1; client <= 3; ++client)
-    enter_late(client, 1000 + static_cast<core::Arrival>(client));
-  lock_.scripts.later = 0;
-  lock_.does(release_by(1000));
-  EXPECT_EQ(lock_.record.key->owner, token_of(1));
-  EXPECT_EQ(lock_.waiting(), Clients{});
-  lock_.does(release_by(1));
-  EXPECT_FALSE(lock_.record.key);
-  ASSERT_TRUE(lock_.record.queue);
-  lock_.scripts = current;
-  enter_late(3, 1003);
-  EXPECT_EQ(lock_.record.key->owner, token_of(2)) << "its own entry comes later";
-}
-
 // It may still be subscribing. A client that is not subscribed for long has probably ended. If it lives, it
 // enters again.
 TEST_F(Execute, AWaiterThatIsNotSubscribedKeepsItsEntryForTwoSeconds) {
@@ -150,22 +131,18 @@ TEST_F(Execute, ACounterAtItsEndGivesNoFencingToken) {
   EXPECT_EQ(lock_.record.counter.value, core::kMaxFencing);
 }
 
-TEST_F(Execute, OnlyCurrentScriptsSkipCounterValuesForACohort) {
+TEST_F(Execute, AHandOverSkipsCounterValuesForACohort) {
   const core::Fencing start = lock_.now.count();
-  for (const bool skips : {true, false}) {
-    LockDriver lock;
-    lock.scripts.skips = skips;
-    const Reply first = lock.does(
-        core::AcquireRequest{.token = token_of(1), .ttl = 100ms, .proposal = start, .max_ttl = kMaxTtl});
-    EXPECT_EQ(first.skipped, skips ? core::kMaxSkipped : 0);
-    auto waiter = enter_by(2);
-    waiter.proposal = start;
-    lock.does(waiter);
-    lock.does(release_by(1));
-    ASSERT_EQ(lock.messages.size(), 1U);
-    EXPECT_EQ(lock.messages[0].hand_over.fencing, start + (skips ? 64 : 1));
-    EXPECT_EQ(lock.messages[0].hand_over.skipped, skips ? 63 : 0);
-  }
+  const Reply first = lock_.does(
+      core::AcquireRequest{.token = token_of(1), .ttl = 100ms, .proposal = start, .max_ttl = kMaxTtl});
+  EXPECT_EQ(first.skipped, core::kMaxSkipped);
+  auto waiter = enter_by(2);
+  waiter.proposal = start;
+  lock_.does(waiter);
+  lock_.does(release_by(1));
+  ASSERT_EQ(lock_.messages.size(), 1U);
+  EXPECT_EQ(lock_.messages[0].hand_over.fencing, start + 64);
+  EXPECT_EQ(lock_.messages[0].hand_over.skipped, 63);
 }
 
 TEST_F(Execute, ARequestThatOnlyReadsLeavesTheRecordAlone) {

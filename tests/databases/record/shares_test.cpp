@@ -90,24 +90,13 @@ TEST(Shares, AReservedPermitIsNoVoteAndGoesToNobodyElse) {  // S10, L11
     LockDriver lock;
     ASSERT_EQ(lock.does(join_by(2, core::permits(2))).share, Share{1});
     EXPECT_EQ(lock.does(extend_by(3, Share{1})).kind, ReplyKind::held);
-    lock.scripts.reserves = reserves;  // older clients respect the reservation, too
+    lock.scripts.reserves = reserves;  // requests that make no reservations respect them, too
     lock.does(release_by(2));
     EXPECT_EQ(lock.does(join_by(4, core::permits(2))).share, Share{2}) << "it prefers permit 1";
     EXPECT_EQ(lock.does(extend_by(5, Share{1})).kind, ReplyKind::held);
     lock.scripts.reserves = true;
     EXPECT_EQ(lock.does(extend_by(3, Share{1})).kind, ReplyKind::granted);
   }
-}
-
-TEST(Shares, ClientsOfReleasesWithoutSharesHandOverTheWholeLock) {
-  LockRecord record;
-  const core::Micros now{1'700'000'000'000'000};
-  execute(record, core::AcquireRequest{.token = token_of(9), .ttl = 100ms}, now);
-  auto reader = enter_by(1, Sharing::readers);
-  reader.polls = true;
-  execute(record, reader, now);
-  execute(record, release_by(9), now, {}, {.shares = false, .later = 0});
-  EXPECT_EQ(record.key->owner, token_of(1));
 }
 
 }  // namespace

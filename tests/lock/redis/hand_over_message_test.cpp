@@ -51,11 +51,6 @@ TEST(HandOverMessage, ReadsAShareOfALock) {
   ASSERT_TRUE(message);
   EXPECT_EQ(message->hand_over,
             (core::HandOverMessage{{1, 2}, core::Round{7}, core::kNoFencing, core::Share::reader}));
-  // Scripts of older versions always hand over the whole lock, so they send no share.
-  const auto old = read_hand_over(head({"redlock1", kTokenDigits, "5000000007", "0", "lock:a"}));
-  ASSERT_TRUE(old);
-  EXPECT_EQ(old->hand_over,
-            (core::HandOverMessage{{1, 2}, core::Round{7}, core::kNoFencing, core::Share::whole}));
   for (const char* wrong : {"0", "-1", "65536", "x", ""})
     EXPECT_FALSE(read_hand_over(head({"redlock1", kTokenDigits, "5000000007", "0", "lock:a", wrong})))
         << wrong;
@@ -79,12 +74,11 @@ TEST(HandOverMessage, ReadsSkippedCounterValues) {
   EXPECT_FALSE(read_hand_over(head({"redlock1", kTokenDigits, "7", "5000", "lock:a", "0", "5", "5"})));
 }
 
-TEST(HandOverMessage, ThisVersionShowsThatItReadsSkippedValues) {
+TEST(HandOverMessage, AWaitersIdHasTheBitsThatTheScriptsOfVersion08Test) {
   for (const std::uint64_t random : {std::uint64_t{0}, std::uint64_t{1} << 16U, ~std::uint64_t{0}}) {
     const core::Waiter waiter = core::waiter_of(random);
     EXPECT_NE(waiter, core::kNobody);
-    EXPECT_TRUE(core::reads_skipped(waiter));
-    EXPECT_TRUE(core::may_be_later(waiter));
+    EXPECT_EQ(static_cast<std::uint64_t>(waiter) & 0xFFFF'0000'0000'0001U, 0U);
   }
 }
 

@@ -31,7 +31,7 @@ enum class Damage : std::uint8_t {
   none,
   missing_key,     // one node lacks the lock
   seems_leftover,  // and another one does not list it
-  trimmed          // a client of version 0.3 has cut all its keys to max_ttl
+  trimmed          // all its keys last only for max_ttl, as version 0.3 stored them
 };
 
 // The commands of each agent's client, one after the other. `before` are sent through the first agent,

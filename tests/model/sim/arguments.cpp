@@ -139,9 +139,6 @@ Swarm Arguments::drawn(std::uint64_t seed) const {
   if (swarm.changes_ttls) swarm.ttl_low = std::min(swarm.ttl_low, swarm.max_ttl / 8);
   if (unguarded) swarm.guard = false;
   swarm.check_turns = turns;
-  // An older client does not hand the lock to later waiters. With a short queue, that would happen all the
-  // time.
-  if (turns && swarm.queue_entries < record::kQueueEntries) swarm.old_per_million = 0;
   swarm.settle_percent = static_cast<int>(settle_percent);
   swarm.apart_percent = static_cast<int>(apart_percent);
   return swarm;

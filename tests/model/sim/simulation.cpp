@@ -106,8 +106,7 @@ class Simulation {
   }
   void start_process(bool calls) {
     const int id = static_cast<int>(processes_.size());
-    const bool old = Process::is_old(world_, id);
-    std::vector<int> list = changes_.draw_list(old);
+    std::vector<int> list = changes_.draw_list();
     if (world_.swarm.reverses_lists && id % 2 == 1) std::reverse(list.begin(), list.end());
     processes_.push_back(std::make_unique<Process>(world_, observer_, servers_, std::move(list), id));
     workloads_.push_back(std::make_unique<Workload>(world_, observer_, *processes_.back()));
@@ -137,12 +136,9 @@ class Simulation {
     if (!world_.swarm.lists_vary()) return;
     changes_.finish([this](Micros until) { world_.queue.run_until(until); });
     // A node may have restarted before its list had the names of all living processes. Then another process
-    // must tell it which node it is, and one of an older version cannot.
-    for (bool old = true; old;) {
-      old = Process::is_old(world_, static_cast<int>(processes_.size()));
-      add_process(false);
-      workloads_.back()->wind_down();
-    }
+    // must tell it which node it is.
+    add_process(false);
+    workloads_.back()->wind_down();
     world_.queue.run_until(world_.queue.now() +
                            core::Guard::kVerifyEvery * 3);  // until all clients know the list
     for (const auto& process : processes_)

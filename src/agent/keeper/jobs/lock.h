@@ -1,8 +1,7 @@
 // The agent's state for one lock: the jobs that wait for their turn, and the agent's latest write if no other
 // agent is known to have written since. Between jobs, this class sets the key again on nodes that lack it,
 // and refreshes a *long lock*, which is one that lasts longer than max_ttl. Its keys do not depend on that: a
-// refresh only keeps the agent's lease, which allows quick repairs, and restores keys that clients of version
-// 0.3 have trimmed.
+// refresh only keeps the agent's lease, which allows quick repairs.
 #pragma once
 
 #include <algorithm>
@@ -25,8 +24,7 @@ class Job;
 // The data and callbacks that all Lock objects share.
 struct LockContext {
   Nodes& nodes;
-  // Converts a value to the form in which agents of version 0.2 read it from the holder note: a digest if it
-  // is long.
+  // Converts a value to its form in the holder note: a digest if it is long.
   std::function<std::string(const std::string& value)> noted_value;
   // Called if a long lock has lost its keys without a release.
   std::function<void(const std::string& name, Token token, std::string_view why)> lost{};

@@ -1,5 +1,5 @@
-// Finds long locks whose agent no longer refreshes them. If that agent was of version 0.3, their keys expire
-// soon unless another agent takes them over.
+// Finds the long locks that agents up to version 0.8 have listed, and no longer refresh. If version 0.3
+// stored them, their keys expire soon unless this agent takes them over.
 #pragma once
 
 #include <functional>

@@ -153,7 +153,7 @@ void Tentative::release(const Change& change, const Round& promise, const Made& 
   value->add(nodes_.next_change());
   const core::ValueRequest request{.token = change.token,
                                    .step = core::ValueRequest::Step::release,
-                                   .listing = core::ValueRequest::Listing::remove,
+                                   .updates_index = true,
                                    .tombstone = true,
                                    .version = next_version(promise.request.version),
                                    .proposal = core::proposal(nodes_.wall())};

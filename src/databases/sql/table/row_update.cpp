@@ -119,8 +119,8 @@ class QueueChange {
     if (!keeps_holders || added_.size() > 1) return std::nullopt;
     if (removed_.empty()) return add(added_.front());
     if (removed_ != added_ || old_.label(added_.front()) != new_.label(added_.front())) return std::nullopt;
-    // A heartbeat keeps the version, so that it cannot starve those who need `write`, such as agents and
-    // older clients. They may overwrite it, which is as safe as any lost heartbeat.
+    // A heartbeat keeps the version, so that it cannot starve those who need `write`, such as agents.
+    // They may overwrite it, which is as safe as any lost heartbeat.
     return replace(added_.front(), new_.line(added_.front()), 0);
   }
 

@@ -8,6 +8,7 @@
 
 #include "databases/record/values.h"
 #include "databases/sql/access/facts.h"
+#include "databases/sql/access/fnv.h"
 #include "databases/sql/table/hand_over_text.h"
 #include "databases/sql/table/row.h"
 #include "databases/sql/table/row_update.h"
@@ -27,9 +28,7 @@ std::string index_prefix(int bucket) {
 // A key can be longer than the name of a note, so this name has the key's FNV-1a hash. A collision only
 // causes an error.
 std::string counter_note(std::string_view key) {
-  std::uint64_t hash = 0xcbf29ce484222325;
-  for (const char byte : key) hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001b3;
-  return "counter1:" + std::to_string(hash);
+  return "counter1:" + std::to_string(fnv1a(key));
 }
 
 std::optional<core::IndexEntry> read_index_row(const Row& row) {
@@ -80,7 +79,6 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
 
  private:
   using Step = core::ValueRequest::Step;
-  using Listing = core::ValueRequest::Listing;
   using Next = void (ValueCall::*)(const Outcome&);
   // The limit of conflicts with other transactions for one request. Each conflict means that another client
   // progressed.
@@ -195,10 +193,8 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     const auto plan = [this](const Statement& statement, Parameters parameters) {
       afterwards_.emplace_back(&statement, std::move(parameters));
     };
-    if (request_.listing == Listing::add)
-      plan(dialect_.note, {"long1:" + token_, core::hex(key_), stay().count()});
-    if (request_.listing == Listing::remove) plan(dialect_.forget, {"long1:" + token_});
-    if (request_.listing != Listing::none) {
+    if (request_.updates_index) {
+      plan(dialect_.forget, {"long1:" + token_});
       const std::string entry = index_prefix(core::IndexRange::bucket_of(request_.token)) + token_;
       if (request_.rest > core::Millis{0}) {
         plan(dialect_.note, {entry, token_ + core::version_text(request_.version) + core::hex(key_),

@@ -43,7 +43,7 @@ class Shares {
 
   constexpr void set(Node node, Share share) { shares_[node] = share; }
   // Returns the nodes in `voted` whose votes are for `share`. A vote for the whole lock counts for every
-  // share: clients of older versions hand over the whole lock, even to a client that wants only a share.
+  // share.
   [[nodiscard]] constexpr Group group_for(Share share, NodeSet voted) const {
     Group group{{}, share};
     voted.each([&](Node node) {

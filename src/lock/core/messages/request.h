@@ -33,20 +33,10 @@ constexpr Round next(Round round) {
 enum class Waiter : std::uint64_t {};
 inline constexpr Waiter kNobody{0};
 
-// A Redis node stores the first 64 entries of a wait queue in one key, and the *later* entries in other keys
-// (lock/redis/scripts/parts/later_waiters.lua). Clients of older versions do not know those keys, and all
-// bits of their numbers are random. A client that knows them shows this by a number whose first 16 bits are
-// 0.
+// The scripts of version 0.8 test that the first 16 bits and the last one are 0. Otherwise they give the
+// client no place in a long queue, and no range of fencing tokens.
 constexpr Waiter waiter_of(std::uint64_t random) {
   return Waiter{(random >> 18U << 2U) | 2U};
-}
-constexpr bool may_be_later(Waiter waiter) {
-  return static_cast<std::uint64_t>(waiter) >> 48U == 0;
-}
-// Clients of versions without cohorts reject a hand-over message that has HandOverMessage::skipped. Their
-// numbers are odd.
-constexpr bool reads_skipped(Waiter waiter) {
-  return static_cast<std::uint64_t>(waiter) % 2 == 0;
 }
 
 // Which client gets the lock when a node removes our key.

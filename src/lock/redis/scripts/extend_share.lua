@@ -77,7 +77,7 @@ if owner == TOKEN then
     raise_counter()
     return {DONE, WHOLE_LOCK}
   end
-  -- A client of an older version has handed us the whole lock. We keep only our share.
+  -- Our vote for the whole lock has counted for a share (kept_share() in share.h). We keep only that.
   shares = add_share('', TOKEN, now + left, wanted)
 elseif owner and string.sub(owner, 1, SHARED_HEADER_SIZE) ~= SHARED_HEADER then
   return {HELD, redis.call('PTTL', LOCK_KEY)}

@@ -34,7 +34,7 @@ TEST_F(UpdateJobTest, TheLastWriterSetsTheTtlAndItsLeaseInOneRound) {
     EXPECT_EQ(value_on(0).changes, 2U);
     EXPECT_EQ(millis_until(outcome.valid_until), lease);
     EXPECT_FALSE(outcome.is_long);
-    EXPECT_EQ(asked[0].request.listing, core::ValueRequest::Listing::none);
+    EXPECT_FALSE(asked[0].request.updates_index);
     const LastWrite& known = lock->known.value();
     EXPECT_EQ(known.written, first.host.now());
     EXPECT_EQ(known.affirmed, first.host.now());
@@ -89,9 +89,13 @@ TEST_F(UpdateJobTest, ALockWithoutARecordGetsOneAndALeaseGetsExactlyItsTtl) {
   EXPECT_EQ(value_on(0), (Value{.kind = Kind::lease, .since = 5s, .text = "note"}));
   EXPECT_EQ(ttl_on(0), 1980);
   EXPECT_FALSE(asked[1].request.shortens);
-  reset();
+}
+
+TEST_F(UpdateJobTest, ANotedLockKeepsItsValueInTheNote) {
+  store("012", kSeen, {.kind = Kind::noted});
   set_keys("012", token, 1s);
-  EXPECT_EQ(make(change), "promise write: made");
+  EXPECT_EQ(make({.kind = Change::Kind::extend, .name = "n", .value = "a", .ttl = 1980ms, .token = token}),
+            "promise write: made");
   EXPECT_EQ(value_on(0).kind, Kind::noted);
   EXPECT_EQ(value_on(0).text, "");
   EXPECT_EQ(ttl_on(0), 2053);

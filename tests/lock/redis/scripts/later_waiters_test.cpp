@@ -90,17 +90,6 @@ TEST_F(ServerLaterWaiters, GoBehindAnEarlierArrival) {
   EXPECT_EQ(later(), (std::vector{63, 64, 65}));
 }
 
-// A client of an older version would not remove such an entry. It finds its place again, as in its own
-// version.
-TEST_F(ServerLaterWaiters, AreNeverOfAnOlderVersion) {
-  constexpr core::Waiter kOlder{0xfedc000000000000};
-  hold();
-  ask(enter(kOlder, 9000));
-  for (int i = 1; i <= 64; ++i) ask(enter(waiter(i), 1000 + i));
-  EXPECT_EQ(first(), from_to(1, 64));
-  EXPECT_EQ(wire_.command({"EXISTS", later_key()}).integer, 0);
-}
-
 TEST_F(ServerLaterWaiters, HaveNoPlaceIfTheirKeyHoldsSomethingElse) {
   wire_.command({"LPUSH", later_key(), "x"});
   hold();
@@ -108,7 +97,7 @@ TEST_F(ServerLaterWaiters, HaveNoPlaceIfTheirKeyHoldsSomethingElse) {
   EXPECT_EQ(ask(enter(waiter(65), 2000)).rank, 64);
   EXPECT_EQ(first(), from_to(1, 64));
   EXPECT_EQ(ask(enter(waiter(66), 500)).rank, 0);
-  EXPECT_EQ(first().back(), 63) << "as in older versions, the last one must ask again";
+  EXPECT_EQ(first().back(), 63) << "the last one must ask again";
   EXPECT_EQ(wire_.command({"LLEN", later_key()}).integer, 1);
 }
 

@@ -93,7 +93,7 @@ void Process::flush() {
       auto& o = link.outstanding[i];
       o.sent_yet = true;
       o.sent = world_.queue.now();
-      const bool is_batchable = !is_old_ && o.ask == Ask::request && core::is_batchable(o.request);
+      const bool is_batchable = o.ask == Ask::request && core::is_batchable(o.request);
       if (!is_batchable ||
           (batched > 0 && !core::continues_batch(link.outstanding[i - 1].request, o.request)))
         batched = 0;
@@ -121,7 +121,6 @@ void Process::transmit(Link& link, const Outstanding& o, bool continues_batch) {
   flight.prompt = o.prompt;
   flight.asked = o.wanted;
   flight.sent = o.sent;
-  flight.by_old_client = is_old_;
   const bool examines = o.ask == Ask::check || o.ask == Ask::verify;
   if (examines && !world_.calm() && dice_.chance(world_.swarm.split_per_million)) {
     const auto cut = static_cast<RedisModel::Command>(dice_.between(1, RedisModel::all_commands - 1));

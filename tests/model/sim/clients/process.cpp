@@ -39,11 +39,6 @@ Process::Process(World& world, Observer& observer, std::vector<std::unique_ptr<S
   subscriptions_.resize(list_.size());
 }
 
-bool Process::is_old(const World& world, int id) {
-  return world.dice_for(World::Luck::sharing, static_cast<std::uint64_t>(id), 1)
-      .chance(world.swarm.old_per_million);
-}
-
 void Process::start(std::vector<std::string> names) {
   client::ClientConfig config;
   config.node_labels = std::move(names);
@@ -61,11 +56,10 @@ void Process::start(std::vector<std::string> names) {
   const bool has_many_waiters = swarm.several > 0 || swarm.has_bursts() || swarm.overload || swarm.is_routine;
   config.max_waiters_per_name = dice_.coin() || has_many_waiters ? 10000 : 2;
   is_agent_ = world_.swarm.is_agent(id_);
-  is_old_ = !is_agent_ && is_old(world_, id_);
-  config.cohorts = !is_old_ && !world_.swarm.strict_order;
+  config.cohorts = !world_.swarm.strict_order;
   Dice luck = world_.dice_for(World::Luck::subscription, static_cast<std::uint64_t>(id_));
   if (world_.swarm.wait_queue && (world_.calm() || !luck.chance(world_.swarm.queue_off_per_million)))
-    config.waiter = is_old_ ? core::Waiter{luck.next() | 1ULL << 63U | 1U} : core::waiter_of(luck.next());
+    config.waiter = core::waiter_of(luck.next());
   client_ = std::make_unique<client::Client>(*this, std::move(config));
   for (std::size_t i = 0; i < links_.size(); ++i) {
     links_[i].first_deadline = world_.queue.now() + world_.swarm.connect_timeout;

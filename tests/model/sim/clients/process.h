@@ -73,8 +73,6 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   // When a connection last began or ended.
   [[nodiscard]] core::Micros links_changed_at() const { return links_changed_at_; }
   [[nodiscard]] int id() const { return id_; }
-  // Whether the process runs an older released version of the library, which knows no shared locks.
-  [[nodiscard]] bool is_old() const { return is_old_; }
   // The observer follows only the library. What an agent does is judged by the answers that its clients get.
   [[nodiscard]] bool is_agent() const { return is_agent_; }
   core::DeploymentSettings settings;   // those of the swarm, unless they are changed before start()
@@ -82,7 +80,6 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   std::function<void()> before_death;  // may be empty
   // Called for each request of an agent to a node.
   std::function<void(const core::Request&)> on_send = [](const core::Request& /*request*/) {};
-  [[nodiscard]] static bool is_old(const World& world, int id);
   [[nodiscard]] Dice& dice() { return dice_; }
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] client::Client& client() { return *client_; }
@@ -301,7 +298,6 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   std::unique_ptr<client::Client> client_;
   std::vector<Link> links_;
   std::vector<SubscriptionState> subscriptions_;
-  bool is_old_ = false;
   bool is_agent_ = false;
   bool has_met_list_ = false;  // some node has shown this process the node list
   core::Waiter waiter_ = core::kNobody;

@@ -202,7 +202,6 @@ bool Process::shows_our_list(const core::Verification& found) const {
 void Process::on_verification(int node, core::Verification found, core::Instant asked) {
   found.reading.sent = asked;
   found.reading.received = read_clocks();
-  if (is_old_) found.voters.reset();
   links_[static_cast<std::size_t>(node)].list_read_at = asked;
   has_met_list_ = has_met_list_ || shows_our_list(found);
   if (auto& slot = links_[static_cast<std::size_t>(node)].slot) slot->complete(found);

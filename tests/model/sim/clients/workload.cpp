@@ -92,7 +92,7 @@ void Workload::draw_for_cohort(AcquireOptions& options) {
 
 core::Sharing Workload::draw_sharing() {
   const auto& s = world_.swarm;
-  if (process_.is_old() || !sharing_.chance(s.share_per_million)) return core::Sharing::exclusive;
+  if (!sharing_.chance(s.share_per_million)) return core::Sharing::exclusive;
   if (s.permits == 0) return core::Sharing::readers;
   return core::permits(s.permits_vary ? static_cast<int>(sharing_.between(1, s.permits)) : s.permits);
 }
@@ -100,9 +100,8 @@ core::Sharing Workload::draw_sharing() {
 void Workload::acquire(std::size_t who) {
   const bool is_limited = !world_.swarm.only_tries(process_.id());
   if (winding_down_ || (is_limited && ++actors_[who].calls > world_.swarm.calls_per_actor)) return;
-  // The oldest version knows neither adoption locks nor shares.
-  if (World::Job& job = world_.job; is_limited && !process_.is_old() && job.deliveries > 0 && dice_.coin() &&
-                                    job.sent <= process_.truth()) {
+  if (World::Job& job = world_.job;
+      is_limited && job.deliveries > 0 && dice_.coin() && job.sent <= process_.truth()) {
     --job.deliveries;
     actors_[who].name = job.name;
     actors_[who].token = job.token;

@@ -61,7 +61,6 @@ struct Flight {
   core::DeploymentSettings settings;  // of the client, for trim
   core::Micros asked{0};  // when the client wanted to send it; the connection may have begun later
   core::Micros sent{0};
-  bool by_old_client = false;
   bool continues_batch = false;  // it arrives together with the previous request
 };
 

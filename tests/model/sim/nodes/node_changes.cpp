@@ -151,9 +151,7 @@ void NodeChanges::done() {
   world_.trace(world_.queue.now(), "node", now_->from, "was replaced by node", now_->to);
   std::replace(nodes_.begin(), nodes_.end(), now_->from, now_->to);
   earlier_.push_back(nodes_);
-  // Clients of older versions know the old node only by its key for settling. So it must not lose that.
-  if (world_.swarm.old_per_million > 0 || dice_.coin())
-    servers_[static_cast<std::size_t>(now_->from)]->switch_off();
+  if (dice_.coin()) servers_[static_cast<std::size_t>(now_->from)]->switch_off();
   now_.reset();
 }
 
@@ -166,7 +164,7 @@ void NodeChanges::finish(const std::function<void(Micros)>& run_until) {
   }
 }
 
-std::vector<int> NodeChanges::draw_list(bool old_version) {
+std::vector<int> NodeChanges::draw_list() {
   if (!world_.swarm.lists_vary() || world_.calm()) return nodes_;
   std::vector<int> list = dice_.coin() ? nodes_ : earlier_[dice_.below(earlier_.size())];
   // A client with a wrong server must be able to learn the list when it starts
@@ -174,7 +172,7 @@ std::vector<int> NodeChanges::draw_list(bool old_version) {
   const bool forgotten = std::any_of(nodes_.begin(), nodes_.end(), [&](int server) {
     return servers_[static_cast<std::size_t>(server)]->redis().data.voters.empty();
   });
-  if (old_version || forgotten || dice_.chance(400000)) return list;
+  if (forgotten || dice_.chance(400000)) return list;
   std::vector<int> others;
   for (int i = 0; i < static_cast<int>(servers_.size()); ++i)
     if (std::find(list.begin(), list.end(), i) == list.end()) others.push_back(i);

@@ -23,9 +23,8 @@ class NodeChanges {
   NodeChanges(World& world, std::vector<std::unique_ptr<Server>>& servers);
 
   void plan();
-  // Returns the list of a new process. Clients of older versions do not notice a wrong list, so they get
-  // none.
-  std::vector<int> draw_list(bool old_version);
+  // Returns the list of a new process.
+  std::vector<int> draw_list();
   // Returns the names of these servers in the settings of a new process. Some processes know some servers
   // under a second name.
   std::vector<std::string> draw_names(const std::vector<int>& list);

@@ -109,11 +109,11 @@ core::Reply RedisModel::execute(core::Micros truth, const core::Request& request
     return publish && publish(waiter, message);
   };
   record::LockRecord record = take(key);
-  if (scripts.shares) scripts.barred = barred(*this, truth);
+  scripts.barred = barred(*this, truth);
   const Millis max_ttl = max_ttl_of(request);
-  if (scripts.floor) scripts.floor = data.floor.read(clock.read(truth), max_ttl);
+  scripts.floor = data.floor.read(clock.read(truth), max_ttl);
   const auto reply = record::execute(record, request, clock.read(truth), std::cref(publish_here), scripts);
-  if (scripts.floor) data.floor.cover(record.counter, clock.read(truth), max_ttl, client_value_of(request));
+  data.floor.cover(record.counter, clock.read(truth), max_ttl, client_value_of(request));
   put(key, std::move(record));
   return reply;
 }
@@ -143,7 +143,6 @@ core::IndexPage RedisModel::index_page(Millis at, core::IndexRange range) const 
 record::ValueResult RedisModel::execute_value(core::Micros truth, const core::ValueRequest& request,
                                               std::string_view key, const Publish& publish,
                                               record::Scripts scripts) {
-  using Listing = core::ValueRequest::Listing;
   const Millis at = now(truth);
   const Millis stay = core::max_key_lifetime(request.max_ttl);
   if (request.step == core::ValueRequest::Step::overdue)
@@ -158,6 +157,7 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
   if (const auto found = data.values.find(request.token == Token{} ? owner : request.token);
       found != data.values.end())
     beside.record = found->second.record;
+  if (const auto note = data.notes.find(owner); note != data.notes.end()) beside.note = note->second;
   if (const auto marker = data.counter_markers.find(key); marker != data.counter_markers.end())
     beside.counter_ttl = std::max(marker->second - at, Millis{0});
   const auto tell = [&](core::Waiter waiter, const core::HandOverMessage& hand_over, bool with_check) {
@@ -174,12 +174,12 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
   if (result.stores) data.values.erase(request.token);
   if (result.stores && beside.record)
     data.values[request.token] = {std::move(*beside.record), at + result.record_ttl};
-  if (result.applied && request.listing != Listing::none) data.index.erase(request.token);
+  if (result.applied && request.updates_index) {
+    data.index.erase(request.token);
+    data.long_locks.erase(request.token);
+  }
   if (result.applied && request.rest > Millis{0})
     data.index[request.token] = {std::string(key), request.version, at + result.reply.time_left};
-  if (result.applied && request.listing == Listing::remove) data.long_locks.erase(request.token);
-  if (result.applied && request.listing == Listing::add)
-    data.long_locks[request.token] = {std::string(key), at + core::refresh_overdue(request.max_ttl)};
   return result;
 }
 

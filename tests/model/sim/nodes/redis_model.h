@@ -63,6 +63,7 @@ class RedisModel {
     std::map<Token, Indexed> index{};
     std::map<std::string, core::Millis, std::less<>> counter_markers{};  // when each expires
     FencingFloor floor{};
+    std::map<Token, std::string> notes{};  // holders' notes; only scripted histories store any
     // Ignores the floor, and when counters and wait queues expire. A counter expires only when it is
     // redundant, and the entries of a queue expire before the queue.
     friend bool operator==(const Data& a, const Data& b);
@@ -98,7 +99,7 @@ class RedisModel {
   // Executes a request by these scripts.
   core::Reply execute(core::Micros truth, const core::Request& request, std::string_view key,
                       const Publish& publish = {}, record::Scripts scripts = {});
-  // The same for a request of an agent. Holders' notes are left out.
+  // The same for a request of an agent. It writes no holder's note.
   record::ValueResult execute_value(core::Micros truth, const core::ValueRequest& request,
                                     std::string_view key, const Publish& publish = {},
                                     record::Scripts scripts = {});

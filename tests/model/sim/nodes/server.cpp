@@ -183,9 +183,8 @@ void Server::execute(Connection& connection, const Flight& flight, Answer& answe
     answer.text = std::move(result.text);
     return;
   }
-  answer.reply = redis_.execute(
-      now, flight.request, flight.key, tell,
-      flight.by_old_client ? world_.swarm.old_scripts() : world_.swarm.scripts(connection.process()));
+  answer.reply =
+      redis_.execute(now, flight.request, flight.key, tell, world_.swarm.scripts(connection.process()));
   answer.kept = redis_.kept_for(now, core::token_of(flight.request), flight.key);
   answer.share = redis_.share_of(core::token_of(flight.request), flight.key);
   note_lateness(connection, flight);

@@ -44,8 +44,7 @@ class Server {
 
   void stop(core::Micros how_long);
   void crash(core::Micros how_long, Memory memory);
-  // The server is replaced as a node. It settles for ever, which is all that clients of older versions know
-  // of that. So with such clients, no fault ends it.
+  // The server is replaced as a node. It settles for ever.
   void retire();
   // The server never comes back.
   void switch_off();
@@ -169,7 +168,6 @@ class Server {
   bool has_moved_mark_ = false;
   Server* alias_of_ = nullptr;
   bool off_ = false;
-  bool settles_for_ever_ = false;
   RedisModel::Data saved_;
   std::optional<core::Micros> forgot_at_;
   std::optional<core::Micros> stepped_at_;

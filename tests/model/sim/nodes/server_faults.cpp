@@ -33,7 +33,6 @@ void Server::take(RedisModel::Data data) {
 // out, only one server ever loses its list.
 void Server::store(RedisModel::Data data) {
   std::string voters = std::move(redis_.data.voters);
-  if (settles_for_ever_) data.settles_until = redis_.data.settles_until;
   redis_.data = std::move(data);
   if (world_.swarm.spares > 0 && index_ != 0) redis_.data.voters = std::move(voters);
 }
@@ -69,7 +68,6 @@ void Server::crash(Micros how_long, Memory memory) {
 void Server::retire() {
   redis_.data.settles_until =
       std::chrono::floor<core::Millis>(redis_.clock.read(world_.queue.now())) + core::kSettlesForEver;
-  settles_for_ever_ = world_.swarm.old_per_million > 0;
 }
 
 void Server::switch_off() {
@@ -228,8 +226,7 @@ void Server::evict_and_reset() {
 void Server::evict_some() {
   auto& data = redis_.data;
   auto gone = static_cast<std::int64_t>(std::erase_if(data.keys, [&](const auto&) { return dice_.coin(); }));
-  if (dice_.chance(300000) && !settles_for_ever_)
-    gone += std::exchange(data.settles_until, std::nullopt) ? 1 : 0;
+  if (dice_.chance(300000)) gone += std::exchange(data.settles_until, std::nullopt) ? 1 : 0;
   gone += static_cast<std::int64_t>(std::erase_if(data.counters, [&](const auto&) { return dice_.coin(); }));
   gone += static_cast<std::int64_t>(std::erase_if(data.queues, [&](const auto&) { return dice_.coin(); }));
   gone += static_cast<std::int64_t>(std::erase_if(data.values, [&](const auto&) { return dice_.coin(); }));

@@ -194,7 +194,6 @@ void draw_sharing(Dice dice, Swarm& s) {
   s.share_per_million = dice.pick(shares);
   s.permits = dice.coin() ? 0 : static_cast<int>(dice.between(1, 4));
   s.permits_vary = dice.chance(300000);
-  s.old_per_million = dice.chance(300000) ? 400000 : 0;
   s.some_never_reserve = dice.chance(400000);
 }
 
@@ -258,9 +257,6 @@ void Swarm::use_lists(std::uint64_t seed) {
   faults_stop = std::max(faults_stop, idle_first + 4s) + Micros{max_ttl} * 3;
   for (auto* ppm : {&client_ppm_low, &client_ppm_high, &node_ppm_low, &node_ppm_high})
     *ppm = std::clamp<std::int64_t>(*ppm, -kMaxPpm, kMaxPpm);
-  old_per_million = dice.chance(300000) ? 300000 : 0;
-  // A node that got the data of a replaced one settles for ever, and only newer clients end that.
-  if (old_per_million > 0) demote_every = 0us;
 }
 
 std::string Swarm::describe() const {
@@ -295,8 +291,7 @@ std::string Swarm::describe() const {
       << " subscribe_us=" << us(subscribe_max) << " notice_late_us=" << us(hand_over_late_max)
       << " notice_twice_ppm=" << hand_over_twice_per_million << " hush_us=" << us(unsubscribe_every)
       << " crowd=" << crowd << " crowd_hold_us=" << us(crowd_hold) << " share_ppm=" << share_per_million
-      << " permits=" << permits << " permits_vary=" << permits_vary << " old_ppm=" << old_per_million
-      << " idle_us=" << us(idle_first);
+      << " permits=" << permits << " permits_vary=" << permits_vary << " idle_us=" << us(idle_first);
   if (trouble != Trouble::none)
     out << " trouble=" << static_cast<int>(trouble) << " background=" << static_cast<int>(background);
   if (spares > 0) out << " spares=" << spares << " replace_us=" << us(replace_every);

@@ -255,14 +255,10 @@ struct Swarm {
   std::uint32_t share_per_million = 0;  // how many calls want only a share
   int permits = 0;                      // how many clients may share a lock; 0: any number of readers
   bool permits_vary = false;            // callers name different numbers of permits
-  std::uint32_t old_per_million = 0;    // processes with an older release, which knows no shared locks
-  bool some_never_reserve = false;  // every other process has scripts that know no reservations of permits
+  bool some_never_reserve = false;      // every other process reserves no permits, as in a database
 
   [[nodiscard]] record::Scripts scripts(int process = 0) const {
     return {.entries = queue_entries, .reserves = !some_never_reserve || process % 2 == 0};
-  }
-  [[nodiscard]] record::Scripts old_scripts() const {
-    return {.shares = false, .entries = queue_entries, .later = 0, .skips = false, .floor = std::nullopt};
   }
 
   // ---- callers

@@ -20,9 +20,7 @@ void Swarm::use_cluster(std::uint64_t seed) {
   processes = static_cast<int>(dice.between(2, 3));
   guard = true;
   only_a_minority = rolls = false;
-  // No released version uses clusters. Clocks are not stepped, since clients have not read those of both
-  // servers.
-  old_per_million = 0;
+  // Clocks are not stepped, since clients have not read those of both servers.
   demote_every = step_every = idle_first = 0us;
   creep_ppm = 0;
   crowd = 0;

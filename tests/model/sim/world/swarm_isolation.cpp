@@ -46,7 +46,6 @@ void Swarm::use_isolation(std::uint64_t seed) {
   // running.
   if (trouble == Trouble::reconfiguration) forget_every = demote_every = evict_every = 0us;
   step_every = slew_every = freeze_every = idle_first = 0us;
-  old_per_million = 0;
   spares = 2;
   processes = std::min(processes, 3);
   actors = std::min(actors, 2);

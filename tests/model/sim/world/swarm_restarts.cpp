@@ -83,7 +83,6 @@ void lose_data(Dice& dice, Swarm& s) {
   s.is_volatile = dice.chance(300000);
   if (!s.is_volatile) return;
   s.evict_every = dice.between(Micros{500ms}, 3s);
-  s.old_per_million = 0;  // they get no votes there
   if (dice.coin()) s.forget_every = s.power_every = 0us;
 }
 

@@ -73,7 +73,7 @@ local function hand_over(queue, owner, shares, sender, sender_waits, time, now_u
         if set.err then break end
         local counter, skipped = 0, nil
         if fenced == '1' then
-          local takes_range = share == WHOLE_LOCK and string.find(waiter, EVEN_DIGIT, WAITER_SIZE)
+          local takes_range = share == WHOLE_LOCK
           counter, skipped = advance_counter(read_floor(now_us, max_ttl), FENCE_KEY, proposal, takes_range and COHORT_STEP or 1)
           if not takes_range then skipped = nil end
         end

@@ -1,17 +1,12 @@
--- The later waiters: those for whom the queue's own key has no room. Clients of older versions cut that key back to 64
--- entries. So the entries after these have a key each, and one key has a list of them, with a line for each:
+-- The later waiters: those for whom the queue's own key has no room. The entries after the first 64 have a key each,
+-- and one key has a list of them, with a line for each:
 --
 --   arrival waiter token\n
 --
 -- The next ones move up when the queue's own key is less than half full. So most requests do not read the list, which may be
 -- long. A client that gets no entry here either asks again some seconds later.
---
--- An older client would not remove its entry from here. So its entry is never here: the id of a client that may be here
--- begins with 0000. An older client whose entry has no room any more enters again after a second.
 --include lock/redis/scripts/parts/queue.lua
 local FULL_LIST_SIZE = 1024 * LINE_SIZE
-local LATER_ID_MARK = '0000'
-local LATER_ID_MARK_TO = WAITER_FROM + 3
 local PROBES_PER_RUN = 8
 
 -- Returns queue.later: the list's `key`, its `stored` text, its current `lines`, and whether the key `is_foreign`.
@@ -29,14 +24,13 @@ local function cut_line(later, at)
   later.lines = string.sub(later.lines, 1, at) .. string.sub(later.lines, at + LINE_SIZE + 1)
 end
 
--- Adds an entry, unless it is an older client's or the list is full.
+-- Adds an entry, unless the list is full.
 local function add_later(queue, entry, now)
   local later = read_later(queue)
   local former = string.find(later.lines, string.sub(entry, WAITER_FROM - 1, WAITER_TO + 1), 1, true)
   if former then cut_line(later, former - former % LINE_SIZE) end
   local lines = later.lines
   if later.is_foreign or #lines >= FULL_LIST_SIZE then return end
-  if string.sub(entry, WAITER_FROM, LATER_ID_MARK_TO) ~= LATER_ID_MARK then return end
   local order, at = string.sub(entry, 1, ORDER_TO), #lines
   if order < string.sub(lines, 1, ORDER_TO) then at = 0 end
   while at > 0 and string.sub(lines, at - LINE_SIZE + 1, at - LINE_SIZE + ORDER_TO) > order do at = at - LINE_SIZE end

@@ -1,8 +1,8 @@
 -- Reserving a permit that another client has on this node (docs/internals/protocol.md, "Shared locks").
 --
--- A reservation is a share's record with the same number, stored after the other client's. To every script, also of older
--- versions, it looks like one more holder, so nobody else is given that permit. But its token is not the reserving client's,
--- so no script can take it for that client's vote.
+-- A reservation is a share's record with the same number, stored after the other client's. To every script, it looks like
+-- one more holder, so nobody else is given that permit. But its token is not the reserving client's, so no script can take it
+-- for that client's vote.
 --include lock/redis/scripts/parts/shared_lock.lua
 
 -- The token in our reservation: ours with the first digit inverted (reservation_of() in lock_record.h).

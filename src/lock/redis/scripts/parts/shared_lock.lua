@@ -5,8 +5,8 @@
 --   token expiry share\n
 --
 -- Numbers are padded with zeros. A record is valid until the node's clock is past `expiry`. `share` is READER, or the
--- number of the permit, from 1. The key expires with its last record. Clients of versions without shared locks see a key
--- with another token, and wait for it as usual. A permit may have further records, its reservations (reservation.lua).
+-- number of the permit, from 1. The key expires with its last record. A permit may have further records, its
+-- reservations (reservation.lua).
 --
 -- Below, `shares` is the text of all valid records, and `at` is the first byte of one of them. The functions read as few
 -- fields as they can. With many holders, the usual requests avoid them (many_shares.lua).
