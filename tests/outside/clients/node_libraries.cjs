@@ -79,12 +79,12 @@ function likeMutex(client, kind, make) {
   };
 }
 
-// Medusa's provider needs two small things of its framework, which is too large to install.
+// Medusa's provider needs three small things of its framework, which is too large to install.
 function medusaProvider() {
   class MedusaError extends Error {
     static Types = {};
   }
-  const utils = { MedusaError, promiseAll: (promises) => Promise.all(promises) };
+  const utils = { MedusaError, promiseAll: (promises) => Promise.all(promises), deduplicate: (keys) => [...new Set(keys)] };
   const load = Module._load;
   Module._load = (name, ...rest) => (name === '@medusajs/framework/utils' ? utils : load(name, ...rest));
   return require('@medusajs/locking-redis/dist/services/redis-lock').RedisLockingProvider;
