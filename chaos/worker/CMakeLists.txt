@@ -1,10 +1,12 @@
 # The workload. It uses only the public headers, like any program that uses the library.
 find_package(CLI11 REQUIRED)
 find_package(fmt REQUIRED)
+find_package(nlohmann_json REQUIRED)
 
 file(GLOB sources CONFIGURE_DEPENDS "*.cpp")
 add_library(chaos_workload OBJECT ${sources})
-target_link_libraries(chaos_workload PUBLIC redlock::redlock redlock_external::hiredis CLI11::CLI11 fmt::fmt PRIVATE redlock_flags)
+target_link_libraries(chaos_workload PUBLIC redlock::redlock redlock_external::hiredis CLI11::CLI11 fmt::fmt
+  PRIVATE nlohmann_json::nlohmann_json redlock_flags)
 
 add_executable(chaos_worker)
 target_link_libraries(chaos_worker PRIVATE chaos_workload)
