@@ -41,13 +41,16 @@ struct Invocation {
 };
 
 // Call this even if the rest of the command line is wrong: the error message needs the color, too.
-std::optional<std::string> set_color(Output& output, const std::optional<Given>& given) {
-  if (!given) return std::nullopt;
+void set_color(Output& output, const std::optional<Given>& given) {
+  if (!given) return;
   output.color = given->text == "always"  ? Color::always
                  : given->text == "never" ? Color::never
                                           : Color::automatic;
-  if (given->source == Source::environment) return std::nullopt;  // ignore_bad_variables() warns about it
-  return value_error(*OptionName("color"), given->where, given->text);
+}
+
+void check_value(OptionName option, const std::optional<Given>& given) {
+  if (const auto error = given ? value_error(*option, given->where, given->text) : std::nullopt)
+    reject(*error);
 }
 
 // Parses the command line, and sets `output` from --json, -q and --color even if there is a mistake.
@@ -60,7 +63,8 @@ ParseResult read_command_line(const std::vector<std::string>& arguments, Output&
   output.json = std::find(arguments.begin(), dashes, "--json") != dashes;
   output.quiet = line.has("quiet");
   const std::optional<ConfigFile> no_file;
-  const auto wrong_color = set_color(output, Settings(line, no_file).find("color"));
+  const auto color = Settings(line, no_file).find("color");
+  set_color(output, color);
   if (!parsed.text.empty()) return parsed;
   if (const auto error = pasted_option_error({arguments.begin(), dashes}, parsed)) reject(*error);
   // Without "--", the parser took the program for names and options. Report the cause, and not the errors
@@ -73,7 +77,7 @@ ParseResult read_command_line(const std::vector<std::string>& arguments, Output&
   }
   if (!parsed.error.empty()) reject(parsed.error);
   if (parsed.command->needs == Needs::nothing) return parsed;
-  if (wrong_color) reject(*wrong_color);
+  if (line.text("color")) check_value("color", color);
   if (starts_program && line.program.empty())
     reject(fmt::format("{0}: the command is missing; usage: redlock {0} NAME -- CMD [ARG...]", line.command));
   if (output.quiet && line.count("verbose") > 0) reject("-v and -q cannot be used together");
@@ -90,19 +94,16 @@ void prepare_command(const Command& command, const CommandLine& line, Invocation
     std::vector<std::string>& warnings = invocation.warnings;
     warnings = unknown_variables();
     file = or_reject(load_config(line.text("config")));
-    const auto ignored = ignore_bad_variables(settings, line);
-    warnings.insert(warnings.end(), ignored.begin(), ignored.end());
     if (file) warnings.insert(warnings.end(), file->warnings.begin(), file->warnings.end());
     if (auto warning = pasted_name_warning(line)) warnings.push_back(std::move(*warning));
     if (file) invocation.config_file = file->path;
-    if (const auto wrong = set_color(output, settings.find("color"))) reject(*wrong);
+    set_color(output, settings.find("color"));
+    for (const Option& option : kOptions)
+      if (option.in_file) check_value(option, settings.find(option));
     const auto log_format = settings.find("log-format");
-    if (log_format && log_format->source == Source::command_line)
-      if (const auto wrong = value_error(*OptionName("log-format"), log_format->where, log_format->text))
-        reject(*wrong);
     invocation.json_log = log_format && log_format->text == "json";
     invocation.verbosity = line.count("verbose");
-    invocation.client = client_options(command, line, settings);
+    invocation.client = client_options(command, line, settings, warnings);
     own_options() = typed_client_options(line);
     if (const auto nodes = settings.find("nodes"))
       output.guessed_server = options::guessed_server(nodes->text);

@@ -3,7 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include <algorithm>
 #include <random>
 #include <string>
 
@@ -81,101 +80,41 @@ TEST(ConfigFile, QuotesAndCommentsAsPeopleWriteThem) {
   EXPECT_THAT(value("ttl = # later", "ttl"), HasSubstr("'ttl' has no value"));
 }
 
-// Version 0.1.0 takes quotes and comments for a part of the prefix. Clients of both versions would then have
-// different prefixes, and could hold the same lock at once. So such lines are refused.
-TEST(ConfigFile, APrefixThatVersion010ReadsDifferentlyIsRefused) {
-  struct Line {
-    std::string written, same, old_prefix, meant, new_prefix;
-  };
-  const Line lines[] = {
-      {"prefix = lock: # ours", "prefix = \"lock: # ours\"", "lock: # ours", "prefix = lock: ", "lock:"},
-      {"prefix = 'lock:'", "prefix = \"'lock:'\"", "'lock:'", "prefix = lock: ", "lock:"},
-      {"prefix = \"lock:\" # ours", "prefix = \"\"lock:\" # ours\"", "\"lock:\" # ours",
-       "prefix = lock: ", "lock:"},
-      {"prefix = # none", "prefix = \"# none\"", "# none", "prefix = \"\" ", ""},
-      {"prefix = ' lock:'", "prefix = \"' lock:'\"", "' lock:'", "prefix = \" lock:\" ", " lock:"},
-  };
-  for (const Line& line : lines) {
-    const std::string error = value("\n" + line.written, "prefix");
-    EXPECT_TRUE(error.starts_with("error: f:2: ")) << line.written << ": " << error;
-    EXPECT_TRUE(mentions(error, {"0.1.0", line.same}));
-    EXPECT_TRUE((error + " ").ends_with(line.meant)) << error;
-    EXPECT_EQ(value(line.same, "prefix"), line.old_prefix);
-    EXPECT_EQ(value(line.meant, "prefix"), line.new_prefix);
-  }
-  EXPECT_EQ(value("prefix = a#b", "prefix"), "a#b");
-  EXPECT_EQ(value("prefix = \"a # 'b'\"", "prefix"), "a # 'b'");
-  EXPECT_EQ(value("prefix = it's", "prefix"), "it's");
+TEST(ConfigFile, APrefixMayHaveQuotesAndAComment) {
+  const std::pair<std::string, std::string> lines[] = {{"lock: # ours", "lock:"},
+                                                       {"'lock:'", "lock:"},
+                                                       {"\"lock:\" ; ours", "lock:"},
+                                                       {"' lock:'", " lock:"},
+                                                       {"\"\" # none", ""},
+                                                       {"\"#jobs:\"", "#jobs:"},
+                                                       {"a#b", "a#b"},
+                                                       {"\"a # 'b'\"", "a # 'b'"},
+                                                       {"'\"a\" # b'", "\"a\" # b"},
+                                                       {"\"a\"b\"", "a\"b"},
+                                                       {"it's", "it's"}};
+  for (const auto& [written, prefix] : lines) EXPECT_EQ(value("prefix = " + written, "prefix"), prefix);
 }
 
-// Returns the prefix that version 0.1.0 reads: all text after '=', without whitespace at its ends and
-// without one pair of double quotes.
-std::string as_0_1_0_reads(std::string_view line) {
-  std::string_view rest = trimmed(line.substr(line.find('=') + 1));
-  if (rest.size() >= 2 && rest.front() == '"' && rest.back() == '"') rest = rest.substr(1, rest.size() - 2);
-  return std::string(rest);
+// A client that guessed wrong would share no locks with the others.
+TEST(ConfigFile, APrefixWithTwoReadingsIsRefused) {
+  for (const std::string written : {"#jobs:", "; none", "\"new:\" # was \"old:\""})
+    EXPECT_TRUE(
+        mentions(value("prefix = " + written, "prefix"), {"error: f:1: prefix", "quotes", "comment"}));
 }
 
-// The error for a refused line suggests a new line. Clients with the new line must share locks with clients
-// of version 0.1.0 that read the old one.
-TEST(ConfigFile, TheSuggestedPrefixIsTheOldOneToTheByte) {
-  for (const std::string& written :
-       {"lock: # ours"s, "gr\u00f6\u00dfe: # ours"s, "'gr\u00f6\u00dfe:'"s, "lock:\\x09 # a\\b"s,
-        "lock:\\ #"s, "\"a\" \"b\" # \"c\" '"s, "'\"a\"'"s, "\"'a'\" # b"s, "'a # b'"s, "'a # b' # c"s,
-        "' a '"s, "''"s, "a   b   #   c"s, "\"lock: \" # ours   "s}) {
-    const std::string line = "prefix = " + written;
-    const std::string error = value(line, "prefix");
-    const std::string same = "prefix = \"" + as_0_1_0_reads(line) + "\"";
-    ASSERT_TRUE(mentions(error, {same}));
-    EXPECT_EQ(value(same, "prefix"), as_0_1_0_reads(line)) << same;
-    EXPECT_EQ(as_0_1_0_reads(same), as_0_1_0_reads(line)) << same;
-    // The error ends with another suggestion, for users who switch all clients.
-    ASSERT_GT(error.rfind("prefix = "), error.find(same)) << error;
-    const std::string meant = error.substr(error.rfind("prefix = "));
-    EXPECT_EQ(value(meant, "prefix"), as_0_1_0_reads(meant)) << meant;
-  }
-}
-
-// If a user copies a line from a terminal, tabs become spaces, and no-break spaces may get lost. The copy
-// would set another prefix. So the error suggests no line with such characters.
-TEST(ConfigFile, NoPrefixIsSuggestedThatCopyingWouldChange) {
-  const std::pair<const char*, const char*> lines[] = {
-      {"prefix = lock:\t# ours", "lock:\\x09# ours"},
-      {"prefix = lock:\u00a0 # ours", "lock:<U+00A0> # ours"},
-      {"prefix = 'lock:\u200b'", "'lock:<U+200B>'"},
-      {"prefix = a://b:geheim@c # ours", "password"},
-  };
-  for (const auto& [line, shown] : lines) {
-    const std::string error = value(line, "prefix");
-    EXPECT_THAT(error, Not(HasSubstr("prefix = \"")));
-    EXPECT_THAT(error, Not(HasSubstr("geheim")));
-    EXPECT_TRUE(mentions(error, {"double quotes", shown}));
-    // The error says to put double quotes around the whole old value. Do that here: the result must be the
-    // prefix that version 0.1.0 reads.
-    const std::string old = as_0_1_0_reads(line);
-    EXPECT_EQ(value("prefix = \"" + old + "\"", "prefix"), old);
-  }
-}
-
-// Editors on Windows write UTF-16 if the user chooses "Unicode".
-TEST(ConfigFile, EveryEncodingOfTextEditors) {
-  const std::string text = "# gr\u00f6\u00dfe\nttl = 20s\nprefix = \u00f6:\n";
-  const auto utf16 = [&](bool little) {
-    std::u16string units = u"\ufeff# gr\u00f6\u00dfe\r\nttl = 20s\r\nprefix = \u00f6:\r\n";
-    std::string bytes;
-    for (const char16_t unit : units) {
-      const char high = static_cast<char>(unit >> 8);
-      const char low = static_cast<char>(unit & 0xff);
-      bytes += little ? std::string{low, high} : std::string{high, low};
-    }
-    return bytes;
-  };
-  std::string with_returns = text;
-  std::replace(with_returns.begin(), with_returns.end(), '\n', '\r');
-  for (const std::string& saved : {text, "\xef\xbb\xbf" + text, utf16(true), utf16(false), with_returns}) {
+TEST(ConfigFile, AByteOrderMarkAndLineEndingsChangeNothing) {
+  for (const char* saved : {"ttl = 20s\nprefix = \u00f6:\n", "\ufeffttl = 20s\r\nprefix = \u00f6:\r\n",
+                            "ttl = 20s\rprefix = \u00f6:\r"}) {
     EXPECT_EQ(value(saved, "ttl"), "20s");
     EXPECT_EQ(value(saved, "prefix"), "\u00f6:");
   }
+}
+
+// Editors on Windows write UTF-16 if the user chooses "Unicode". The last file is Latin-1.
+TEST(ConfigFile, OtherEncodingsAreRefused) {
+  for (const std::string& saved :
+       {"\xff\xfe#\0\n\0"s, "\xfe\xff\0#\0\n"s, "#\0\n\0"s, "\0#\0\n"s, "prefix = \xf6:\n"s})
+    EXPECT_TRUE(mentions(value(saved, "prefix"), {"error: f:", "not UTF-8", "save it as UTF-8"}));
 }
 
 TEST(ConfigFile, EveryMistakeIsOneLineWithItsPlace) {
@@ -191,8 +130,6 @@ TEST(ConfigFile, EveryMistakeIsOneLineWithItsPlace) {
       {"nodes = redis://u:geheim@h:x", {"f:1: nodes: "}},
       {"tls-no-verify = yes", {"f:1: tls-no-verify:", "'yes'", "true", "false"}},
       {"color = blue", {"f:1: color:", "'blue'", "auto", "always", "never"}},
-      {"prefix = lock: ; ours", {"f:1:", "prefix", "0.1.0"}},
-      {"prefix = \"lock:\" ; ours", {"f:1:", "prefix", "0.1.0"}},
       {"no-line = true;", {"f:1: no-line:", "';'", "comment", "'#'"}},
       {"nodes = redis://a ; ours", {"f:1: nodes:", "';'", "comment"}},
       {"nodes = redis://a ; redis://b:x", {"f:1: nodes: URL 2:", "port", "65535"}},

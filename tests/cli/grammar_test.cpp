@@ -36,12 +36,10 @@ Argv sample_program(const Command& command) {
 std::vector<Argv> spellings_with(const Option& option, const std::string& value) {
   std::vector<Argv> all;
   const bool is_flag = option.kind == Kind::flag;
-  for (const std::string_view name : {option.name, option.other_name}) {
-    if (name.empty()) continue;
-    all.push_back({fmt::format("--{}={}", name, value)});
-    if (!is_flag) all.push_back({fmt::format("--{}", name), value});
-    if (value.empty() && (is_flag || option.value_is_optional)) all.push_back({fmt::format("--{}", name)});
-  }
+  all.push_back({fmt::format("--{}={}", option.name, value)});
+  if (!is_flag) all.push_back({fmt::format("--{}", option.name), value});
+  if (value.empty() && (is_flag || option.value_is_optional))
+    all.push_back({fmt::format("--{}", option.name)});
   if (option.letter.empty()) return all;
   if (is_flag && value.empty()) all.push_back({fmt::format("-{}", option.letter)});
   if (!is_flag && !value.empty()) all.push_back({fmt::format("-{}{}", option.letter, value)});

@@ -23,8 +23,7 @@ std::string read_as(const std::string& output) {
 }
 
 TEST(PasswordOutput, IsTheFirstLineAsToolsPrintIt) {
-  for (const auto& output :
-       {"pw"s, "pw\n"s, "pw\r\n"s, "\xef\xbb\xbfpw\r\n"s, "\xff\xfep\0w\0\r\0\n\0"s, "pw\nlogin: ann\n"s})
+  for (const auto& output : {"pw"s, "pw\n"s, "pw\r\n"s, "\xef\xbb\xbfpw\r\n"s, "pw\nlogin: ann\n"s})
     EXPECT_EQ(read_as(output), "|pw|-");
   EXPECT_EQ(read_as(" {p w} \n"), "| {p w} |-");
   EXPECT_EQ(read_as(std::string(16000, 'x') + "\n"), "|" + std::string(16000, 'x') + "|-");
@@ -45,8 +44,8 @@ TEST(PasswordOutput, MayBeJson) {
 
 TEST(PasswordOutput, IsRefusedWithoutBeingQuoted) {
   for (const auto& output :
-       {""s, "\nhunter2\n"s, "h\0u\0nter2"s, R"({"password":"hunter2")"s, R"({"hunter2":1})"s,
-        R"({"password":2})"s, R"({"password":"hunter2","user":[]})"s,
+       {""s, "\nhunter2\n"s, "h\0u\0nter2"s, "\xff\xfep\0w\0\r\0\n\0"s, R"({"password":"hunter2")"s,
+        R"({"hunter2":1})"s, R"({"password":2})"s, R"({"password":"hunter2","user":[]})"s,
         R"({"password":"hunter2","expires":"hunter2"})"s,
         R"({"password":"hunter2","expires":1900000000000})"s, R"({"password":"hunter2","expires_in":-1})"s,
         R"({"password":"hunter2","expires":"2030-03-17T18:46:40"})"s,

@@ -202,7 +202,7 @@ class Files(unittest.TestCase):
         system = self.empty_system("amd64-static")
         program = [*inside(system), "redlock"]
         for url in ("postgresql:///shop?host=/nonexistent", "mariadb://localhost/shop?socket=/nonexistent"):
-            (system / "redlock.conf").write_text(f"nodes = {url}\n", encoding="utf-16")  # needs no iconv module
+            (system / "redlock.conf").write_text(f"nodes = {url}\n")
             refused = attempt(*program, "--config", "/redlock.conf", "status")
             self.assertEqual((refused.returncode, refused.stderr.count("\n")), (64, 1), refused.stderr)
             self.assertIn("tar.gz (without -static)", refused.stderr)

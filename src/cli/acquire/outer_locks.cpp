@@ -5,53 +5,24 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <string_view>
+#include <utility>
 
 #include "cli/settings/settings.h"
 #include "cli/system/text.h"
+#include "lock/config/text/url_parts.h"
+#include "lock/core/base/hex.h"
 #include "redlock/admin.h"
 
 namespace redlock::cli {
-
-namespace {
-
-bool is_plain(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_' ||
-         c == '.';
-}
-
-std::string encoded(std::string_view name) {
-  std::string text;
-  for (const char c : name)
-    text += is_plain(c) ? std::string(1, c) : fmt::format("%{:02x}", static_cast<unsigned char>(c));
-  return text;
-}
-
-std::string decoded_name(std::string_view text) {
-  std::string name;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    unsigned byte = 0;
-    const char* const digits = text.data() + i + 1;
-    if (text[i] == '%' && i + 2 < text.size() &&
-        std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2) {
-      name += static_cast<char>(byte);
-      i += 2;
-    } else {
-      name += text[i];
-    }
-  }
-  return name;
-}
-
-}  // namespace
 
 std::vector<OuterLock> outer_locks() {
   std::vector<OuterLock> locks;
   const char* others = environment("REDLOCK_OUTER");
   for (const std::string_view entry : split(others != nullptr ? others : "", ' '))
     if (const auto colon = entry.find(':'); colon != std::string_view::npos)
-      locks.push_back({decoded_name(entry.substr(colon + 1)), std::string(entry.substr(0, colon))});
+      if (auto name = core::percent_decoded(entry.substr(colon + 1)))
+        locks.push_back({std::move(*name), std::string(entry.substr(0, colon))});
   const char* name = environment("REDLOCK_NAME");
   const char* token = environment("REDLOCK_TOKEN");
   if (name != nullptr && token != nullptr) locks.push_back({name, token});
@@ -70,7 +41,7 @@ std::string format_outer(const std::vector<OuterLock>& locks, std::size_t own) {
   }
   std::string text;
   for (const OuterLock& lock : latest)
-    text += fmt::format("{}{}:{}", text.empty() ? "" : " ", lock.token, encoded(lock.name));
+    text += fmt::format("{}{}:{}", text.empty() ? "" : " ", lock.token, options::encoded(lock.name));
   return text;
 }
 

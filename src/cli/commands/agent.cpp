@@ -57,8 +57,6 @@ std::string old_server(const Given& given, const ClientOptions& client) {
 Action prepare_agent(const Input& input) {
   AgentArguments agent;
   agent.strict_ttl = input.line.has("strict-ttl");
-  if (agent.strict_ttl && input.line.has("long-locks"))
-    reject("--strict-ttl and --long-locks cannot be used together");
   agent.strict_order = input.line.has("strict-order");
   agent.client_timeout = input.settings.duration("client-timeout");
   if (agent.client_timeout && *agent.client_timeout < std::chrono::milliseconds{100})

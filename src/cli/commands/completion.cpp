@@ -87,13 +87,6 @@ _redlock() {
 if [[ $funcstack[1] == _redlock ]]; then _redlock "$@"; else compdef _redlock redlock; fi
 )";
 
-// Returns the options to offer for a command; for an empty name, those that all commands have.
-std::vector<const Option*> offered_options(std::string_view command) {
-  auto options = options_of(command);
-  std::erase_if(options, [](const Option* option) { return option->hidden; });
-  return options;
-}
-
 bool needs_value(const Option& option) {
   return option.kind != Kind::flag && !option.value_is_optional;
 }
@@ -104,7 +97,6 @@ std::vector<std::string> dashed_names(const std::vector<const Option*>& options)
   for (const Option* option : options) {
     if (!option->letter.empty()) names.push_back(fmt::format("-{}", option->letter));
     names.push_back(fmt::format("--{}", option->name));
-    if (!option->other_name.empty()) names.push_back(fmt::format("--{}", option->other_name));
   }
   return names;
 }
@@ -117,7 +109,7 @@ std::vector<const Option*> options_with_values() {
   std::vector<const Option*> options;
   std::set<std::string_view> known;
   for (const std::string& command : commands)
-    for (const Option* option : offered_options(command))
+    for (const Option* option : options_of(command))
       if (needs_value(*option) && known.insert(option->name).second) options.push_back(option);
   return options;
 }
@@ -138,7 +130,7 @@ std::string fill_script(std::string_view script, std::string_view files, std::st
   std::string command_cases;
   for (const Command& command : all_commands())
     command_cases += fmt::format("    {}) options+=\" {}\" {}=\"{}\" ;;\n", command.name,
-                                 joined(dashed_names(offered_options(command.name)), " "), variable,
+                                 joined(dashed_names(options_of(command.name)), " "), variable,
                                  command.choices != nullptr ? command.choices() : "");
   std::string text(script);
   const auto put = [&text](std::string_view name, const std::string& value) {
@@ -146,7 +138,7 @@ std::string fill_script(std::string_view script, std::string_view files, std::st
   };
   put("@VALUED@", joined(dashed_names(with_values), "|"));
   put("@VALUES@", value_cases);
-  put("@GLOBAL@", joined(dashed_names(offered_options("")), " "));
+  put("@GLOBAL@", joined(dashed_names(options_of("")), " "));
   put("@COMMANDS@", joined(command_names(), " "));
   put("@OPTIONS@", command_cases);
   return text;
@@ -154,7 +146,7 @@ std::string fill_script(std::string_view script, std::string_view files, std::st
 
 std::string fish_options(std::string_view command, const std::string& condition) {
   std::string text;
-  for (const Option* option : offered_options(command)) {
+  for (const Option* option : options_of(command)) {
     text += "complete -c redlock" + condition;
     for (const std::string& name : dashed_names({option}))
       text += name.starts_with("--") ? " -l " + name.substr(2) : " -s " + name.substr(1);

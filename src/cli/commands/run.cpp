@@ -162,9 +162,8 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
   for (std::size_t i = 0; i < lease.names().size(); ++i)
     locks.push_back({lease.names()[i], lease.tokens()[i].to_string()});
   const auto environment = command_environment(environ, locks, lease.fencing_token());
-  // An outer `redlock run` kills this process when its own lease ends, and an older one cannot reach our
-  // command's process group. So if this run is nested, our warden must kill the command at once, without a
-  // grace.
+  // An outer `redlock run` kills this process when its own lease ends. If it misses our command's process
+  // group, a grace would let the command outlive that lease. So a nested run's warden kills at once.
   const bool is_nested = std::getenv("REDLOCK_TOKEN") != nullptr;
   const Warden::Setup warden{is_nested ? milliseconds{0} : arguments.plan.grace,
                              has_session_locks(client.nodes), health.descriptor(),
@@ -304,7 +303,9 @@ Action prepare_run(const Input& input) {
                          printable(*code)));
     run.conflict_exit_code = *value;
   }
-  run.plan = or_reject(make_end_plan(core::ttl_of(run.lock.options), run.lock.options.max_hold, grace));
+  const auto ttl = input.settings.find("ttl");
+  run.plan = or_reject(make_end_plan(core::ttl_of(run.lock.options), run.lock.options.max_hold, grace,
+                                     ttl ? ttl->where : "--ttl"));
   run.max_hold = std::exchange(run.lock.options.max_hold, std::nullopt);
   run.health = input.address("health");
   run.background = input.line.has("background");

@@ -42,7 +42,7 @@ struct HeldLock {
   std::string name;
   // For a shared lock, `token`, `holder` and `age` describe the client that has held it longest.
   std::string token;
-  std::optional<admin::HolderInfo> holder{};       // empty: not known yet, or the client is an old version
+  std::optional<admin::HolderInfo> holder{};       // empty: not known yet, or the client stored no note
   std::vector<admin::Holder> holders{};            // only of a shared lock: all that hold it
   std::optional<std::chrono::milliseconds> age{};  // empty if `holder` is empty
   std::optional<std::chrono::milliseconds> left{};

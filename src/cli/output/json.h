@@ -3,12 +3,12 @@
 // ordered_json prints the fields in the order in which the source lists them.
 #pragma once
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <ctime>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -43,11 +43,7 @@ inline Json text_or_null(const std::string& text) {
 // Returns a time since 1970 in the form 2026-12-23T03:12:44.018Z (RFC 3339).
 inline std::string utc_time(std::chrono::milliseconds since_1970) {
   const auto seconds = std::chrono::floor<std::chrono::seconds>(since_1970);
-  const std::time_t whole = seconds.count();
-  std::tm utc{};
-  ::gmtime_r(&whole, &utc);
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:03}Z", utc.tm_year + 1900, utc.tm_mon + 1,
-                     utc.tm_mday, utc.tm_hour, utc.tm_min, utc.tm_sec, (since_1970 - seconds).count());
+  return fmt::format("{:%FT%T}.{:03}Z", fmt::gmtime(seconds.count()), (since_1970 - seconds).count());
 }
 
 inline double in_milliseconds(std::chrono::microseconds time) {

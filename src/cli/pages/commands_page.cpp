@@ -97,7 +97,7 @@ std::string markdown_item(const Option& option) {
 std::string markdown_options(std::string_view command) {
   std::string text;
   for (const Option& option : kOptions)
-    if (!option.hidden && belongs_to(option, command)) text += markdown_item(option);
+    if (belongs_to(option, command)) text += markdown_item(option);
   return text.empty() ? text : fmt::format("\n{}", text);
 }
 

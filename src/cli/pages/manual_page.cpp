@@ -84,7 +84,7 @@ std::string synopsis() {
   for (const Command& command : all_commands()) {
     text += fmt::format(".Nm\n.Op Ar options\n.Cm {}\n", command.name);
     for (const Option& option : kOptions) {
-      if (option.hidden || !belongs_to(option, command.name)) continue;
+      if (!belongs_to(option, command.name)) continue;
       text += fmt::format(".Op Fl -{}", option.name);
       if (!option.value.empty())
         text += fmt::format(fmt::runtime(option.value_is_optional ? " Ns Op = Ns Ar {}" : " Ar {}"),
@@ -108,7 +108,7 @@ std::string synopsis() {
 std::string options_list(bool of_all_commands) {
   std::string text;
   for (const Option& option : kOptions)
-    if (!option.hidden && option.commands.empty() == of_all_commands) text += item(option);
+    if (option.commands.empty() == of_all_commands) text += item(option);
   return text;
 }
 
@@ -121,11 +121,9 @@ std::string setting_names() {
 
 std::string variables() {
   std::string text;
-  for (const Option& option : kOptions) {
-    if (option.variable == nullptr) continue;
-    text += fmt::format(".It Ev {}\nEquivalent to\n.Fl -{} .\n", option.variable, option.name);
-    if (option.bad_variable_warns) text += "An invalid value is ignored with a warning.\n";
-  }
+  for (const Option& option : kOptions)
+    if (option.variable != nullptr)
+      text += fmt::format(".It Ev {}\nEquivalent to\n.Fl -{} .\n", option.variable, option.name);
   return text;
 }
 

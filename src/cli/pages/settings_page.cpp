@@ -46,7 +46,7 @@ std::string_view client_field(const Option& option) {
 std::string settings_page(const std::string& page) {
   std::string table = head({"option", "default", "environment", "field of `ClientOptions`"});
   for (const Option& option : kOptions) {
-    if (option.hidden || !option.in_file) continue;
+    if (!option.in_file) continue;
     table += row({code(usage_of(option)), default_cell(option),
                   code(option.variable == nullptr ? "" : option.variable), code(client_field(option))});
   }

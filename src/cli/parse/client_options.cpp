@@ -63,9 +63,19 @@ TlsOptions tls_options(const Settings& settings, const std::vector<std::string>&
   return tls;
 }
 
+// Connects without a password for as long as the file cannot be read.
+void watch_late_password_file(const Given& file, ClientOptions& client) {
+  const auto read = [path = file.text](const CredentialsRequest&) {
+    return Credentials{.password =
+                           options::read_password_file(path).value_or(std::string(options::kNoPassword))};
+  };
+  client.credentials = {read, {.name = file.where}};
+}
+
 // Passes the password to the library. For a regular file, only its name is passed: the library reads it for
 // each connection, so the password can change. A pipe yields its password only once, so it is read here.
-void take_password(const Settings& settings, ClientOptions& client) {
+void take_password(const Settings& settings, bool is_service, ClientOptions& client,
+                   std::vector<std::string>& warnings) {
   client.credentials = password_command(settings);
   if (client.credentials) return;
   const auto file = settings.find("password-file");
@@ -73,26 +83,22 @@ void take_password(const Settings& settings, ClientOptions& client) {
   if (inherited != nullptr && (!file || file->source != Source::command_line)) {
     client.password = inherited;
   } else if (file) {
-    auto password = or_reject(read_password(file->where, file->text));
     std::error_code ignored;
-    if (std::filesystem::is_regular_file(file->text, ignored))
+    const bool once =
+        std::filesystem::is_other(file->text, ignored) || std::filesystem::is_directory(file->text, ignored);
+    auto password = read_password(file->where, file->text);
+    // A service may start before its secrets are in place.
+    if (!password && !once && is_service && file->source == Source::environment) {
+      warnings.push_back(password.error() + "; connecting without a password until the file can be read");
+      watch_late_password_file(*file, client);
+    } else if (!password) {
+      reject(password.error());
+    } else if (once) {
+      client.password = std::move(*password);
+    } else {
       client.password_file = file->text;
-    else
-      client.password = std::move(password);
+    }
   }
-}
-
-// An unreadable REDLOCK_PASSWORD_FILE is ignored (Option::bad_variable_warns). But a service may start before
-// its secrets are in place, so it ignores the file only until it can be read.
-void watch_late_password_file(ClientOptions& client) {
-  const char* const variable = OptionName("password-file")->variable;
-  const char* const path = environment(variable);
-  if (path == nullptr || client.password || client.password_file || client.credentials) return;
-  const auto read = [path = std::string(path)](const CredentialsRequest&) {
-    return Credentials{.password =
-                           options::read_password_file(path).value_or(std::string(options::kNoPassword))};
-  };
-  client.credentials = {read, {.name = variable}};
 }
 
 std::string advice_without_server() {
@@ -104,7 +110,8 @@ std::string advice_without_server() {
 
 }  // namespace
 
-ClientOptions client_options(const Command& command, const CommandLine& line, const Settings& settings) {
+ClientOptions client_options(const Command& command, const CommandLine& line, const Settings& settings,
+                             std::vector<std::string>& warnings) {
   ClientOptions client;
   const auto nodes = settings.find("nodes");
   if (nodes)
@@ -129,9 +136,9 @@ ClientOptions client_options(const Command& command, const CommandLine& line, co
   if (const auto off = settings.find("no-line")) client.waiting_line = off->text != "true";
   client.connect_timeout = settings.duration("connect-timeout").value_or(client.connect_timeout);
   client.min_node_timeout = settings.duration("node-timeout").value_or(client.min_node_timeout);
-  take_password(settings, client);
-  if (command.service == Service::yes || (command.service == Service::with_health && line.text("health")))
-    watch_late_password_file(client);
+  const bool is_service =
+      command.service == Service::yes || (command.service == Service::with_health && line.text("health"));
+  take_password(settings, is_service, client, warnings);
   if (client.nodes.empty()) return client;
   const auto checked =
       options::check(client, [&](std::string_view field) { return origin_of(settings, field); });

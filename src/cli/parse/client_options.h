@@ -3,13 +3,15 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "cli/parse/command.h"
 
 namespace redlock::cli {
 
-// Throws UsageError. The error names the place that the bad value came from.
-ClientOptions client_options(const Command& command, const CommandLine& line, const Settings& settings);
+// Throws UsageError. The error names the place that the bad value came from. Appends to `warnings`.
+ClientOptions client_options(const Command& command, const CommandLine& line, const Settings& settings,
+                             std::vector<std::string>& warnings);
 
 // Returns the CLI's name for a field of the library's options: --max-ttl for max_ttl.
 std::string option_for(std::string_view field);

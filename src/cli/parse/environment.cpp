@@ -1,9 +1,5 @@
-// Checks environment variables. Clients of version 0.1.0 may run in the same environment, and they ignore
-// some of these variables. This has two consequences:
-// - No variable can set the prefix or switch the guard off, because old and new clients would treat locks
-//   differently.
-// - A bad value in a variable that version 0.1.0 ignores is only a warning. Otherwise it would stop commands
-//   that work with that version.
+// No variable can set the prefix or switch the guard off. Clients of 0.8 ignore such variables, so they could
+// hold the same lock as a client that honors them.
 #include "cli/parse/environment.h"
 
 #include <fmt/format.h>
@@ -11,16 +7,11 @@
 
 #include <algorithm>
 #include <array>
-#include <filesystem>
 #include <string_view>
-#include <system_error>
 
-#include "cli/settings/end_plan.h"
-#include "cli/settings/secrets.h"
+#include "cli/settings/options_table.h"
 #include "cli/system/suggest.h"
-#include "redlock/duration.h"
 #include "redlock/name.h"
-#include "redlock/options.h"
 
 namespace redlock::cli {
 
@@ -98,45 +89,10 @@ std::optional<std::string> warning_about(std::string_view name, std::string_view
     const auto instead = instead_of_variable(option, value);
     if (!instead) return std::nullopt;
     return name == *meant
-               ? fmt::format("{} is ignored (for compatibility with version 0.1.0); use {}", name, *instead)
+               ? fmt::format("{} is ignored; use {}", name, *instead)
                : fmt::format("unknown environment variable {}; did you mean {}?", printable(name), *instead);
   }
   return fmt::format("unknown environment variable {}; did you mean {}?", printable(name), *meant);
-}
-
-// Returns an error that value_error() in settings.h cannot find, because it depends on other settings or on
-// files.
-std::optional<std::string> error_in_context(const Settings& settings, const CommandLine& line,
-                                            const Option& setting, const Given& given) {
-  if (setting.kind == Kind::path) {
-    // Do not read a pipe: it yields its password only once, and take_password() needs that later. If
-    // REDLOCK_PASSWORD is set, the file is not used, so its errors do not matter.
-    std::error_code error;
-    const bool once =
-        std::filesystem::exists(given.text, error) && !std::filesystem::is_regular_file(given.text, error);
-    if (once || environment("REDLOCK_PASSWORD") != nullptr) return std::nullopt;
-    const auto password = read_password(given.where, given.text);
-    return password ? std::nullopt : std::optional(password.error());
-  }
-  if (setting.kind != Kind::duration) return std::nullopt;
-  const auto duration = parse_duration(given.text);
-  ClientOptions client;
-  client.nodes = {"redis://localhost"};
-  if (const auto limit = settings.find("max-ttl"))
-    client.max_ttl = parse_duration(limit->text).value_or(client.max_ttl);
-  AcquireOptions acquire;
-  acquire.ttl = setting.name == "ttl" ? *duration : std::min(AcquireOptions::kDefaultTtl, client.max_ttl);
-  if (setting.name == "connect-timeout") client.connect_timeout = *duration;
-  if (setting.name == "node-timeout") client.min_node_timeout = *duration;
-  const auto error = setting.name == "ttl" ? validate(acquire, client) : validate(client);
-  if (error) return fmt::format("{}: {}", given.where, error->detail);
-  if (setting.name != "ttl" || line.command != "run") return std::nullopt;
-  const auto said = [](const std::optional<std::string>& text) {
-    const auto duration = parse_duration(text.value_or(""));
-    return duration ? std::optional(*duration) : std::nullopt;
-  };
-  const auto plan = make_end_plan(*duration, said(line.text("max-hold")), said(line.text("grace")));
-  return plan ? std::nullopt : std::optional(fmt::format("{}: {}", given.where, plan.error()));
 }
 
 }  // namespace
@@ -149,21 +105,6 @@ std::vector<std::string> unknown_variables() {
     if (!name.starts_with("REDLOCK") || entry.size() <= name.size() + 1) continue;
     if (auto warning = warning_about(name, entry.substr(name.size() + 1)))
       warnings.push_back(std::move(*warning));
-  }
-  return warnings;
-}
-
-std::vector<std::string> ignore_bad_variables(Settings& settings, const CommandLine& line) {
-  std::vector<std::string> warnings;
-  for (const Option& option : kOptions) {
-    if (!option.bad_variable_warns) continue;
-    const auto given = settings.find(option);
-    if (!given || given->source != Source::environment) continue;
-    auto error = value_error(option, given->where, given->text);
-    if (!error) error = error_in_context(settings, line, option, *given);
-    if (!error) continue;
-    settings.ignore_variable(option);
-    warnings.push_back(*error + " (variable ignored)");
   }
   return warnings;
 }

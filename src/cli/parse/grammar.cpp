@@ -39,15 +39,13 @@ bool needs_escape(std::string_view argument) {
   const std::string_view name = argument.substr(2, argument.size() - 3);
   return std::ranges::any_of(kOptions, [name](const Option& option) {
     const bool requires_value = option.kind != Kind::flag && !option.value_is_optional;
-    return requires_value && (name == option.name || name == option.other_name);
+    return requires_value && name == option.name;
   });
 }
 
 // Returns the names of an option in the form that CLI11 reads: "-v,--verbose".
 std::string spellings(const Option& option) {
-  std::string text = option.letter.empty() ? "" : fmt::format("-{},", option.letter);
-  text += fmt::format("--{}", option.name);
-  return option.other_name.empty() ? text : text + fmt::format(",--{}", option.other_name);
+  return fmt::format("{}--{}", option.letter.empty() ? "" : fmt::format("-{},", option.letter), option.name);
 }
 
 void add_option(CLI::App& sub, const Option& option, CommandLine& line) {
@@ -180,8 +178,8 @@ ParseResult parse_once(std::vector<std::string> arguments) {
   return result;
 }
 
-// Among repeated arguments, CLI11 reads "[a,b]" as the two values a and b, unless it is escaped. `run` must
-// go on locking the same names as older versions.
+// Among repeated arguments, CLI11 reads "[a,b]" as the two values a and b, unless it is escaped. `run` is
+// documented to lock a and b then, and would otherwise not exclude a client of 0.8 with the same arguments.
 ParseResult parse_without_program(const std::vector<std::string>& arguments) {
   ParseResult result = parse_once(arguments);
   if (result.command == nullptr || !result.command->takes_listed_names) return result;

@@ -37,7 +37,7 @@ std::string proper_option(std::string_view text, std::string_view command) {
   if (name.empty()) return {};
   for (const Option& option : kOptions) {
     if (!belongs_to(option, command) && !belongs_to(option, "")) continue;
-    if (name == option.name || name == option.other_name) return fmt::format("--{}", name);
+    if (name == option.name) return fmt::format("--{}", name);
     const bool is_letter = name.find_first_not_of(option.letter) == std::string_view::npos;
     if (is_letter && (name.size() == 1 || option.repeatable)) return fmt::format("-{}", name);
   }

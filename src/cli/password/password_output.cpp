@@ -3,7 +3,6 @@
 #include "cli/password/password_output.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <initializer_list>
 #include <nlohmann/json.hpp>
@@ -11,6 +10,7 @@
 
 #include "lock/config/text_file.h"
 #include "lock/config/token_expiry.h"
+#include "lock/core/base/fields.h"
 
 namespace redlock::cli {
 
@@ -35,12 +35,8 @@ const Printed* first_member(const Printed& object, std::initializer_list<const c
 std::optional<std::int64_t> seconds_in(const Printed& value) {
   double seconds = -1;
   if (value.is_number()) seconds = value.get<double>();
-  if (value.is_string()) {
-    const auto& text = value.get_ref<const std::string&>();
-    std::int64_t whole = 0;
-    const auto read = std::from_chars(text.data(), text.data() + text.size(), whole);
-    if (read.ec == std::errc{} && read.ptr == text.data() + text.size()) seconds = static_cast<double>(whole);
-  }
+  if (value.is_string())
+    seconds = static_cast<double>(core::parse_number<std::int64_t>(value.get<std::string>()).value_or(-1));
   return seconds >= 0 && seconds < 1e15 ? std::optional(static_cast<std::int64_t>(seconds)) : std::nullopt;
 }
 
@@ -95,11 +91,10 @@ bool begins_like_json(std::string_view text) {
 }  // namespace
 
 expected<Credentials, std::string> read_password_output(std::string_view bytes, WallTime began) {
-  const auto text = options::decoded(bytes);
-  if (!text) return bad_output("its output is invalid UTF-16");
-  auto read = begins_like_json(options::trimmed(*text))
-                  ? read_json_output(*text, began)
-                  : Credentials{.password = text->substr(0, text->find('\n'))};
+  const std::string text = options::normalized(bytes);
+  auto read = begins_like_json(options::trimmed(text))
+                  ? read_json_output(text, began)
+                  : Credentials{.password = text.substr(0, text.find('\n'))};
   if (!read) return read;
   if (read->password.empty()) return bad_output("it printed an empty password");
   // The libraries of databases would cut the text there.

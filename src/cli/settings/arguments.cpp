@@ -6,10 +6,10 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "cli/settings/databases.h"
 #include "cli/system/text.h"
+#include "lock/core/base/fields.h"
 #include "redlock/duration.h"
 
 namespace redlock::cli {
@@ -80,11 +80,8 @@ expected<LockName, std::string> parse_name(std::string text) {
 }
 
 std::optional<int> parse_number(std::string_view text, int min, int max) {
-  int value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size() || value < min || value > max)
-    return std::nullopt;
-  return value;
+  const auto value = core::parse_number<int>(text);
+  return value >= min && value <= max ? value : std::nullopt;
 }
 
 }  // namespace redlock::cli

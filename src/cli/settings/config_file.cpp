@@ -1,5 +1,5 @@
-// Reads the configuration file. Clients of version 0.1.0 may read the same file. They must find the same
-// prefix in it: with different prefixes, two clients could get the same lock.
+// Reads the configuration file. Take care with the prefix: clients that read different prefixes from a line
+// can hold the same lock.
 #include "cli/settings/config_file.h"
 
 #include <fcntl.h>
@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
-#include <filesystem>
 
 #include "cli/settings/databases.h"
 #include "cli/settings/secrets.h"
@@ -43,17 +42,11 @@ std::string unknown(std::string_view name) {
   return fmt::format("unknown setting '{}'; valid settings are {}", shown, joined(names, ", "));
 }
 
-// Removes double quotes around the whole value. Users need them for values with spaces at the ends. Version
-// 0.1.0 reads values in the same way: it removes neither single quotes nor comments.
-std::string_view without_double_quotes(std::string_view value) {
-  const bool quoted = value.size() >= 2 && value.front() == '"' && value.back() == '"';
-  return quoted ? value.substr(1, value.size() - 2) : value;
-}
-
 // Returns the value that the user meant, without quotes of either kind and without a comment after it. One of
 // `marks` begins a comment only at the start or after a space.
 std::string_view meant(std::string_view value, std::string_view marks = "#;") {
-  if (const auto inner = without_double_quotes(value); inner.size() != value.size()) return inner;
+  if (value.size() >= 2 && value.front() == '"' && value.back() == '"')
+    return value.substr(1, value.size() - 2);
   if (value.starts_with('"') || value.starts_with('\'')) {
     const std::size_t end = value.find(value.front(), 1);
     const auto rest = end == std::string_view::npos ? value : trimmed(value.substr(end + 1));
@@ -72,42 +65,11 @@ std::string_view command_in(std::string_view value) {
   return quoted ? value.substr(1, value.size() - 2) : value;
 }
 
-// Returns a line for the configuration file that sets `prefix`. This version and version 0.1.0 read the same
-// prefix from it.
-std::string prefix_line(std::string_view prefix) {
-  const bool plain = !prefix.empty() && trimmed(prefix) == prefix && meant(prefix) == prefix;
-  return plain ? fmt::format("prefix = {}", prefix) : fmt::format("prefix = \"{}\"", prefix);
-}
-
-// Whether a message shows `text` unchanged, so that a user can copy it from there. Messages mask passwords.
-// They also replace tabs and invisible characters.
-bool survives_copying(std::string_view text) {
-  return mask_passwords(visible(text)) == text;
-}
-
-// Returns an error if version 0.1.0 reads another prefix from this value: it takes comments and single quotes
-// for a part of the prefix. `value` is the text after the '='.
-std::optional<std::string> prefix_error(std::string_view value) {
-  const std::string_view today = without_double_quotes(value);
-  const std::string_view wanted = meant(value);
-  if (today == wanted) return std::nullopt;
-  const std::string other = survives_copying(wanted)
-                                ? prefix_line(wanted)
-                                : "the same value without any surrounding quotes or trailing comment";
-  if (survives_copying(today))
-    return fmt::format(
-        "the prefix is ambiguous: version 0.1.0 treats quotes and comments as part of the prefix; use prefix "
-        "= "
-        "\"{}\" to share locks with 0.1.0 clients, or switch all clients to {}",
-        today, other);
-  return fmt::format(
-      "the prefix is ambiguous: version 0.1.0 treats quotes and comments as part of the prefix; to share "
-      "locks "
-      "with 0.1.0 clients, put double quotes around everything after the '=' on this line ({}), or switch "
-      "all clients to {}",
-      visible(today) == today ? "the value is not shown because it may contain a password"
-                              : "do not copy this escaped form: " + visible(today),
-      other);
+// Whether the text after the '=' has two readings, as #jobs: and "new:" # was "old:" have.
+bool is_ambiguous(std::string_view written) {
+  const bool quoted = written.starts_with('"') && written.ends_with('"');
+  return written.find_first_of("#;") == 0 ||
+         (quoted && written.find_first_of("#;", written.find('"', 1)) != std::string_view::npos);
 }
 
 // Returns an error if `value` is invalid only because of a semicolon and the text after it. The user
@@ -137,10 +99,11 @@ std::string with_plain_spaces(const Option& setting, std::string_view value) {
 std::optional<std::string> wrong(std::string_view line) {
   std::string text(line);
   std::replace(text.begin(), text.end(), '\t', ' ');
-  if (const auto bad = first_unprintable(text))
-    return fmt::format("byte {} of this line is not printable UTF-8; remove it, or save the file as UTF-8",
-                       *bad + 1);
-  return std::nullopt;
+  const auto bad = first_unprintable(text);
+  if (!bad) return std::nullopt;
+  if (!options::is_utf8(line) || line.find('\0') != std::string_view::npos)
+    return fmt::format("the file is not UTF-8 text (see byte {} of this line); save it as UTF-8", *bad + 1);
+  return fmt::format("byte {} of this line is not printable UTF-8; remove it", *bad + 1);
 }
 
 bool is_there(const std::string& path) {
@@ -169,14 +132,10 @@ expected<void, std::string> parse_line(std::string_view line, int number, Config
   if (const auto former = file.entries.find(name); former != file.entries.end())
     return config_error(
         fmt::format("'{}' is already set on line {}; remove one of the lines", name, former->second.line));
-  // Version 0.1.0 reads " #" and " ;" as a part of a path, and not as the start of a comment. Do the same if
-  // the file with that longer path exists.
-  const std::string_view literal = without_double_quotes(written);
-  if (setting->kind == Kind::path && literal != value &&
-      is_there((std::filesystem::path(file.path).parent_path() / literal).string()))
-    value = literal;
-  if (name == "prefix")
-    if (auto bad = prefix_error(written)) return config_error(std::move(*bad));
+  if (name == "prefix" && is_ambiguous(written))
+    return config_error(
+        "prefix: cannot tell the value from a comment; put the value in quotes that it does not contain, and "
+        "any comment on its own line");
   if (value.empty() && name != "prefix")
     return config_error(fmt::format("'{}' has no value; add one or remove the line", name));
   const std::string nodes = setting->kind == Kind::nodes ? with_absolute_sqlite_path(file.path, value) : "";
@@ -246,10 +205,9 @@ std::optional<std::string> usual_place() {
 expected<ConfigFile, std::string> parse_config(const std::string& path, std::string_view bytes) {
   ConfigFile file;
   file.path = path;
-  const auto whole = decoded(bytes);
-  if (!whole) return config_error(fmt::format("{}: {}", printable(path), whole.error()));
+  const std::string whole = options::normalized(bytes);
   int number = 0;
-  for (const std::string_view line : split(*whole, '\n'))
+  for (const std::string_view line : split(whole, '\n'))
     if (auto read = parse_line(line, ++number, file); !read)
       return config_error(fmt::format("{}:{}: {}", printable(path), number, read.error()));
   return file;

@@ -11,6 +11,7 @@
 
 #include "databases/on_demand/library.h"
 #include "lock/config/check.h"
+#include "lock/core/base/hex.h"
 
 namespace redlock::cli {
 namespace {
@@ -39,13 +40,11 @@ std::string with_absolute_sqlite_path(const std::string& config, std::string_vie
   std::error_code error;
   const auto directory = std::filesystem::absolute(config, error).parent_path().string();
   if (!is_relative || error) return std::string(nodes);
-  std::string url(kScheme);
-  for (const unsigned char c : directory) {
-    const bool plain =
-        std::isalnum(c) != 0 || std::string_view("/._-").find(static_cast<char>(c)) != std::string_view::npos;
-    url += plain ? std::string(1, static_cast<char>(c)) : fmt::format("%{:02X}", c);
-  }
-  return url.append("/").append(file);
+  const auto is_plain = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '/' || c == '.' || c == '_' || c == '-';
+  };
+  return fmt::format("{}{}/{}", kScheme, core::percent_encoded(directory, is_plain, core::Letters::upper),
+                     file);
 }
 
 std::optional<std::string> left_out_database(const std::vector<NodeUrl>& nodes) {

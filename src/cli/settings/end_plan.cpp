@@ -22,10 +22,10 @@ constexpr milliseconds kMinValidity{100};
 }  // namespace
 
 expected<EndPlan, std::string> make_end_plan(milliseconds ttl, std::optional<milliseconds> max_hold,
-                                             std::optional<milliseconds> grace) {
+                                             std::optional<milliseconds> grace, std::string_view ttl_origin) {
   const bool held_shorter = max_hold && *max_hold < ttl;
   const milliseconds validity = held_shorter ? *max_hold : ttl;
-  const char* option = held_shorter ? "--max-hold" : "--ttl";
+  const std::string_view option = held_shorter ? "--max-hold" : ttl_origin;
   if (validity < kMinValidity)
     return unexpected<std::string>(fmt::format("{}: {} is too short for 'redlock run'; the minimum is {}",
                                                option, format_duration(validity),

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "redlock/result.h"
 
@@ -30,9 +31,10 @@ struct EndPlan {
 //
 // It is an error if `grace` is so long that SIGTERM would be due in the first half of the lease's validity.
 // The watchdog extends the lease only after a third of the TTL. So a small delay of the extension would end a
-// healthy command. The error is one line.
+// healthy command. The error is one line, and calls the TTL `ttl_origin`.
 expected<EndPlan, std::string> make_end_plan(std::chrono::milliseconds ttl,
                                              std::optional<std::chrono::milliseconds> max_hold,
-                                             std::optional<std::chrono::milliseconds> grace);
+                                             std::optional<std::chrono::milliseconds> grace,
+                                             std::string_view ttl_origin = "--ttl");
 
 }  // namespace redlock::cli

@@ -18,22 +18,17 @@ enum class Kind : std::uint8_t {
 };
 
 struct Option {
-  std::string_view name;          // --name; also the key in the configuration file
-  std::string_view letter{};      // -n
-  std::string_view other_name{};  // a second spelling
+  std::string_view name;      // --name; also the key in the configuration file
+  std::string_view letter{};  // -n
   Kind kind = Kind::flag;
   std::string_view value{};        // what the help calls the value: D, FILE
   std::string_view choices{};      // the values to choose from: "auto always never"
   std::string_view commands{};     // the commands that take the option, with spaces between them; empty: all
   bool value_is_optional = false;  // --name without a value is valid, too
   bool repeatable = false;         // if given several times, all values count, not only the last
-  bool hidden = false;             // accepted for compatibility, but not documented or completed
 
   bool in_file = false;            // the configuration file may have it
   const char* variable = nullptr;  // the environment variable that sets it; nullptr: none
-  // True if version 0.1.0 ignores the environment variable of this option. A bad value in the variable is
-  // then only a warning. An error would stop commands that work with that version.
-  bool bad_variable_warns = false;
 
   const char* default_value = nullptr;  // as a user would write it
   std::string_view default_text{};      // describes the default in the help if it is not a fixed value

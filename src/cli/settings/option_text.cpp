@@ -65,11 +65,6 @@ std::vector<const Option*> options_of(std::string_view command) {
   std::vector<const Option*> options;
   for (const Option& option : kOptions)
     if (belongs_to(option, command)) options.push_back(&option);
-  // As in version 0.1.0, --help comes first, and the other global flags come last.
-  const auto rank = [](const Option* option) {
-    return option->name == "help" ? 0 : option->kind == Kind::flag ? 2 : 1;
-  };
-  if (command.empty()) std::ranges::stable_sort(options, {}, rank);
   return options;
 }
 
@@ -92,7 +87,7 @@ std::string options_help(std::string_view command) {
   column = std::min<std::size_t>(column, 24);
   std::string text;
   for (const Option& option : kOptions) {
-    if (option.hidden || !belongs_to(option, command)) continue;
+    if (!belongs_to(option, command)) continue;
     std::string line = "  " + usage_of(option);
     if (line.size() + 2 > column) {  // too long for its column, so its text begins on the next line
       text += line + "\n";

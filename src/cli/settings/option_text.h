@@ -28,7 +28,7 @@ std::string capitalised(std::string_view text);
 // all commands have this option.
 bool belongs_to(const Option& option, std::string_view command);
 
-// Returns the options for which belongs_to() is true, in the order in which the shell completions offer them.
+// Returns the options for which belongs_to() is true, in the order of kOptions.
 std::vector<const Option*> options_of(std::string_view command);
 
 // Breaks each line of `text` at spaces, so that it takes at most `width` columns. Empty lines, and those

@@ -10,6 +10,7 @@
 #include "cli/settings/option_text.h"
 #include "cli/settings/usage_error.h"
 #include "cli/system/text.h"
+#include "lock/config/text/url_parts.h"
 #include "redlock/duration.h"
 #include "redlock/name.h"
 
@@ -19,11 +20,7 @@ namespace {
 
 // Turns TRUE and Never into true and never, for flags and choices. Other values stay as they are.
 std::string in_lower_case(const Option& option, std::string_view text) {
-  std::string lowered(text);
-  if (option.kind == Kind::flag || option.kind == Kind::choice)
-    std::transform(lowered.begin(), lowered.end(), lowered.begin(),
-                   [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-  return lowered;
+  return option.kind == Kind::flag || option.kind == Kind::choice ? options::lower(text) : std::string(text);
 }
 
 }  // namespace
@@ -61,7 +58,7 @@ std::optional<std::string> value_error(const Option& option, std::string_view wh
 std::optional<Given> Settings::find(OptionName option) const {
   if (const auto said = said_.text(option))
     return Given{in_lower_case(*option, *said), fmt::format("--{}", option->name), Source::command_line};
-  if (option->variable != nullptr && !ignored_.contains(option->name))
+  if (option->variable != nullptr)
     if (const char* value = environment(option->variable))
       return Given{in_lower_case(*option, value), option->variable, Source::environment};
   if (!file_) return std::nullopt;

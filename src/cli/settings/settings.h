@@ -4,7 +4,6 @@
 
 #include <chrono>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 
@@ -39,13 +38,10 @@ class Settings {
   // Like find(), but converts the value. Throws UsageError if it is invalid.
   [[nodiscard]] std::optional<std::chrono::milliseconds> duration(OptionName option) const;
   [[nodiscard]] const std::optional<ConfigFile>& file() const { return file_; }
-  // Ignores the environment variable of this option from now on.
-  void ignore_variable(OptionName option) { ignored_.insert(option->name); }
 
  private:
   const ParsedOptions& said_;
   const std::optional<ConfigFile>& file_;
-  std::set<std::string_view> ignored_;
 };
 
 // Returns the value of an environment variable; nullptr if it is not set or empty.

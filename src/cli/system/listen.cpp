@@ -6,10 +6,10 @@
 #include <sys/socket.h>
 
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 #include <memory>
 
+#include "lock/core/base/fields.h"
 #include "redlock/name.h"
 
 namespace redlock::cli {
@@ -42,12 +42,9 @@ std::optional<ListenAddress> split_address(std::string_view text) {
   const std::string_view port = colon == std::string_view::npos ? "" : text.substr(colon + 1);
   const bool bracketed = host.starts_with('[') && host.ends_with(']');
   if (bracketed) host = host.substr(1, host.size() - 2);
-  ListenAddress address{std::string(host)};
-  const auto [end, error] = std::from_chars(port.data(), port.data() + port.size(), address.port);
-  const bool valid = !host.empty() && !port.empty() && error == std::errc() &&
-                     end == port.data() + port.size() &&
-                     bracketed == (host.find(':') != std::string_view::npos);
-  return valid ? std::optional(address) : std::nullopt;
+  const auto number = core::parse_number<std::uint16_t>(port);
+  if (host.empty() || !number || bracketed != (host.find(':') != std::string_view::npos)) return std::nullopt;
+  return ListenAddress{std::string(host), *number};
 }
 
 expected<ListenAddress, std::string> parse_listen(std::string_view where, std::string_view text) {

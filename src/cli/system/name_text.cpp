@@ -1,10 +1,11 @@
 #include "cli/system/name_text.h"
 
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 
 #include "lock/config/text/visible_text.h"
+#include "lock/core/base/fields.h"
+#include "lock/core/base/hex.h"
 
 namespace redlock::cli {
 namespace {
@@ -13,13 +14,6 @@ struct Escape {
   std::size_t size;  // of its text
   std::string bytes;
 };
-
-std::optional<std::uint32_t> hex_number(std::string_view digits) {
-  std::uint32_t number = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), number, 16);
-  if (error != std::errc() || end != digits.data() + digits.size()) return std::nullopt;
-  return number;
-}
 
 // `code` is at least 0x80.
 std::string in_utf8(std::uint32_t code) {
@@ -34,18 +28,14 @@ std::string in_utf8(std::uint32_t code) {
 // Reads \xNN, \XNN, <U+NNNN> or <U+NNNNN> at the start of `text`.
 std::optional<Escape> escape_at(std::string_view text) {
   if (text.size() >= 4 && (text.starts_with("\\x") || text.starts_with("\\X")))
-    if (const auto byte = hex_number(text.substr(2, 2)))
+    if (const auto byte = core::parse_number<std::uint32_t, 16>(text.substr(2, 2)))
       return Escape{4, std::string(1, static_cast<char>(*byte))};
   if (!text.starts_with("<U+")) return std::nullopt;
   const std::size_t end = text.substr(0, 9).find('>');
-  const auto code = end == 7 || end == 8 ? hex_number(text.substr(3, end - 3)) : std::nullopt;
+  const auto code =
+      end == 7 || end == 8 ? core::parse_number<std::uint32_t, 16>(text.substr(3, end - 3)) : std::nullopt;
   if (!code || *code < 0x80) return std::nullopt;
   return Escape{end + 1, in_utf8(*code)};
-}
-
-std::string hex_digits(char byte) {
-  const auto value = static_cast<unsigned char>(byte);
-  return {"0123456789abcdef"[value >> 4U], "0123456789abcdef"[value & 15U]};
 }
 
 std::string with_escapes(std::string_view name, bool marks_ends) {
@@ -54,7 +44,7 @@ std::string with_escapes(std::string_view name, bool marks_ends) {
   for (std::size_t i = 0; i < name.size(); ++i) {
     const bool is_outer_space = marks_ends && name[i] == ' ' && (i == 0 || i + 1 == name.size());
     if (!is_outer_space && !escape_at(name.substr(i))) continue;
-    text += options::visible(name.substr(done, i - done)) + "\\x" + hex_digits(name[i]);
+    text += options::visible(name.substr(done, i - done)) + "\\x" + core::hex(name.substr(i, 1));
     done = i + 1;
   }
   return text + options::visible(name.substr(done));
@@ -86,7 +76,7 @@ std::optional<std::string> unescaped_name(std::string_view text) {
 }
 
 std::string other_spelling(std::string_view name) {
-  return "\\X" + hex_digits(name.front()) + with_escapes(name.substr(1), true);
+  return "\\X" + core::hex(name.substr(0, 1)) + with_escapes(name.substr(1), true);
 }
 
 }  // namespace redlock::cli

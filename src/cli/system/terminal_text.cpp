@@ -6,7 +6,6 @@
 #include <cstddef>
 
 #include "cli/system/advice.h"
-#include "lock/config/text/utf8.h"
 #include "lock/config/text/visible_text.h"
 
 namespace redlock::cli {

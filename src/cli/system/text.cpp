@@ -1,15 +1,12 @@
 #include "cli/system/text.h"
 
-#include <algorithm>
+#include "lock/config/text/url_parts.h"
 
 namespace redlock::cli {
 
 std::vector<std::string_view> split(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  while (!text.empty()) {
-    parts.push_back(text.substr(0, text.find(separator)));
-    text.remove_prefix(std::min(parts.back().size() + 1, text.size()));
-  }
+  auto parts = options::split_at(text, separator);
+  if (parts.back().empty()) parts.pop_back();
   return parts;
 }
 

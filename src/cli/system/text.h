@@ -14,7 +14,6 @@
 
 namespace redlock::cli {
 
-using options::decoded;
 using options::first_unprintable;
 using options::trimmed;
 using options::visible;

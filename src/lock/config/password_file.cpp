@@ -30,35 +30,17 @@ File open_file(const std::string& path) {
   return {os::open_to_read(path), [](std::FILE* file) { return std::fclose(file); }};
 }
 
-// Returns whether every other byte is zero, as in UTF-16 with Latin letters. No real password looks like
-// that.
-bool seems_utf16(std::string_view line) {
-  if (line.size() < 2) return false;
-  for (const std::size_t first : {0U, 1U}) {
-    bool zeros = true;
-    for (std::size_t i = 0; i < line.size(); ++i) zeros = zeros && (line[i] == '\0') == (i % 2 == first);
-    if (zeros) return true;
-  }
-  return false;
-}
-
 // Returns the first line of `bytes`, which are the first kMaxPassword + 1 bytes of the file. Fails if the
 // line may be longer than `bytes`. A server would refuse a truncated password, and nobody could see why.
 expected<std::string, std::string> first_line(std::string_view bytes) {
   const auto failure = [](const char* why) { return unexpected<std::string>(why); };
-  const bool little = bytes.starts_with("\xff\xfe");
-  const bool utf16 = little || bytes.starts_with("\xfe\xff");
-  const std::size_t unit = utf16 ? 2 : 1;
-  const auto newline = utf16 ? little ? std::string_view("\n\0", 2) : std::string_view("\0\n", 2) : "\n";
-  std::size_t end = 0;
-  while (end < bytes.size() && bytes.substr(end, unit) != newline) end += unit;
-  if (end >= bytes.size() && bytes.size() > kMaxPassword)
-    return failure("its first line is longer than 4095 bytes");
-  auto line = without_mark(bytes.substr(0, end));
-  if (!line) return failure("its first line is invalid UTF-16; save the file as UTF-8");
-  if (!utf16 && seems_utf16(*line))
-    return failure("it seems to be UTF-16 without a byte-order mark; save it as UTF-8");
-  return std::move(*line);
+  std::string_view line = bytes.substr(0, bytes.find('\n'));
+  if (line.find('\0') != std::string_view::npos)
+    return failure("its first line contains a NUL byte, as in UTF-16; save the file as UTF-8");
+  if (line.size() > kMaxPassword) return failure("its first line is longer than 4095 bytes");
+  line = without_bom(line.substr(0, line.size() - (line.ends_with('\r') ? 1 : 0)));
+  if (line.empty()) return failure("its first line, the password, is empty");
+  return std::string(line);
 }
 
 }  // namespace
@@ -89,11 +71,6 @@ expected<std::string, std::string> read_password_once(const std::string& path) {
               0);  // a plain write would be optimized away
   if (error != 0) return unexpected<std::string>(cannot_read(path, std::strerror(error)));
   if (!line) return unexpected<std::string>(cannot_read(path, line.error()));
-  if (line->size() > kMaxPassword)
-    return unexpected<std::string>(cannot_read(path, "its first line is longer than 4095 bytes"));
-  if (!line->empty() && line->back() == '\r') line->pop_back();
-  if (line->empty())
-    return unexpected<std::string>(cannot_read(path, "its first line, the password, is empty"));
   return line;
 }
 

@@ -17,8 +17,8 @@ inline constexpr std::string_view kNoPassword{"\0", 1};
 // Returns why `path` cannot be read as a regular file, or nothing if it can.
 std::optional<std::string> file_error(const std::string& path);
 
-// Returns the first line of a file, without a byte-order mark. The file may be in UTF-8, or in UTF-16 as
-// Windows programs save it. The error is one line, which contains the path but never text from the file.
+// Returns the first line of a file, without a byte-order mark. It may contain any byte but NUL.
+// The error is one line, which contains the path but never text from the file.
 expected<std::string, std::string> read_password_file(const std::string& path);
 // Like read_password_file(), but also for a file that can be read only once, such as a pipe.
 expected<std::string, std::string> read_password_once(const std::string& path);

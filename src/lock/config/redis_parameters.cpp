@@ -285,7 +285,7 @@ ParseError take_redis_parameters(const std::vector<Parameter>& parameters, Value
     // Otherwise the next node of a list could vanish in a value that is ignored.
     if (written.find("://") != std::string_view::npos && known->advice.empty())
       return "found another URL inside " + start + "; separate nodes with commas";
-    // Version 0.2 accepted any text as the login of Sentinels.
+    // The credentials of Sentinels may be any text, even one that looks like further parameters.
     const bool is_any_text = values == Values::plain ? is_free_text(parameters[i])
                                                      : known->meaning == Meaning::sentinel_user ||
                                                            known->meaning == Meaning::sentinel_password;

@@ -60,14 +60,13 @@ class MoreTest(AgentTest):
         self.assertEqual(strict.ask("SET", "long", "me", "NX", "EX", "29"), "OK")
         self.assertIn("--strict-ttl", strict.ask("PERSIST", "long").text)
         self.assertEqual(strict.ask("DEL", "long"), 1)
-        for options in ((), ("--long-locks",)):
-            client = self.connect(self.agent(*options)[1])
-            self.assertEqual(client.ask("SET", "long", "me", "NX", "EX", "60"), "OK")
-            self.assertGreater(client.ask("PTTL", "long"), 50_000)
-            self.assertEqual(client.ask("DEL", "long"), 1)
-            self.assertEqual(client.ask("SET", "long", "me", "NX"), "OK")
-            self.assertEqual(client.ask("PTTL", "long"), -1)
-            self.assertEqual(client.ask("DEL", "long"), 1)
+        client = self.connect(self.agent()[1])
+        self.assertEqual(client.ask("SET", "long", "me", "NX", "EX", "60"), "OK")
+        self.assertGreater(client.ask("PTTL", "long"), 50_000)
+        self.assertEqual(client.ask("DEL", "long"), 1)
+        self.assertEqual(client.ask("SET", "long", "me", "NX"), "OK")
+        self.assertEqual(client.ask("PTTL", "long"), -1)
+        self.assertEqual(client.ask("DEL", "long"), 1)
 
     def test_long_locks_end(self) -> None:
         """At their time, or when another agent releases or shortens them."""

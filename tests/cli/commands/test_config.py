@@ -120,7 +120,8 @@ class Config(ProgramTest):
             ("nodes = http://a\n", ":1: nodes: "),
             ("nodes = ,\n", (":1: nodes: ", "empty")),
             ("nodes = redis://a ; ours\n", ":1: nodes: "),
-            ("prefix = lock: ; ours\n", (":1: ", "prefix", "0.1.0")),
+            ("prefix = #jobs:\n", (":1: prefix: ", "quotes")),
+            ("ttl = 1s\n".encode("utf-16"), (":1: ", "not UTF-8", "save it as UTF-8")),
             ("nodes = redis://a\ntls-ca = /dev/null\n", "rediss://"),
             ("node = redis://a\n", (":1: ", "'node'", "'nodes'")),
             ("ttl = 1s\nttl = 1s\n", (":2: ", "'ttl'", "line 1")),
@@ -194,16 +195,14 @@ class Config(ProgramTest):
                                 env=environment(), stdout=subprocess.PIPE, text=True, timeout=LIMIT, check=False)
         self.assertIn("pipe:", result.stdout)
 
-    def test_a_password_file_that_is_read_in_part_is_refused(self):
-        path = self.write("hun".encode("utf-16") + b"\x00\xd8t\x00\n\x00", "pw")
+    def test_a_password_file_in_utf16_is_refused(self) -> None:
+        path = self.write("hunter2\n".encode("utf-16"), "pw")
         for shell in ('"$0" --password-file "$1" config', '"$0" --password-file <(cat "$1") config'):
             with self.subTest(shell=shell):
                 result = subprocess.run(["bash", "-c", shell, PROGRAM, path], env=environment(), capture_output=True, text=True,
                                         timeout=LIMIT, check=False)
-                self.expect(result, 64, "invalid UTF-16")
+                self.expect(result, 64, "NUL", "UTF-8")
                 self.assertIn("--password-file: cannot read '", result.stderr)
-        result = self.expect(self.redlock("config", env=environment(REDLOCK_PASSWORD_FILE=path)), 0)
-        self.assertIn(" (variable ignored)", result.stderr)
 
     def test_random_bytes(self):
         chance = random.Random(11)
@@ -279,7 +278,7 @@ class Config(ProgramTest):
 
 
 class Variables(ProgramTest):
-    """The CLI warns about unknown variables. A variable that version 0.1.0 ignores never makes a command fail."""
+    """The CLI warns about unknown variables, and refuses invalid values."""
 
     def warnings(self, **variables: str) -> list[str]:
         result = self.expect(self.redlock("run", self.name, "--", "true", env=self.env(**variables)), 0)
@@ -328,28 +327,24 @@ class Variables(ProgramTest):
         self.assertEqual(self.warnings(REDLOCK_NAME="n", REDLOCK_TOKEN="t", REDLOCK_FENCE="1", REDLOCK_OUTER="t:m", REDLOCK_TTTL="",
                                        REDLOCK_SERVICE_HOST="10.0.0.1", REDLOCK_REDIS_0_PORT_6379_TCP="tcp://10.0.0.1:6379"), [])
 
-    def test_bad_values_are_ignored(self):
-        for variable, value in (("REDLOCK_TTL", "10m"), ("REDLOCK_TTL", "10"), ("REDLOCK_PASSWORD_FILE", "/none"), ("REDLOCK_COLOR", "blue"),
-                                ("REDLOCK_NO_LINE", "yes"), ("REDLOCK_NODE_TIMEOUT", "0s"), ("REDLOCK_CONNECT_TIMEOUT", "soon")):
-            with self.subTest(variable=variable, value=value):
-                (line,) = self.warnings(**{variable: value})
-                self.assertTrue(line.startswith(f"redlock: {variable}: "), line)
-                self.assertTrue(line.endswith(" (variable ignored)"), line)
+    def test_bad_values_are_errors(self) -> None:
+        for name, value in (("TTL", "10m"), ("TTL", "10"), ("TTL", "50ms"), ("PASSWORD_FILE", "/none"), ("COLOR", "blue"),
+                            ("NO_LINE", "yes"), ("NODE_TIMEOUT", "0s"), ("CONNECT_TIMEOUT", "soon"), ("LOG_FORMAT", "xml")):
+            with self.subTest(name=name, value=value):
+                result = self.redlock("run", self.name, "--", "true", env=self.env(**{f"REDLOCK_{name}": value}))
+                self.expect(result, 64, f"REDLOCK_{name}", value)
 
-    def test_a_ttl_that_does_not_fit_the_command_is_ignored(self):
-        for ttl, options in (("50ms", []), ("3s", ["--grace", "2s"])):
-            with self.subTest(ttl=ttl):
-                result = self.expect(self.redlock("run", *options, self.name, "--", "true", env=self.env(REDLOCK_TTL=ttl)), 0)
-                self.assertIn(" (variable ignored)", result.stderr)
+    def test_a_flag_overrides_a_bad_value(self) -> None:
+        self.expect(self.redlock("run", "--ttl", "5s", self.name, "--", "true", env=self.env(REDLOCK_TTL="10")), 0)
 
-    def test_a_path_with_a_hash_in_it(self):
-        os.mkdir(self.path("redis #1"))
-        with open(self.path("redis #1/pw"), "w", encoding="utf-8") as file:
+    def test_a_path_with_a_hash_in_it_needs_quotes(self) -> None:
+        with open(self.path("redis #1"), "w", encoding="utf-8") as file:
             file.write("secret\n")
-        with open(self.path("c.conf"), "w", encoding="utf-8") as file:
-            file.write("password-file = redis #1/pw\n")
-        shown = self.redlock("--config", self.path("c.conf"), "config").stdout
-        self.assertIn("redis #1/pw", shown)
+        for written, code, shown in (('"redis #1"', 0, "/redis #1"), ("redis #1", 64, "/redis'")):
+            with open(self.path("c.conf"), "w", encoding="utf-8") as file:
+                file.write(f"password-file = {written}\n")
+            result = self.expect(self.redlock("--config", self.path("c.conf"), "config"), code)
+            self.assertIn(shown, result.stdout + result.stderr)
 
     def test_good_values_hold(self):
         result = self.redlock("--json", "config", env=self.env(REDLOCK_TTL="7s", REDLOCK_NO_LINE="true"))

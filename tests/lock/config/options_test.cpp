@@ -196,8 +196,7 @@ TEST_F(ClientOptionsFiles, APasswordFileNeedsARegularFileWithAShortFirstLine) {
 TEST_F(ClientOptionsFiles, APasswordIsTheSameHoweverItsFileWasSaved) {
   using namespace std::string_literals;
   for (const std::string& saved :
-       {"h\u00fcnter2"s, "h\u00fcnter2\n"s, "h\u00fcnter2\r\n"s, "\xef\xbb\xbfh\u00fcnter2\r\n"s,
-        "\xff\xfeh\0\xfc\0n\0t\0e\0r\0002\0\r\0\n\0"s, "\xfe\xff\0h\0\xfc\0n\0t\0e\0r\0002\0\n"s}) {
+       {"h\u00fcnter2"s, "h\u00fcnter2\n"s, "h\u00fcnter2\r\n"s, "\xef\xbb\xbfh\u00fcnter2\r\n"s}) {
     const auto password = options::read_password_file(write("password", saved));
     ASSERT_TRUE(password) << password.error();
     EXPECT_EQ(*password, "h\u00fcnter2");
@@ -207,18 +206,11 @@ TEST_F(ClientOptionsFiles, APasswordIsTheSameHoweverItsFileWasSaved) {
 // If the library shortened a password, the server would refuse it, and the server's error would not show why.
 TEST_F(ClientOptionsFiles, APasswordIsNeverShortened) {
   using namespace std::string_literals;
-  const std::string utf16 = "\xff\xfeh\0u\0n\0"s;
-  const std::string half_pair = "\x00\xd8"s;
-  std::string long_line = "\xff\xfe"s;
-  for (int i = 0; i < 3000; ++i) long_line += "x\0"s;
   const std::pair<std::string, Facts> files[] = {
-      {utf16 + half_pair + "t\0\n\0"s, {"invalid UTF-16", "UTF-8"}},
-      {utf16 + half_pair, {"invalid UTF-16"}},
-      {utf16 + "t", {"invalid UTF-16"}},
-      {"\xfe\xff\0h\xdc\0\0t"s, {"invalid UTF-16"}},
-      {"h\0u\0n\0t\0\r\0\n\0"s, {"UTF-16", "byte-order mark"}},
-      {"\0h\0u\0n\0t"s, {"UTF-16", "byte-order mark"}},
-      {long_line, {"4095 bytes"}},
+      {"\xff\xfeh\0u\0n\0\r\0\n\0"s, {"NUL", "UTF-8"}},
+      {"\xfe\xff\0h\0u\0n\0\n"s, {"NUL", "UTF-8"}},
+      {"h\0u\0n\0t\0\r\0\n\0"s, {"NUL", "UTF-8"}},
+      {"hun\0ter2\n"s, {"NUL"}},
       {"\xef\xbb\xbf" + std::string(4094, 'x'), {"4095 bytes"}},
   };
   for (const auto& [saved, why] : files) {
@@ -227,10 +219,10 @@ TEST_F(ClientOptionsFiles, APasswordIsNeverShortened) {
     EXPECT_TRUE(mentions(password.error(), why));
     EXPECT_THAT(password.error(), Not(HasSubstr("hun")));
   }
-  // Only the first line is the password, so a fault in a later line does not matter.
-  const auto password = options::read_password_file(write("password", utf16 + "\n\0"s + half_pair));
+  // A password need not be UTF-8, and later lines do not matter.
+  const auto password = options::read_password_file(write("password", "h\xfcn\n\0"s));
   ASSERT_TRUE(password) << password.error();
-  EXPECT_EQ(*password, "hun");
+  EXPECT_EQ(*password, "h\xfcn");
 }
 
 TEST(PasswordDoubts, AreReportedForSpacesQuotesAndEncodings) {

@@ -6,7 +6,6 @@
 #include <cstdio>
 #include <utility>
 
-#include "lock/config/text/utf8.h"
 #include "redlock/name.h"
 
 namespace redlock::options {
@@ -54,6 +53,23 @@ std::string printf_word(std::string_view word) {
 }
 
 }  // namespace
+
+Character first_character(std::string_view text) {
+  const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
+  const std::uint32_t lead = byte(0);
+  if (lead < 0x80) return {1, lead};
+  const std::size_t length = lead >= 0xf0 ? 4 : lead >= 0xe0 ? 3 : 2;
+  if (lead < 0xc2 || lead > 0xf4 || text.size() < length) return {};
+  std::uint32_t code = lead & (0x7fU >> length);
+  for (std::size_t i = 1; i < length; ++i) {
+    if ((byte(i) & 0xc0U) != 0x80) return {};
+    code = code << 6U | (byte(i) & 0x3fU);
+  }
+  static constexpr std::array<std::uint32_t, 5> kSmallest = {0, 0, 0x80, 0x800, 0x10000};
+  const bool overlong = code < kSmallest[length];
+  const bool surrogate = code >= 0xd800 && code <= 0xdfff;
+  return overlong || surrogate || code > 0x10ffff ? Character{} : Character{length, code};
+}
 
 std::optional<std::size_t> first_unprintable(std::string_view text) {
   for (std::size_t at = 0; at < text.size();) {

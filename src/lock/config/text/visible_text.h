@@ -2,11 +2,20 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
 namespace redlock::options {
+
+struct Character {
+  std::size_t length = 0;  // in bytes; 0: no valid character
+  std::uint32_t code = 0;
+};
+
+// Decodes one character of UTF-8. `text` must not be empty.
+Character first_character(std::string_view text);
 
 // Returns the position of the first byte that is not UTF-8, or is a control character or a line break;
 // nothing if all of `text` is printable.
