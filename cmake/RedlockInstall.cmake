@@ -70,17 +70,7 @@ if(REDLOCK_BUILD_CLI)
   # with the prefix /usr.
   install(FILES "${PROJECT_SOURCE_DIR}/docs/redlock.conf" DESTINATION "${CMAKE_INSTALL_DOCDIR}/examples" COMPONENT tools)
   if(CMAKE_INSTALL_PREFIX STREQUAL "/usr")
-    install(DIRECTORY "${PROJECT_SOURCE_DIR}/src/cli/units/" DESTINATION lib/systemd/system COMPONENT tools
-      PATTERN redlock-agent.service EXCLUDE)
-    # An agent that is built without prometheus-cpp refuses --metrics.
-    set(agent_unit "${PROJECT_SOURCE_DIR}/src/cli/units/redlock-agent.service")
-    if(NOT redlock_with_prometheus)
-      file(READ "${agent_unit}" unit_text)
-      string(REGEX REPLACE " --metrics [0-9.:]+" "" unit_text "${unit_text}")
-      set(agent_unit "${PROJECT_BINARY_DIR}/redlock-agent.service")
-      file(WRITE "${agent_unit}" "${unit_text}")
-    endif()
-    install(FILES "${agent_unit}" DESTINATION lib/systemd/system COMPONENT tools)
+    install(DIRECTORY "${PROJECT_SOURCE_DIR}/src/cli/units/" DESTINATION lib/systemd/system COMPONENT tools)
     install(PROGRAMS deploy/systemd/hand-over DESTINATION libexec/redlock COMPONENT tools)
     install(FILES deploy/systemd/redlock.sysusers DESTINATION lib/sysusers.d RENAME redlock.conf COMPONENT tools)
     install(FILES "${PROJECT_SOURCE_DIR}/docs/redlock.conf" DESTINATION ../etc/redlock COMPONENT tools)
