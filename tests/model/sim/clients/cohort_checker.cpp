@@ -52,7 +52,7 @@ void CohortChecker::told(std::uint64_t call, const char* what) {
 void CohortChecker::check_first(const Call& call, const client::Granted& lease, const Clocks& clocks) {
   const AcquireOptions& asked = call.options;
   const Micros left = core::remaining(lease.valid_until, clocks.latest);
-  if (left > std::min(asked.ttl, asked.max_hold.value_or(asked.ttl)))
+  if (left > std::min(core::ttl_of(asked), asked.max_hold.value_or(core::ttl_of(asked))))
     violation_("S14: a lease lasts longer than its caller asked for");
   if (asked.fencing != (lease.fencing != core::kNoFencing))
     violation_("S14: a lease has a fencing token unless its caller asked for one");
@@ -88,8 +88,8 @@ void CohortChecker::check_validity(const Cohort& cohort, const Call& next, const
   const AcquireOptions& asked = next.options;
   if (asked.max_hold && core::remaining(lease.valid_until, clocks.latest) > Micros{*asked.max_hold})
     violation_("S14: a passed lease lasts longer than its max_hold");
-  Micros least =
-      asked.watchdog ? cohort.first_validity / 2 : Micros{asked.ttl} - 2 * verify::drift(asked.ttl);
+  Micros least = asked.watchdog ? cohort.first_validity / 2
+                                : Micros{core::ttl_of(asked)} - 2 * verify::drift(core::ttl_of(asked));
   if (asked.max_hold) least = std::min<Micros>(least, *asked.max_hold);
   if (core::remaining(lease.valid_until, clocks.earliest) < least)
     violation_("S14: a lease was passed on with too little validity");
