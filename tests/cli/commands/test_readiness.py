@@ -278,6 +278,9 @@ class LatePasswordFile(ReadinessTest):
     def env(self, **changes: str) -> dict[str, str]:
         return super().env(**{"REDLOCK_PASSWORD_FILE": self.path("password"), **changes})
 
+    def init(self) -> None:
+        self.expect(self.redlock("init", env=super().env()), 0)  # only services wait for the file
+
     def test_services_use_the_file_once_it_appears(self) -> None:
         self.needs("exporter")
         for node in self.nodes:
