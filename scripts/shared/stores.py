@@ -109,21 +109,21 @@ class SQLiteStore(Store):
 
 
 class RedisStore(Store):
-    _servers: tuple[RedisServer, ...] = ()
+    servers: tuple[RedisServer, ...] = ()
 
     def start(self) -> None:
-        self._servers = tuple(RedisServer(self.directory) for _ in range(3))
-        start_all(self._servers)
+        self.servers = tuple(RedisServer(self.directory) for _ in range(3))
+        start_all(self.servers)
 
     def nodes(self) -> str:
-        return ",".join(server.url() for server in self._servers)
+        return ",".join(server.url() for server in self.servers)
 
     def empty(self) -> None:
         self.end()
         self.start()
 
     def end(self) -> None:
-        for server in self._servers:
+        for server in self.servers:
             server.kill()
 
 

@@ -15,6 +15,7 @@ redlock_python_test(gate GROUP main FILE test_gate.py)
 redlock_python_test(release_refusals GROUP quick FILE test_refusals.py)
 
 if(TARGET redlock_program)
+  add_subdirectory(stored)
   redlock_python_test(on_demand GROUP main FILE test_on_demand.py NEEDS redlock_program
     ARGUMENTS $<TARGET_FILE:redlock_program> ${redlock_drivers})
 endif()
