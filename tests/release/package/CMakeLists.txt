@@ -12,8 +12,13 @@ redlock_python_test(package_lock_only GROUP main LABELS computes SECONDS 60 FILE
 redlock_python_test(package_versions GROUP packages FILE test_versions.py ARGUMENTS "${PROJECT_SOURCE_DIR}/cmake")
 redlock_python_test(package_warnings GROUP builds LABELS computes SECONDS 600 FILE test_warnings.py)
 redlock_python_test(package_added GROUP packages FILE test_added.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
+redlock_python_test(package_headers GROUP packages LABELS computes FILE test_headers.py)
 
 if(TARGET redlock_program)
+  redlock_python_test(package_exit_handlers GROUP packages FILE test_exit_handlers.py ARGUMENTS $<TARGET_FILE:redlock_shared>
+    NEEDS redlock_shared redlock_program ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
+  redlock_python_test(package_service_stop GROUP packages SECONDS 45 FILE test_service_stop.py
+    NEEDS redlock_program ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
   redlock_python_test(package_applications GROUP packages LABELS computes SECONDS 60 FILE test_applications.py
     NEEDS redlock_shared redlock_static redlock_program
     ENVIRONMENT "REDLOCK_BUILD=${PROJECT_BINARY_DIR}" "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
