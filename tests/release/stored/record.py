@@ -26,6 +26,7 @@ from shared.stores import STORES  # noqa: E402
 
 Entry = dict[str, Any]
 FIRST_FORMAT = {"redis": 1, "postgresql": 2, "mariadb": 2, "sqlite": 2, "cluster": 3}
+LONG_LOCKS: dict[str, list[str]] = {"one-hour": ["EX", "3600"], "no-expiry": []}
 LONG_LIST = 50  # holders; the positions of shares are stored from 48 on
 
 
@@ -82,7 +83,7 @@ def through_agent(format_: int, programs: Programs, agent: resp.Client) -> Itera
         take = "redis.call(ARGV[2], KEYS[1], ARGV[3], ARGV[4]) return redis.call('pexpire', KEYS[1], ARGV[1])"
         ask("EVAL", f"if redis.call('exists', KEYS[1]) == 1 then return 0 end {take}", 1, name, TTL_MS, *command)
         yield {"kind": name, "name": name}
-    for name, expiry in {"one-hour": ["EX", "3600"], "no-expiry": []}.items():
+    for name, expiry in LONG_LOCKS.items():
         ask("SET", name, "me", "NX", *expiry)
         yield {"kind": "long", "name": name, "expires": bool(expiry)}
     yield {"kind": "incr", "name": "incr", "fence": ask("INCR", "incr"), "has_marker": format_ >= 5}
