@@ -10,7 +10,7 @@ TEST(ValueRequest, KeepsEveryFieldAsAGuestRequest) {
   const ValueTexts texts;
   const ValueRequest request{.token = {1, 2},
                              .step = ValueRequest::Step::write,
-                             .updates_index = true,
+                             .listing = ValueRequest::Listing::add,
                              .hand_over = HandOver::nobody,
                              .shortens = true,
                              .sets_key = true,

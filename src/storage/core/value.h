@@ -104,7 +104,7 @@ struct IndexRange {
 };
 
 // A *long lock* is one that lasts longer than max_ttl. An agent that refreshes it does so after
-// refresh_due(). A lock on the list of refreshed locks is taken over after refresh_overdue().
+// refresh_due(). If it has not done so after refresh_overdue(), another agent takes the lock over.
 constexpr Millis refresh_due(Millis max_ttl) {
   return max_ttl / 5;
 }

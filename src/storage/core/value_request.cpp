@@ -10,8 +10,8 @@ namespace {
 // Calls `copy` with each field but the token, and its place in the payload. The binding stops compiling if a
 // field is added.
 void each_payload_field(auto& request, auto copy) {
-  auto& [token, step, updates_index, hand_over, shortens, sets_key, unconfirmed, is_replay, tombstone,
-         announces, version, range, ttl, rest, sets_until, proposal, max_ttl, texts] = request;
+  auto& [token, step, listing, hand_over, shortens, sets_key, unconfirmed, is_replay, tombstone, announces,
+         version, range, ttl, rest, sets_until, proposal, max_ttl, texts] = request;
   const auto copy_all = [&copy](auto&... fields) {
     // NOLINTBEGIN(bugprone-sizeof-expression): of `texts`, the pointer is meant
     static_assert((sizeof fields + ...) <= sizeof GuestRequest::payload);
@@ -19,7 +19,7 @@ void each_payload_field(auto& request, auto copy) {
     ((copy(&fields, offset, sizeof fields), offset += sizeof fields), ...);
     // NOLINTEND(bugprone-sizeof-expression)
   };
-  copy_all(step, updates_index, hand_over, shortens, sets_key, unconfirmed, is_replay, tombstone, announces,
+  copy_all(step, listing, hand_over, shortens, sets_key, unconfirmed, is_replay, tombstone, announces,
            version, range, ttl, rest, sets_until, proposal, max_ttl, texts);
 }
 

@@ -31,18 +31,20 @@ struct ValueRequest {
     // Marks the name as a counter (Found::is_counter) for `ttl`, and reads. With `shortens` and no `ttl`,
     // removes the marker.
     mark_counter,
-    // Lists the long locks (value.h) whose refresh is overdue; only agents up to version 0.8 add to this
-    // list. The text of the reply has their keys in hexadecimal digits, one per line.
+    // Lists the long locks (value.h) whose refresh is overdue. The text of the reply has their keys in
+    // hexadecimal digits, one per line.
     overdue,
     index  // reads a page of the index of long locks (long_index.h); the request's key is the prefix of the
            // locks
   };
+  // Whether the node adds the lock to its list of refreshed locks, or removes it from that list. Unless this
+  // is `none`, the node also updates its index: that has the lock after a write with a `rest`, and otherwise
+  // does not.
+  enum class Listing : std::uint8_t { none, add, remove };
 
   Token token{};
   Step step = Step::read;
-  // write, release: the node updates its index, which has the lock after a write with a `rest`, and otherwise
-  // does not. The node also removes the lock from the list that `overdue` reads.
-  bool updates_index = false;
+  Listing listing = Listing::none;
   HandOver hand_over = HandOver::ours;  // release: `ours` or `nobody`
   bool shortens = false;                // write, mark_counter: the TTL may become shorter
   bool sets_key = false;                // write: a missing key is set

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "lock/core/base/hex.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/redis/requests/guest_codec.h"
 #include "lock/redis/requests/reading.h"
@@ -14,10 +15,11 @@ namespace redlock::redis {
 namespace {
 
 using ValueStep = core::ValueRequest::Step;
+using Listing = core::ValueRequest::Listing;
 
 // Returns the lock's bucket in the index of long locks; empty if the request leaves the index alone.
 std::string bucket_of(const core::ValueRequest& request) {
-  return request.updates_index ? std::to_string(core::IndexRange::bucket_of(request.token)) : "";
+  return request.listing == Listing::none ? "" : std::to_string(core::IndexRange::bucket_of(request.token));
 }
 
 const Script* value_script(const core::GuestRequest& guest) {
@@ -45,12 +47,13 @@ void append_value(const core::GuestRequest& guest, const Target& to) {
     case ValueStep::promise:
       return append_script(to, script, token, Text(version).substr(0, 30), stay);
     case ValueStep::write:
-      return append_script(to, script, token, version, Digits(request.ttl), flag(request.shortens),
-                           request.sets_key ? Text(Digits(request.sets_until)) : Text(), stay,
-                           request.texts->body, request.texts->note, bucket_of(request),
-                           flag(request.unconfirmed), Digits(request.rest),
-                           request.rest > core::Millis{0} ? version + ' ' + core::escape_key(to.name) : "",
-                           flag(request.is_replay));
+      return append_script(
+          to, script, token, version, Digits(request.ttl), flag(request.shortens),
+          request.sets_key ? Text(Digits(request.sets_until)) : Text(), stay, request.texts->body,
+          request.texts->note, bucket_of(request), request.listing == Listing::add ? core::hex(to.name) : "",
+          Digits(core::refresh_overdue(request.max_ttl)), flag(request.unconfirmed), Digits(request.rest),
+          request.rest > core::Millis{0} ? version + ' ' + core::escape_key(to.name) : "",
+          flag(request.is_replay));
     case ValueStep::release:
       return append_script(to, script, token, to.excluded(core::kNobody), Digits(request.proposal),
                            Digits(request.max_ttl),

@@ -151,6 +151,7 @@ class OnSQLite(LongLockTest):
 
     def test_audit_writes_a_lock_only_if_it_was_trimmed(self) -> None:
         self.take_and_stop()
+        self.query("DELETE FROM redlock_notes WHERE token LIKE 'long1:%'")  # so that nobody renews it
         before = self.query("SELECT version FROM redlock_locks")
         self.agent()
         for _ in range(3):

@@ -21,7 +21,7 @@ ACL_PAGE = Path(__file__).resolve().parents[3] / "docs/operate/acl.md"
 
 def drop_copies(node: Node) -> None:
     """Leaves the node as if the agent's writes had never reached it."""
-    for pattern in ("lock:*", "other:*", "redlock:value1:*", "redlock:index1:*"):
+    for pattern in ("lock:*", "other:*", "redlock:value1:*", "redlock:index1:*", "redlock:long1:*"):
         if keys := node.command("KEYS", pattern):
             node.command("DEL", *keys)
 
@@ -108,6 +108,8 @@ class Replace(NodeChangeTest):
     def test_repair_waits_for_a_distant_node(self) -> None:
         self.leave_lock()
         drop_copies(self.nodes[2])
+        for node in self.nodes:
+            node.command("DEL", *(f"redlock:long1:{bucket}" for bucket in range(64)))  # so that only an audit finds it
         distant = self.distant_nodes(0.04)[0]
         self.agent("--nodes", f"127.0.0.1:{distant.port},{self.nodes[1].url()},{self.nodes[2].url()}")
         eventually(lambda: self.nodes[2].command("PTTL", "lock:" + self.name) > HOUR_MS / 2, "the lock is repaired")
@@ -302,6 +304,8 @@ class Reports(NodeChangeTest):
     def test_agent_that_is_limited_to_some_names_repairs_them(self) -> None:
         self.leave_lock()
         drop_copies(self.nodes[1])
+        for node in self.nodes:  # so that only the audit can find the lock
+            node.command("DEL", *(f"redlock:long1:{number}" for number in range(64)))
         self.agent(*self.limited_user("~redlock:*"))
         eventually(lambda: self.missing() == [0, 0, 0], "the lock is repaired")
 

@@ -323,12 +323,7 @@ void lock_of_version_0_3(Script& s) {
   holder(s, 1h);
   s.stop_agents();
   trim_as_version_0_3(s);
-  for (const int node : {0, 1, 2}) {
-    auto& redis = s.server(node).redis();
-    redis.data.index.clear();
-    const core::Millis written = redis.data.keys.at(Script::kKey).expires - 30s;
-    redis.data.long_locks[s.owner(node)] = {Script::kKey, written + core::refresh_overdue(30s)};
-  }
+  for (const int node : {0, 1, 2}) s.server(node).redis().data.index.clear();
   s.start_agent();
   s.wait(12s);
   s.expect(s.ask(replace_agents(s), {"GET", "n"}) == "a");

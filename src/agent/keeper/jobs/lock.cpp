@@ -97,8 +97,9 @@ SharedRound Lock::write(Token token, core::Version version, const Value& value, 
   key_ttl = std::min(key_ttl, nodes().config().max_ttl);
   round->request.ttl = value.full_ttl(key_ttl);
   if (value.is_long()) {
+    using Listing = core::ValueRequest::Listing;
     round->request.rest = round->request.ttl - key_ttl;
-    round->request.updates_index = true;
+    round->request.listing = context_.refreshes() ? Listing::add : Listing::remove;
   }
   round->texts.body = body_of(value);
   const std::string& holder = value.holder.empty() ? nodes().config().holder : value.holder;
@@ -116,7 +117,7 @@ SharedRound Lock::write_known() {
   SharedRound round = write(known->token, known->version, known->value, ttl);
   round->request.shortens = known->shortens;
   round->request.unconfirmed = !known->confirmed && nodes().config().guard.on;
-  if (known->listed) round->request.updates_index = true;
+  if (known->listed && !known->value.is_long()) round->request.listing = core::ValueRequest::Listing::remove;
   round->watch = [weak = weak_from_this()](const Round& answered, Node node) {
     if (const auto self = weak.lock()) self->on_written(answered, node);
   };

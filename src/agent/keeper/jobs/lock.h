@@ -1,7 +1,7 @@
 // The agent's state for one lock: the jobs that wait for their turn, and the agent's latest write if no other
 // agent is known to have written since. Between jobs, this class sets the key again on nodes that lack it,
 // and refreshes a *long lock*, which is one that lasts longer than max_ttl. Its keys do not depend on that: a
-// refresh only keeps the agent's lease, which allows quick repairs.
+// refresh keeps the agent's lease, which allows quick repairs, and the lock in the agent's replay log.
 #pragma once
 
 #include <algorithm>

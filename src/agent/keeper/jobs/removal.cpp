@@ -12,7 +12,7 @@ SharedRound release_of(const Lock& lock, Token token, core::Version version, Val
   if (std::exchange(value.kind, Value::Kind::released) != Value::Kind::released) value.text.clear();
   round->texts.body = body_of(value);
   round->request.proposal = core::proposal(lock.nodes().wall());
-  round->request.updates_index = listed;
+  if (listed) round->request.listing = core::ValueRequest::Listing::remove;
   return round;
 }
 

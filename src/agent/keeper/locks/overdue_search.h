@@ -1,5 +1,5 @@
-// Finds the long locks that agents up to version 0.8 have listed, and no longer refresh. If version 0.3
-// stored them, their keys expire soon unless this agent takes them over.
+// Finds long locks whose agent no longer refreshes them, so that another agent takes them over. Otherwise no
+// agent would replay them after a failover, and the keys of those that version 0.3 stored would expire.
 #pragma once
 
 #include <functional>

@@ -153,7 +153,7 @@ void Tentative::release(const Change& change, const Round& promise, const Made& 
   value->add(nodes_.next_change());
   const core::ValueRequest request{.token = change.token,
                                    .step = core::ValueRequest::Step::release,
-                                   .updates_index = true,
+                                   .listing = core::ValueRequest::Listing::remove,
                                    .tombstone = true,
                                    .version = next_version(promise.request.version),
                                    .proposal = core::proposal(nodes_.wall())};

@@ -18,7 +18,7 @@ constexpr std::size_t kBytesOfAnEntry = 384;
 bool concerns_a_long_lock(const core::ValueRequest& request) {
   const bool is_preliminary = request.step == core::ValueRequest::Step::write && request.version <= kSeen &&
                               request.rest == Millis{0};
-  return request.updates_index && !is_preliminary;
+  return request.listing != core::ValueRequest::Listing::none && !is_preliminary;
 }
 
 }  // namespace
@@ -83,7 +83,7 @@ void ReplayLog::record(const Round& round, Node node) {
   }
   const auto entry = std::make_shared<Entry>(Entry{node, round.key, request, round.texts, round.t0});
   // The successor may still have the lock in its index.
-  if (ends_an_entry) entry->request.updates_index = true;
+  if (ends_an_entry) entry->request.listing = core::ValueRequest::Listing::remove;
   entry->allow_keys_after(round);
   positions_[{request.token, node}] = entries_.insert(entries_.end(), entry);
   bytes_ += entry->bytes();

@@ -191,7 +191,7 @@ struct Dialect {
   // lock's row and the note, or neither.
   Statement write_value;
   // $1 time in ms. Returns the texts of up to 1000 notes long1:TOKEN that expire within this time. These
-  // notes list the long locks that agents up to version 0.8 refresh.
+  // notes list the long locks that agents refresh.
   Statement overdue;
   // $1, $2 names of notes, $3 how many. Reads the index of long locks: the live notes between these names,
   // whose texts are a token, a version of 40 digits, and a key in hexadecimal digits. Returns each note's

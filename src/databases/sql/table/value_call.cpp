@@ -79,6 +79,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
 
  private:
   using Step = core::ValueRequest::Step;
+  using Listing = core::ValueRequest::Listing;
   using Next = void (ValueCall::*)(const Outcome&);
   // The limit of conflicts with other transactions for one request. Each conflict means that another client
   // progressed.
@@ -193,8 +194,10 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     const auto plan = [this](const Statement& statement, Parameters parameters) {
       afterwards_.emplace_back(&statement, std::move(parameters));
     };
-    if (request_.updates_index) {
-      plan(dialect_.forget, {"long1:" + token_});
+    if (request_.listing == Listing::add)
+      plan(dialect_.note, {"long1:" + token_, core::hex(key_), stay().count()});
+    if (request_.listing == Listing::remove) plan(dialect_.forget, {"long1:" + token_});
+    if (request_.listing != Listing::none) {
       const std::string entry = index_prefix(core::IndexRange::bucket_of(request_.token)) + token_;
       if (request_.rest > core::Millis{0}) {
         plan(dialect_.note, {entry, token_ + core::version_text(request_.version) + core::hex(key_),

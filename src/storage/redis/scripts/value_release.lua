@@ -29,6 +29,6 @@ end
 if BUCKET ~= '' then
   --include storage/redis/scripts/parts/long_locks.lua
   update_index(TOKEN, BUCKET, now, STAY, '', 0)
-  leave_refreshes(TOKEN, BUCKET, STAY)
+  update_refreshes(TOKEN, BUCKET, now, STAY, '', 0)
 end
 return reply

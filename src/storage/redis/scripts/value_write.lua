@@ -10,11 +10,13 @@ local SETS_UNTIL = ARGV[5]  -- until when, by the node's clock, a missing key is
 local STAY = ARGV[6]  -- how long a record stays
 local BODY = ARGV[7]
 local NOTE = ARGV[8]  -- the holder's note; empty: the stored one stays
-local BUCKET = ARGV[9]  -- see parts/long_locks.lua, also for INDEXED; empty: the directories stay unchanged
-local UNCONFIRMED = ARGV[10]  -- "1": no majority has confirmed this write, so a settling node refuses a long or longer TTL
-local REST = ARGV[11]  -- the part of TTL after the record's key_end. Unless it is 0, a repeated write lengthens the key
-local INDEXED = ARGV[12]
-local IS_REPLAY = ARGV[13]  -- "1": a former master has accepted this write, so a settling node takes it despite promises
+local BUCKET = ARGV[9]  -- see parts/long_locks.lua, also for REFRESHED, WAIT and INDEXED; empty: the directories stay unchanged
+local REFRESHED = ARGV[10]
+local WAIT = ARGV[11]
+local UNCONFIRMED = ARGV[12]  -- "1": no majority has confirmed this write, so a settling node refuses a long or longer TTL
+local REST = ARGV[13]  -- the part of TTL after the record's key_end. Unless it is 0, a repeated write lengthens the key
+local INDEXED = ARGV[14]
+local IS_REPLAY = ARGV[15]  -- "1": a former master has accepted this write, so a settling node takes it despite promises
 local CLOCK_TOLERANCE = 2
 --include storage/redis/scripts/parts/record.lua
 
@@ -67,6 +69,6 @@ end
 if BUCKET ~= '' then
   --include storage/redis/scripts/parts/long_locks.lua
   update_index(token, BUCKET, now, STAY, INDEXED, left)
-  leave_refreshes(token, BUCKET, STAY)
+  update_refreshes(token, BUCKET, now, STAY, REFRESHED, WAIT)
 end
 return {DONE, left, now}

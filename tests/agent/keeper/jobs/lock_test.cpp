@@ -14,6 +14,7 @@ namespace {
 class BetweenJobs : public JobDriver {
  protected:
   using JobDriver::JobDriver;
+  using Listing = core::ValueRequest::Listing;
 
   // What the agent believes about node 2.
   std::string belief() {
@@ -186,7 +187,7 @@ TEST_F(BetweenJobs, ALongLockIsRefreshedFiveTimesInMaxTtl) {
   EXPECT_EQ(context.long_locks, 1U);
   EXPECT_EQ(rounds_in(5999ms), "");
   EXPECT_EQ(rounds_in(6001ms), "write ... write");
-  EXPECT_TRUE(asked[1].request.updates_index);
+  EXPECT_EQ(asked[1].request.listing, Listing::add);
   make(extension());
   make(removal());
   reset();
@@ -197,7 +198,7 @@ TEST_F(BetweenJobs, ALockThatIsHardlyLongIsRefreshedAsSoonAsThatMakesItOrdinary)
   hold(30s);
   EXPECT_EQ(rounds_in(357ms), "");
   EXPECT_EQ(rounds_in(1ms), "write");
-  EXPECT_TRUE(asked[0].request.updates_index);
+  EXPECT_EQ(asked[0].request.listing, Listing::remove);
   EXPECT_EQ(context.long_locks, 0U);
   EXPECT_EQ(rounds_in(7s), "");
   hold(35'588ms);
@@ -221,7 +222,9 @@ TEST_F(BetweenJobs, WithOverAThousandLongLocksTheAuditTakesOverAfterThreeRepairs
     down("2");
     acquire(ttl);
     const bool is_left = stored > 1000 && ttl == 1h;
-    EXPECT_EQ(asked.back().request.updates_index, ttl == 1h);
+    EXPECT_EQ(asked.back().request.listing, is_left     ? Listing::remove
+                                            : ttl == 1h ? Listing::add
+                                                        : Listing::none);
     rounds_in(is_left ? 31s : 100ms);
     EXPECT_EQ(asked.size(), is_left ? 3U : 4U);
     EXPECT_EQ(lock->known.has_value(), !is_left);

@@ -39,7 +39,7 @@ TEST_F(ReleaseJobTest, ATombstoneIsLeftOnlyIfAWriteCouldReviveTheLockOrItIsLong)
   hold();
   EXPECT_EQ(make(removal()), "release: made");
   EXPECT_EQ(asked[0].request.proposal, 5'000'000);
-  EXPECT_FALSE(asked[0].request.updates_index);
+  EXPECT_EQ(asked[0].request.listing, core::ValueRequest::Listing::none);
   EXPECT_FALSE(lock->known);
   hold();
   lock->known->stray = true;
@@ -100,7 +100,7 @@ TEST_F(ReleaseJobTest, AnInterruptedReleaseThatHasDeletedKeysIsFinished) {
   EXPECT_EQ(make(removal()), "release promise release+tombstone: made");
   EXPECT_EQ(keys_of(token), 1);
   EXPECT_EQ(value_on(1).changes, 2U);
-  EXPECT_TRUE(asked[2].request.updates_index);
+  EXPECT_EQ(asked[2].request.listing, core::ValueRequest::Listing::remove);
   interrupt();
   before(2, [this] { stall(29'700ms); });
   EXPECT_EQ(make(removal()), "release promise: NOQUORUM");

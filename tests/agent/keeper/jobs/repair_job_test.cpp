@@ -70,7 +70,7 @@ TEST_F(RepairJobTest, ALockThatIsNoLongerLongLeavesTheLists) {
     reset();
     store("012", kSeen, {.rest = rest});
     EXPECT_EQ(repair(aim), "promise write: made");
-    EXPECT_TRUE(asked[1].request.updates_index);
+    EXPECT_EQ(asked[1].request.listing, core::ValueRequest::Listing::remove);
   }
 }
 

@@ -34,7 +34,7 @@ TEST_F(UpdateJobTest, TheLastWriterSetsTheTtlAndItsLeaseInOneRound) {
     EXPECT_EQ(value_on(0).changes, 2U);
     EXPECT_EQ(millis_until(outcome.valid_until), lease);
     EXPECT_FALSE(outcome.is_long);
-    EXPECT_FALSE(asked[0].request.updates_index);
+    EXPECT_EQ(asked[0].request.listing, core::ValueRequest::Listing::none);
     const LastWrite& known = lock->known.value();
     EXPECT_EQ(known.written, first.host.now());
     EXPECT_EQ(known.affirmed, first.host.now());

@@ -214,7 +214,7 @@ TEST_F(KeeperLocks, AFencingTokenIsDrawnAgainIfItsOwnerHasRetakenTheLockMeanwhil
 TEST_F(KeeperLocks, ALongLockIsTakenOverOnlyIfNobodyRefreshesIt) {
   const Token token = take(first, "a", 1h).token;
   const auto epoch = [&] { return nodes[1].data.values.at(token).record.version.epoch.round; };
-  nodes[0].data.long_locks[token] = {kKey, std::chrono::floor<Millis>(now())};
+  nodes[0].data.long_locks.at(token).overdue = std::chrono::floor<Millis>(now());
   requests_of(first);
   pass(2s);
   EXPECT_EQ(requests_of(first), 0);
@@ -223,7 +223,6 @@ TEST_F(KeeperLocks, ALongLockIsTakenOverOnlyIfNobodyRefreshesIt) {
   first.unreachable = NodeSet::first(kNodes);
   pass(4s);
   EXPECT_EQ(epoch(), 1U);
-  EXPECT_TRUE(nodes[0].data.long_locks.empty());
 }
 
 TEST_F(KeeperLocks, AnAgentThatRefreshesNoLockTakesOverItsOwn) {

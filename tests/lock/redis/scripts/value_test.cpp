@@ -142,13 +142,13 @@ TEST_F(ServerValues, CounterMarkerRefusesOnlyAcquisitions) {
             core::ReplyKind::granted);  // restores a lock that a majority has granted
 }
 
-TEST_F(ServerValues, AStoredLongLockIsOverdueUntilItIsWritten) {
+TEST_F(ServerValues, LongLockIsListedOnceItIsOverdue) {
   const auto overdue = [this] {
     return wire_.ask(Ask{.step = Ask::Step::overdue, .max_ttl = kQueueMaxTtl}, "").text;
   };
   Ask write{.token = kHolder,
             .step = Ask::Step::write,
-            .updates_index = true,
+            .listing = Ask::Listing::add,
             .sets_key = true,
             .version = {{}, 1},
             .ttl = kLongTtl,
@@ -156,14 +156,16 @@ TEST_F(ServerValues, AStoredLongLockIsOverdueUntilItIsWritten) {
             .texts = &texts_};
   ask(write);
   EXPECT_EQ(overdue(), "");
-  const std::string line =
-      std::to_string(clock() / 1000 - 1) + ' ' + kHolder.to_string() + ' ' + core::hex(key_);
-  wire_.command({"SET", "redlock:long1:7", line + '\n'});
+  const std::string list = "redlock:long1:7";
+  const std::string line = wire_.command({"GET", list}).text;
+  wire_.command({"SET", list, std::to_string(clock() / 1000 - 1) + line.substr(13)});
   EXPECT_EQ(overdue(), core::hex(key_) + "\n");
   ++write.version.write;
   ask(write);
   EXPECT_EQ(overdue(), "");
+  EXPECT_EQ(wire_.command({"GET", list}).text.size(), line.size());
   write.step = Ask::Step::release;
+  write.listing = Ask::Listing::remove;
   ask(write);
   EXPECT_EQ(wire_.command({"DBSIZE"}).integer, 0);
 }
@@ -176,7 +178,7 @@ TEST_F(ServerValues, IndexShowsWhatHasBecomeOfALongLocksKey) {
   };
   wire_.ask(Ask{.token = kHolder,
                 .step = Ask::Step::write,
-                .updates_index = true,
+                .listing = Ask::Listing::remove,
                 .sets_key = true,
                 .version = {{}, 3},
                 .ttl = 1h,

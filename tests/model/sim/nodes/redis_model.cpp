@@ -143,6 +143,7 @@ core::IndexPage RedisModel::index_page(Millis at, core::IndexRange range) const 
 record::ValueResult RedisModel::execute_value(core::Micros truth, const core::ValueRequest& request,
                                               std::string_view key, const Publish& publish,
                                               record::Scripts scripts) {
+  using Listing = core::ValueRequest::Listing;
   const Millis at = now(truth);
   const Millis stay = core::max_key_lifetime(request.max_ttl);
   if (request.step == core::ValueRequest::Step::overdue)
@@ -174,12 +175,12 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
   if (result.stores) data.values.erase(request.token);
   if (result.stores && beside.record)
     data.values[request.token] = {std::move(*beside.record), at + result.record_ttl};
-  if (result.applied && request.updates_index) {
-    data.index.erase(request.token);
-    data.long_locks.erase(request.token);
-  }
+  if (result.applied && request.listing != Listing::none) data.index.erase(request.token);
   if (result.applied && request.rest > Millis{0})
     data.index[request.token] = {std::string(key), request.version, at + result.reply.time_left};
+  if (result.applied && request.listing == Listing::remove) data.long_locks.erase(request.token);
+  if (result.applied && request.listing == Listing::add)
+    data.long_locks[request.token] = {std::string(key), at + core::refresh_overdue(request.max_ttl)};
   return result;
 }
 

@@ -2,7 +2,6 @@
 --
 -- The index has lines "END TOKEN VERSION KEY" that last as long as the keys, with KEY escaped.
 -- The list of refreshed locks has lines "OVERDUE TOKEN KEY" in the order of their times, with KEY in hexadecimal digits.
--- Only agents up to version 0.8 add to it.
 --
 -- Below, `bucket` is the token's bucket in the index, and `stay` is how long a record stays.
 --include lock/redis/scripts/parts/keys.lua
@@ -41,11 +40,16 @@ local function update_index(token, bucket, now, stay, indexed, left)
   end
 end
 
--- A lock that was taken over must leave the list, or it would hide the later ones from value_overdue.lua.
-local function leave_refreshes(token, bucket, stay)
+-- `refreshed` is the lock's KEY, or empty if the lock leaves the list. It is overdue after `wait`. Lines that are overdue for
+-- longer than `stay` are dropped.
+local function update_refreshes(token, bucket, now, stay, refreshed, wait)
   local key = REFRESHES_PREFIX .. bucket % REFRESH_LISTS
-  local before = redis.call('GET', key) or ''
-  local lines = without_token(before, token)
-  if lines == before then return end
+  local lines = without_token(redis.call('GET', key) or '', token)
+  local first = 1
+  while first < #lines and tonumber(string.sub(lines, first, first + LISTED_TIME_TO)) < now - stay do
+    first = string.find(lines, '\n', first, true) + 1
+  end
+  lines = string.sub(lines, first)
+  if refreshed ~= '' then lines = lines .. string.format('%013.0f %s ', now + wait, token) .. refreshed .. '\n' end
   if lines == '' then redis.call('DEL', key) else redis.call('SET', key, lines, 'PX', stay) end
 end
