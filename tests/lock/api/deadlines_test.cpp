@@ -69,7 +69,8 @@ TEST_F(DeadlinesTimed, AShortWaitAsksTheNodesAlthoughTheLoopIsLate) {
     const auto log = [&](LogLevel, std::string_view) {
       if (stalls.exchange(false)) std::this_thread::sleep_for(40ms);
     };
-    LockManager locks = manager({.nodes = servers().urls(), .guard = {.enabled = false}, .log = log});
+    LockManager locks = manager(
+        {.nodes = servers().urls(), .guard = {.enabled = false}, .log = log, .log_level = LogLevel::trace});
     const Lease held = locks.acquire("warm-up").value();
     stalls = true;
     const std::jthread other([&] { static_cast<void>(locks.try_acquire("other")); });
