@@ -53,6 +53,7 @@ class ProvidedCredentials : public ::testing::Test {
                        .guard = {.enabled = false},
                        .connect_timeout = 20s,
                        .min_node_timeout = 2s};
+    made.log_level = LogLevel::trace;
     made.log = [shared = shared_](LogLevel, std::string_view line) {
       const std::lock_guard lock(shared->mutex);
       shared->log.append(line) += '\n';

@@ -231,6 +231,7 @@ TEST_F(LockManagerTest, TheLogLeavesOutLessImportantLines) {
 TEST_F(LockManagerTest, ALogThatThrowsDoesNotStopTheManager) {
   auto noisy = options();
   noisy.nodes.resize(4);
+  noisy.log_level = LogLevel::trace;
   noisy.log = [](LogLevel, std::string_view) { throw std::runtime_error("log"); };
   auto locks = manager(noisy);
   EXPECT_TRUE(locks.acquire("a"));
