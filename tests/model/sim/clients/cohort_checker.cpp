@@ -75,7 +75,7 @@ void CohortChecker::check_options(const Cohort& cohort, const Call& next, const 
   const AcquireOptions& former = cohort.holder.options;
   if (cohort.holder.sharing != core::Sharing::exclusive || next.sharing != core::Sharing::exclusive)
     violation_("S14: a lease passed from or to a call for a share");
-  if (core::ttl_of(next.options) != former.ttl || cohort.is_extended)
+  if (core::ttl_of(next.options) != core::ttl_of(former) || cohort.is_extended)
     violation_("S14: a passed lease has keys with another TTL than its caller asked for");
   if (next.options.value.view() != former.value.view())
     violation_("S14: a passed lease has the value of its former holder");
