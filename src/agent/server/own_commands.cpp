@@ -37,7 +37,7 @@ Reply timed_out(Millis timeout) {
 
 std::optional<Millis> read_time(std::string_view text) {
   constexpr std::int64_t kMaxMillis = 1'000'000'000'000;
-  const auto value = read_number<std::int64_t>(text);
+  const auto value = parse_number<std::int64_t>(text);
   if (!value || *value < 0 || *value > kMaxMillis) return std::nullopt;
   return Millis{*value};
 }
@@ -102,8 +102,8 @@ expected<OwnCommands::Wanted, std::string> OwnCommands::read_wanted(const Argume
       wanted.options.fencing = true;
     } else if (option == "SHARED") {
       wanted.shared = true;
-    } else if (option == "PERMITS" && has_value && read_number<int>(args[i + 1])) {
-      wanted.permits = read_number<int>(args[++i]);
+    } else if (option == "PERMITS" && has_value && parse_number<int>(args[i + 1])) {
+      wanted.permits = parse_number<int>(args[++i]);
     } else if (option == "AND" && has_value) {
       wanted.keys.push_back(args[++i]);
     } else if (option == "WAIT" && has_value && read_time(args[i + 1])) {

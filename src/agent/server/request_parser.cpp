@@ -47,7 +47,7 @@ std::optional<std::size_t> RequestParser::length(char type, std::size_t max, con
   const auto text = line();
   if (!text) return std::nullopt;
   if (!text->starts_with(type)) return fail(std::string("expected '") + type + "'");
-  const auto number = read_number<std::size_t>(text->substr(1));
+  const auto number = parse_number<std::size_t>(text->substr(1));
   if (!number || *number > max) return fail(std::string("invalid ") + what);
   return number;
 }

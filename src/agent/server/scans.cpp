@@ -28,7 +28,7 @@ std::string start_of_names(std::uint32_t database, const std::string& pattern) {
 }  // namespace
 
 std::optional<std::string> Scans::parse(const Arguments& args, Call& call) {
-  const auto cursor = read_number<std::uint64_t>(args[1]);
+  const auto cursor = parse_number<std::uint64_t>(args[1]);
   if (!cursor) return "ERR invalid cursor";
   call.cursor = *cursor;
   for (std::size_t i = 2; i < args.size(); i += 2) {
@@ -37,7 +37,7 @@ std::optional<std::string> Scans::parse(const Arguments& args, Call& call) {
       call.pattern = args[i + 1];
     } else if (option == "TYPE") {
       call.type = upper(args[i + 1]);
-    } else if (option != "COUNT" || read_number<std::int64_t>(args[i + 1]).value_or(0) < 1) {
+    } else if (option != "COUNT" || parse_number<std::int64_t>(args[i + 1]).value_or(0) < 1) {
       return "ERR syntax error; expected SCAN cursor [MATCH pattern] [COUNT positive-number] [TYPE type]";
     }
   }

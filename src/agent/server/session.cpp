@@ -273,7 +273,7 @@ Reply Session::config(const Arguments& args) const {
 
 Reply Session::select(const Arguments& args) {
   if (args.size() != 2) return wrong_number(args);
-  const auto number = read_number<std::uint32_t>(args[1]);
+  const auto number = parse_number<std::uint32_t>(args[1]);
   if (!number || *number >= LockPlace::kDatabases) return Reply::error("ERR DB index is out of range");
   database_ = *number;
   return Reply::ok();

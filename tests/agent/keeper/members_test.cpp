@@ -105,10 +105,10 @@ TEST_F(AgentMembers, OnlyQuestionsAboutTheServerMayBeCaught) {
 }
 
 TEST(Members, ScoresAreDecimalFractionsAndNothingElse) {
-  EXPECT_EQ(read_number<double>("-1.5e3"), -1500.0);
-  EXPECT_EQ(read_number<double>("inf"), std::numeric_limits<double>::infinity());
+  EXPECT_EQ(parse_fraction("-1.5e3"), -1500.0);
+  EXPECT_EQ(parse_fraction("inf"), std::numeric_limits<double>::infinity());
   for (const char* text : {"", " 1", "1 ", "+1", "0x10", "1,5", "1e999"})
-    EXPECT_FALSE(read_number<double>(text)) << text;
+    EXPECT_FALSE(parse_fraction(text)) << text;
 }
 
 }  // namespace

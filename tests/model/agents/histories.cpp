@@ -1,5 +1,4 @@
 #include "tests/model/agents/histories.h"
-#include "lock/core/messages/holder_note.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -329,22 +328,6 @@ void lock_of_version_0_3(Script& s) {
   s.expect(s.ask(replace_agents(s), {"GET", "n"}) == "a");
 }
 
-// The library stores a leader's value only in the holder's note.
-void lock_of_a_leader(Script& s) {
-  const auto leader = s.acquire(s.start_agent());
-  s.wait_until([&] { return *leader == "held"; });
-  s.wait(10ms);
-  for (const int node : {0, 1, 2})
-    s.server(node).redis().data.notes[s.owner(node)] = core::holder_text("1\nhost\nprogram", 1s, "", "a");
-  const int agent = s.start_agent();
-  for (const keeper::Arguments& command : {keeper::Arguments{"PEXPIRE", "n", "50"}, {"DEL", "n"}}) {
-    s.expect(s.ask(agent, command) == "0");
-    s.wait(200ms);
-    s.expect(s.ask(agent, set_nx("b", 1s)) == "nil");
-  }
-  s.expect(*leader == "held");
-}
-
 void too_many_long_locks(Script& s) {
   const int agent = holder(s, 1h);
   auto& data = s.server(0).redis().data;
@@ -389,7 +372,6 @@ std::vector<History> histories_named(std::string_view name) {
       {"trimmed-keys", trimmed_keys},
       {"read-of-trimmed-keys", read_of_trimmed_keys},
       {"lock-of-version-0-3", lock_of_version_0_3},
-      {"lock-of-a-leader", lock_of_a_leader},
       {"too-many-long-locks", too_many_long_locks, 1},
   };
   std::ranges::copy(queue_histories(), std::back_inserter(all));

@@ -1,4 +1,5 @@
-// Histories in which clients in the wait queue get a minority of the votes.
+// Histories in which clients in the wait queue get a minority of the votes, or the library holds the lock.
+#include "lock/core/messages/holder_note.h"
 #include "tests/model/agents/histories.h"
 #include "tests/model/agents/script.h"
 
@@ -78,6 +79,24 @@ void failed_attempt_frees_its_node(Script& s) {
   s.expect(s.owner(2) == Token{});
 }
 
+// ---- a lock that the library holds
+
+// The library stores a leader's value only in the holder's note.
+void lock_of_a_leader(Script& s) {
+  const auto leader = s.acquire(s.start_agent());
+  s.wait_until([&] { return *leader == "held"; });
+  s.wait(10ms);
+  for (const int node : {0, 1, 2})
+    s.server(node).redis().data.notes[s.owner(node)] = core::holder_text("1\nhost\nprogram", 1s, "", "a");
+  const int agent = s.start_agent();
+  for (const keeper::Arguments& command : {keeper::Arguments{"PEXPIRE", "n", "50"}, {"DEL", "n"}}) {
+    s.expect(s.ask(agent, command) == "0");
+    s.wait(200ms);
+    s.expect(s.ask(agent, set_nx("b", 1s)) == "nil");
+  }
+  s.expect(*leader == "held");
+}
+
 }  // namespace
 
 std::vector<History> queue_histories() {
@@ -87,6 +106,7 @@ std::vector<History> queue_histories() {
       {"waiters-yield-to-former-waiter", waiters_yield_to_former_waiter, 5},
       {"first-waiter-keeps-its-vote", first_waiter_keeps_its_vote},
       {"failed-attempt-frees-its-node", failed_attempt_frees_its_node},
+      {"lock-of-a-leader", lock_of_a_leader},
   };
 }
 

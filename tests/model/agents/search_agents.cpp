@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/keeper/state/number.h"
+#include "lock/core/base/fields.h"
 #include "tests/model/agents/histories.h"
 #include "tests/model/agents/stage.h"
 
@@ -97,7 +97,7 @@ struct Search {
 int main(int argc, char** argv) {
   using namespace redlock;
   const std::vector<std::string> arguments(argv + 1, argv + argc);
-  const auto max = arguments.empty() ? std::nullopt : keeper::read_number<std::size_t>(arguments[0]);
+  const auto max = arguments.empty() ? std::nullopt : core::parse_number<std::size_t>(arguments[0]);
   const auto histories = agents::histories_named(arguments.empty() ? "" : arguments[0]);
   if (!max && histories.empty()) {
     std::fputs("usage: search_agents DEVIATIONS | HISTORY | histories\n", stderr);

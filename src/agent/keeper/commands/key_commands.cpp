@@ -4,7 +4,7 @@
 #include <string>
 
 #include "agent/keeper/commands/command_table.h"
-#include "agent/keeper/state/number.h"
+#include "lock/core/base/fields.h"
 
 namespace redlock::keeper {
 namespace {
@@ -102,7 +102,7 @@ Reply time(Transaction& keys, const Arguments& /*args*/) {
 // The choice lasts until the script ends.
 Reply select(Transaction& keys, const Arguments& args) {
   if (!keys.is_in_script) return keys.fail("ERR SELECT must come before MULTI");
-  const auto number = read_number<std::uint32_t>(args[1]);
+  const auto number = core::parse_number<std::uint32_t>(args[1]);
   if (!number || *number >= LockPlace::kDatabases) return Reply::error("ERR DB index is out of range");
   keys.database = *number;
   return Reply::ok();

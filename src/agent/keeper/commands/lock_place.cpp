@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <optional>
 
-#include "agent/keeper/state/number.h"
+#include "lock/core/base/fields.h"
 
 namespace redlock::keeper {
 namespace {
@@ -20,7 +20,7 @@ std::optional<Prefix> prefix_of(std::string_view text) {
   const std::size_t end = text.find(':');
   if (!text.starts_with(kPrefix) || end == std::string_view::npos) return std::nullopt;
   const std::string_view digits = text.substr(kPrefix.size(), end - kPrefix.size());
-  const auto database = read_number<std::uint32_t>(digits);
+  const auto database = core::parse_number<std::uint32_t>(digits);
   if (!database || *database >= LockPlace::kDatabases || std::to_string(*database) != digits)
     return std::nullopt;
   return Prefix{*database, end + 1};

@@ -11,6 +11,7 @@
 
 #include "agent/keeper/commands/command_table.h"
 #include "agent/keeper/state/number.h"
+#include "lock/core/base/fields.h"
 #include "redlock/name.h"
 
 namespace redlock::keeper {
@@ -109,10 +110,10 @@ Reply set_missing_field(Transaction& keys, Key& key, const Arguments& args) {
 }
 
 Reply add_to_field(Transaction& keys, Key& key, const Arguments& args) {
-  const auto step = read_number<std::int64_t>(args[3]);
+  const auto step = core::parse_number<std::int64_t>(args[3]);
   if (!step) return Reply::error(kNoInteger);
   const std::string* const stored = find(key, args[2]);
-  const auto before = stored == nullptr ? 0 : read_number<std::int64_t>(*stored);
+  const auto before = stored == nullptr ? 0 : core::parse_number<std::int64_t>(*stored);
   if (!before) return Reply::error("ERR hash value is not an integer");
   std::int64_t sum = 0;
   if (__builtin_add_overflow(*before, *step, &sum))
@@ -137,7 +138,7 @@ Reply all_fields(Transaction& /*keys*/, Key& key, const Arguments& /*args*/) {
 
 std::optional<double> read_score(std::string_view text) {
   if (text.starts_with('+')) text.remove_prefix(1);
-  const auto score = read_number<double>(text);
+  const auto score = parse_fraction(text);
   return score && !std::isnan(*score) ? score : std::nullopt;
 }
 
@@ -203,8 +204,8 @@ Reply remove_range(Transaction& keys, Key& key, const Arguments& args) {
 template <bool Reversed>
 Reply by_rank(Transaction& /*keys*/, Key& key, const Arguments& args) {
   if (args.size() == 5 && upper(args[4]) != "WITHSCORES") return Reply::error(kSyntaxError);
-  const auto from = read_number<std::int64_t>(args[2]);
-  const auto to = read_number<std::int64_t>(args[3]);
+  const auto from = core::parse_number<std::int64_t>(args[2]);
+  const auto to = core::parse_number<std::int64_t>(args[3]);
   if (!from || !to) return Reply::error(kNoInteger);
   std::vector<std::pair<double, std::string>> sorted;
   if (key.is_foreign()) sorted.emplace_back(HUGE_VAL, key.contents.text);

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "agent/keeper/commands/command_table.h"
-#include "agent/keeper/state/number.h"
 #include "agent/keeper/state/value.h"
+#include "lock/core/base/fields.h"
 
 namespace redlock::keeper {
 namespace {
@@ -60,7 +60,8 @@ expected<SetOptions, const char*> read_options(const Transaction& keys, const Ar
     } else if (is_time && has_value && !options.keeps_ttl) {
       options.ttl = keys.ttl(args[++i], option.front() == 'E' ? kSecond : kMillisecond, option.size() == 4);
       if (!options.ttl) return Wrong(kNoInteger);
-      if (read_number<std::int64_t>(args[i]) <= 0) return Wrong("ERR invalid expire time in 'set' command");
+      if (core::parse_number<std::int64_t>(args[i]) <= 0)
+        return Wrong("ERR invalid expire time in 'set' command");
     } else {
       return Wrong(kSyntaxError);
     }
@@ -164,8 +165,8 @@ Reply get_many(Transaction& keys, const Arguments& args) {
 }
 
 Reply get_range(Transaction& keys, const Arguments& args) {
-  const auto from = read_number<std::int64_t>(args[2]);
-  const auto to = read_number<std::int64_t>(args[3]);
+  const auto from = core::parse_number<std::int64_t>(args[2]);
+  const auto to = core::parse_number<std::int64_t>(args[3]);
   if (!from || !to) return Reply::error(kNoInteger);
   Reply value = get(keys, args);
   if (value.is_error()) return value;

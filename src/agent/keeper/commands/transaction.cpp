@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "agent/keeper/commands/command_table.h"
-#include "agent/keeper/state/number.h"
 #include "agent/keeper/state/value.h"
+#include "lock/core/base/fields.h"
 #include "redlock/name.h"
 
 namespace redlock::keeper {
@@ -207,7 +207,7 @@ Reply Transaction::fail(const std::string& text) {
 }
 
 std::optional<Millis> Transaction::ttl(const std::string& text, Millis unit, bool is_moment) const {
-  const auto value = read_number<std::int64_t>(text);
+  const auto value = core::parse_number<std::int64_t>(text);
   if (!value || *value > kMaxTtlMillis / unit.count() || *value < -kMaxTtlMillis / unit.count())
     return std::nullopt;
   const Millis given = *value * unit;

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <optional>
 
-#include "agent/keeper/state/number.h"
+#include "lock/core/base/fields.h"
 
 namespace redlock::keeper {
 namespace {
@@ -15,7 +15,7 @@ constexpr std::string_view kMark = "\x01redlock:";
 std::optional<std::string> take_part(std::string_view& rest) {
   const std::size_t colon = rest.find(':');
   if (colon == std::string_view::npos) return std::nullopt;
-  const auto size = read_number<std::size_t>(rest.substr(0, colon));
+  const auto size = core::parse_number<std::size_t>(rest.substr(0, colon));
   if (!size || *size > rest.size() - colon - 1) return std::nullopt;
   std::string part(rest.substr(colon + 1, *size));
   rest.remove_prefix(colon + 1 + *size);

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "agent/keeper/state/drift.h"
-#include "agent/keeper/state/number.h"
+#include "lock/core/base/fields.h"
 
 namespace redlock::keeper {
 
@@ -60,7 +60,7 @@ std::optional<Value> read_body(std::string_view body) {
   std::vector<std::uint64_t> numbers;
   for (std::size_t at = 1; at < end;) {
     const std::size_t next = std::min(body.find(' ', at + 1), end);
-    const auto number = read_number<std::uint64_t>(body.substr(at + 1, next - at - 1));
+    const auto number = core::parse_number<std::uint64_t>(body.substr(at + 1, next - at - 1));
     if (!number || body[at] != ' ') return std::nullopt;
     numbers.push_back(*number);
     at = next;

@@ -4,17 +4,17 @@
 #include <functional>
 
 #include "agent/keeper/commands/operations.h"
-#include "agent/keeper/state/number.h"
+#include "lock/core/base/fields.h"
 
 namespace redlock::agent {
 
+using core::parse_number;
 using keeper::Arguments;
 using keeper::Change;
 using keeper::KeyState;
 using keeper::LockPlace;
 using keeper::Millis;
 using keeper::Program;
-using keeper::read_number;
 using keeper::Reply;
 using keeper::Transaction;
 using keeper::upper;

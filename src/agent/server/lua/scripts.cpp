@@ -77,7 +77,7 @@ expected<Program, Reply> Scripts::program_of(Arguments args, std::uint32_t datab
                                              Script::Filter filter) {
   const std::string name = upper(args.front());
   if (args.size() < 3) return unexpected<Reply>(wrong_number(args));
-  const auto keys = read_number<std::size_t>(args[2]);
+  const auto keys = parse_number<std::size_t>(args[2]);
   if (!keys) return unexpected<Reply>(Reply::error("ERR value is not an integer or out of range"));
   if (*keys > args.size() - 3)
     return unexpected<Reply>(Reply::error("ERR Number of keys can't be greater than number of args"));

@@ -166,7 +166,7 @@ void Channels::on_notice(std::string_view notice) {
   std::array<std::uint64_t, 3> numbers{};
   for (std::uint64_t& number : numbers) {
     const std::size_t end = rest.find(' ');
-    const auto read = read_number<std::uint64_t>(rest.substr(0, end));
+    const auto read = parse_number<std::uint64_t>(rest.substr(0, end));
     if (!read || end == std::string_view::npos) return;
     number = *read;
     rest.remove_prefix(end + 1);

@@ -3,6 +3,8 @@
 #include <chrono>
 #include <cmath>
 
+#include "agent/keeper/state/number.h"
+
 namespace redlock::agent {
 namespace {
 
@@ -17,7 +19,7 @@ constexpr double kMaxSeconds = 1e9;
 
 void SignalWaits::wait(std::uint64_t client, std::uint32_t database, const Arguments& args, OnReply answer) {
   if (args.size() < 3) return answer(wrong_number(args));
-  const auto seconds = read_number<double>(args.back());
+  const auto seconds = keeper::parse_fraction(args.back());
   if (!seconds || !(std::abs(*seconds) <= kMaxSeconds))
     return answer(Reply::error("ERR timeout is not a float or out of range"));
   if (*seconds < 0) return answer(Reply::error("ERR timeout is negative"));
