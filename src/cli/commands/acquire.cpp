@@ -9,7 +9,6 @@
 #include "cli/display/lock_table.h"
 #include "cli/output/json.h"
 #include "cli/parse/command.h"
-#include "lock/core/base/ttl.h"
 
 namespace redlock::cli {
 
@@ -36,7 +35,7 @@ int acquire(const ClientOptions& client, const AcquireArguments& arguments, Sign
   // it afterwards would use up the validity that was printed.
   if (acquired.asks.joinable()) {
     acquired.asks.join();
-    if (lease->valid_for() < core::ttl_of(arguments.options) / 2) static_cast<void>(lease->extend());
+    if (lease->valid_for() < arguments.options.ttl.value() / 2) static_cast<void>(lease->extend());
   }
   const std::string name = lease->names().front();
   const std::string token = lease->tokens().front().to_string();

@@ -31,7 +31,6 @@
 #include "cli/system/standard_error.h"
 #include "cli/system/text.h"
 #include "lock/config/default_ttl.h"
-#include "lock/core/base/ttl.h"
 #include "lock/os/thread.h"
 #include "redlock/admin.h"
 #include "redlock/duration.h"
@@ -176,7 +175,7 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
     return output.fail(internal(fmt::format("cannot start a process: {}", why)));
   }
   // On slow nodes, the first extension of a short grant would come after the command has been terminated.
-  if (lease.valid_for() < core::ttl_of(arguments.lock.options) / 2) static_cast<void>(lease.extend());
+  if (lease.valid_for() < arguments.lock.options.ttl.value() / 2) static_cast<void>(lease.extend());
   // Check for signals once more. After this point, the CLI passes signals on to the command.
   const auto signal = end_requested(signals);
   const bool late = arguments.plan.due(lease.valid_for()) != EndPlan::Due::nothing;
@@ -304,7 +303,7 @@ Action prepare_run(const Input& input) {
     run.conflict_exit_code = *value;
   }
   const auto ttl = input.settings.find("ttl");
-  run.plan = or_reject(make_end_plan(core::ttl_of(run.lock.options), run.lock.options.max_hold, grace,
+  run.plan = or_reject(make_end_plan(run.lock.options.ttl.value(), run.lock.options.max_hold, grace,
                                      ttl ? ttl->where : "--ttl"));
   run.max_hold = std::exchange(run.lock.options.max_hold, std::nullopt);
   run.health = input.address("health");

@@ -15,7 +15,6 @@
 #include "lock/core/api/lease_survival.h"
 #include "lock/core/api/lock_request.h"
 #include "lock/core/api/loss_cause.h"
-#include "lock/core/base/ttl.h"
 #include "redlock/detached.h"
 #include "redlock/duration.h"
 #include "redlock/lock_manager.h"
@@ -41,7 +40,7 @@ Released release_with_retry(const ClientOptions& client, MultiLease& lease, cons
   auto manager = LockManager::create(client);
   if (!manager) return released;
   AcquireOptions rest;
-  rest.ttl = core::ttl_of(options);
+  rest.ttl = options.ttl;
   rest.min_hold = std::max(options.min_hold - held, milliseconds{0});
   rest.watchdog = false;
   Released worst = Released::released;
@@ -154,9 +153,8 @@ Loss explain_loss(const std::optional<Error>& error, const AcquireArguments& loc
   const std::string see_status = "check the nodes with " + mentioned_redlock({"status"});
   std::string cure = see_status;
   if (core::longer_ttl_survives(nodes, has_session_locks(client.nodes)))
-    cure += "; " + core::survival_advice(core::ttl_of(lock.options), client.guard.grace);
-  const std::string ttl_options =
-      core::ttl_of(lock.options) < client.max_ttl ? "--ttl" : "--max-ttl and --ttl";
+    cure += "; " + core::survival_advice(lock.options.ttl.value(), client.guard.grace);
+  const std::string ttl_options = lock.options.ttl.value() < client.max_ttl ? "--ttl" : "--max-ttl and --ttl";
 
   if (count({Cause::mismatch}) > 0)
     return {"another client or 'redlock init --reconfigure' changed a node's deployment settings",
@@ -247,7 +245,7 @@ int leave_locked(const RunArguments& arguments, const Supervisor::Outcome& outco
   if (!longer && longer.error().code == ErrorCode::lost) return output.fail(gone(arguments.lock.title()));
   if (!longer)
     output.note(fmt::format("'{}' may expire in less than {} because it could not be extended: {}",
-                            arguments.lock.title(), format_duration(core::ttl_of(arguments.lock.options)),
+                            arguments.lock.title(), format_duration(arguments.lock.options.ttl.value()),
                             longer.error().message()));
   if (lease.detach().front().validity == milliseconds{0}) return output.fail(gone(arguments.lock.title()));
   return outcome.change.exit_code;
@@ -274,7 +272,7 @@ int finish_after_stay(const ClientOptions& client, const RunArguments& arguments
     return outcome.change.exit_code;
   }
   output.note(fmt::format("interrupted: '{}' will expire in {}, before the --at-least period of {} ends",
-                          name, format_duration(core::ttl_of(arguments.lock.options)),
+                          name, format_duration(arguments.lock.options.ttl.value()),
                           format_duration(arguments.stay)));
   const int code = leave_locked(arguments, outcome, lease, output);
   // After ^C, return 128 + the number of the signal. For this code, cli.cpp ends the CLI by the signal
@@ -305,7 +303,7 @@ int finish_run(const ClientOptions& client, const RunArguments& arguments, const
     output.note(
         fmt::format("'{}' may not have been released, because no majority of the nodes confirmed it in time; "
                     "it will expire within {}",
-                    name, format_duration(std::max(core::ttl_of(options), options.min_hold))));
+                    name, format_duration(std::max(options.ttl.value(), options.min_hold))));
   return outcome.change.exit_code;
 }
 
