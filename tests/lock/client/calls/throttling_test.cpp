@@ -274,7 +274,7 @@ TEST_F(Throttling, AThrottledCallKeepsAllOfItsOptions) {
     const auto& [ttl, wait, least, most, watchdog, time_left, fencing, stop, hold, note, value, id, tries] =
         options;
     return std::tuple(name, sharing, patient, adopted->token, adopted->fencing, all, called_at, excess,
-                      prefix, +ttl, wait, least, most, watchdog, time_left, fencing, hold, note, value, id,
+                      prefix, ttl, wait, least, most, watchdog, time_left, fencing, hold, note, value, id,
                       tries);
   };
   EXPECT_TRUE(fields(Bare(core::LockRequest(request)).request()) == fields(request));
