@@ -48,12 +48,10 @@ async def wait_until_delivered(nodes: list[Node], listeners: int) -> None:
 
 
 def check_flood(history: History) -> list[Check]:
-    old = {event["w"] for event in history.harness if event["e"] == "version" and event["version"] == "old"}
-    sections = [section for section in history.sections if section.process not in old]
     asked, served = 0, []
     for title, start in calm_periods(history, RECOVERY_US):
-        asking = Counter(s.process for s in sections if start <= s.asked < start + CALM_US)
-        grants = Counter(s.process for s in sections if s.granted and start <= s.granted < start + CALM_US)
+        asking = Counter(s.process for s in history.sections if start <= s.asked < start + CALM_US)
+        grants = Counter(s.process for s in history.sections if s.granted and start <= s.granted < start + CALM_US)
         asked += asking.total()
         served += [(grants[process], f"{process} {title}") for process in asking]
     given = sum(count for count, _ in served)

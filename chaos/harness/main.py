@@ -58,7 +58,7 @@ def arguments(argv):
     parser.add_argument("--out", type=Path, metavar="DIR", help="the run's directory (build/chaos/TIME-SEED)")
     parser.add_argument("--build", type=Path, metavar="DIR", help="where the programs were built (the newest of build/*)")
     parser.add_argument("--old", type=Path, metavar="DIR", help="where another version was built, for the series that need one")
-    parser.add_argument("--seconds", type=float, metavar="N", help="how long the series old-and-new lasts, one round at least")
+    parser.add_argument("--seconds", type=float, metavar="N", help="how long old-and-new and shared last, one round at least")
     parser.add_argument("--table", type=Path, metavar="DIR", help="only print the table of a run that is over, in Markdown")
     parser.add_argument("--json", action="store_true", help="the summary as JSON on standard output")
     args = parser.parse_args(argv)

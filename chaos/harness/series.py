@@ -114,7 +114,6 @@ class Series:
     sentinels: bool = False  # clients know only the Sentinels, not the masters
     names: bool = False      # clients know the nodes by names, which a name server of the run answers
     old: bool = False        # every second client process runs the version that --old names
-    new_options: list = field(default_factory=list)  # workers of the old version get them only if they know them
     alike: bool = True       # both versions must get locks as often and as soon
     mixed: bool = False      # only every second client process uses the adapter
     adapter_options: str = ""  # words to add to the adapter's command
@@ -128,14 +127,13 @@ class Series:
     workers: list = field(default_factory=list)
     locks: tuple = ()        # the names that the workers share; empty: those of settings.py
     cohorts: list = field(default_factory=list)  # options that let workers pass leases, which the series must then prove
-    # The index of the worker that competes with the cohorts. Only this one uses the old version, the adapter or agents.
+    # The index of the worker that competes with the cohorts.
     single_waiter: int | None = None
     overload: str = ""  # what the clients must do under overload: progress or collapse
     load: str = ""  # many locks or holders: flood or readers
 
 
 LOAD_FAULTS = ["all-empty", "restart-empty-two", "partition-client", "client-killed"]
-BOTH_WAYS = (("", ""), ("-old", ", alongside another version"))
 
 ALL = [
     Series("guarded", "guarded and fenced, every fault", "clean"),
@@ -243,18 +241,10 @@ ALL = [
            "clean", ["master-abandoned"], layout=WITH_PROOF, **UNDER_HOLDERS | UPKEEP),
     Series("leases-standby", "leases survive the promotion of a PostgreSQL standby", "clean", ["held-standby"],
            database="postgresql", **UNDER_HOLDERS),
-    *(Series(f"upkeep{suffix}", f"one node: a planned failover behind its address, and a clock that is set back{remark}", "clean",
-             ["master-demoted", "clock-corrected"], nodes=1, needs_replica=True, only_processes=True, old=bool(suffix), alike=False,
-             **UNDER_HOLDERS | UPKEEP)
-      for suffix, remark in BOTH_WAYS),
-    *(Series(f"upkeep-sentinel{suffix}", f"one Sentinel of three is stale{remark}", "clean", ["sentinel-stale"],
-             layout=Layout(1, 1, max_lag_s=6, down_after_s=10), max_ttl_s=6.0, grace_s=GRACE_S, ttls=(3,), old=bool(suffix),
-             alike=False, **UPKEEP)
-      for suffix, remark in BOTH_WAYS),
-    # The agent of 0.2.0 refuses a lock of max_ttl. After a slow answer it stops asking the nodes, so that faults of the
-    # network would have no proof.
-    Series("agent-old", "redis-py through two agents of 0.2.0, which refuse free locks", "broken", ["busy"], rounds=4,
-           adapter="redis-py", agents=2, old_agents=2, ttls=(0.5,), **THROUGH_AGENTS),
+    Series("upkeep", "one node: a planned failover behind its address, and a clock that is set back", "clean",
+           ["master-demoted", "clock-corrected"], nodes=1, needs_replica=True, only_processes=True, **UNDER_HOLDERS | UPKEEP),
+    Series("upkeep-sentinel", "one Sentinel of three is stale", "clean", ["sentinel-stale"],
+           layout=Layout(1, 1, max_lag_s=6, down_after_s=10), max_ttl_s=6.0, grace_s=GRACE_S, ttls=(3,), **UPKEEP),
     *(Series(kind, f"a table in {name}: crashes, promotion, restored backup, changed durability, cut connections", "clean",
              OF_A_SERVER, database=kind, near=True, worker_options=HOLDING)
       for kind, name in (("postgresql", "PostgreSQL"), ("mariadb", "MariaDB"), ("mysql", "MySQL"))),
@@ -283,18 +273,12 @@ ALL = [
            ["two-down", "restart-empty-two", "flushall", "stop-long", "client-killed"], old=True, workers=[(5, 20)] * 4,
            # With this long limit, a client that others keep overtaking shows up as a long wait, not as a failed call.
            worker_options=["--wait-max", "60s"]),
-    Series("shared", "readers and permits, alongside a version that may know neither", "clean",
+    Series("shared", "readers and permits of two versions at a time", "clean",
            ["two-down", "restart-empty-two", "flushall", "stop-long", "client-killed"], old=True, alike=False,
-           workers=[(8, 10)] * 4, worker_options=["--wait-max", "60s"], new_options=["--share-percent", "70"]),
-    Series("flood-old", "the series flood, alongside another version", "clean", LOAD_FAULTS, old=True, load="flood", **FLOODED),
-    Series("many-readers-old", "the series many-readers, alongside another version", "clean", LOAD_FAULTS, old=True,
-           load="readers", **MANY_READERS),
+           workers=[(8, 10)] * 4, worker_options=["--wait-max", "60s", "--share-percent", "70"]),
     Series("agents-old-and-new", "strings, hashes and sorted sets through one agent of each version", "clean",
            ["two-down", "restart-empty-two", "flushall", "stop-long", *AGENT_SCENARIOS], adapter="redis-py",
            adapter_options="mixed", agents=2, old_agents=1, ttls=(0.5, 1), workers=THROUGH_AGENTS["workers"]),
-    Series("single-waiter-old", "one thread of another version competes with cohorts", "clean", old=True, **BEHIND_COHORTS),
-    Series("single-waiter-agent", "REDLOCK.ACQUIRE on an agent of another version competes with cohorts", "clean",
-           adapter="redis-py", adapter_options="queued", agents=1, old_agents=2, **BEHIND_COHORTS),
 ]
 
 
@@ -399,7 +383,7 @@ class Runner:
         c = self.c
         names = self.names(series, only)
         turn = 0
-        if series.old and not series.cohorts:
+        if series.old:
             until_us = c.now_us() + round(c.settings.old_s * 1e6)
         while turn < series.rounds or (until_us and c.now_us() < until_us and names):
             c.reseed("order", turn)

@@ -4,7 +4,7 @@ only agents (agents.py)."""
 import asyncio
 
 from .agents import LISTENERS, Agent
-from .child import Broken, Program, output
+from .child import Broken, Program
 from .names import HOME, name_of
 
 
@@ -46,7 +46,6 @@ class Workers:
         self._plan, self._directory, self._count, self.running = series, directory, 0, []
         self._events = events
         self._sizes = series.workers or self._settings.workers
-        self._old_options = await self._known_to_old(series.new_options) if series.old else []
         if series.names:
             for node in self.nodes:
                 self.names.server.set(name_of(node), HOME)
@@ -80,11 +79,6 @@ class Workers:
         agents = sorted(self.agents, key=lambda agent: agent.listener != listener)[:self._plan.agents]
         return ",".join(agent.url for agent in agents) or self.other_urls or self.urls(listener)
 
-    async def _known_to_old(self, options: list[str]) -> list[str]:
-        """Returns the options if the worker of the old version knows them all, and otherwise none."""
-        known = (await output([self._programs["chaos_worker_old"], "--help"])).split()
-        return options if all(word in known for word in options if word.startswith("--")) else []
-
     def next_number(self) -> int:
         self._count += 1
         return self._count
@@ -95,19 +89,17 @@ class Workers:
         threads, own_percent = self._sizes[listener]
         ttl_s = s.ttl_s * plan.ttls[listener % len(plan.ttls)]
         hot = bool(plan.cohorts) and listener != plan.single_waiter
-        old = plan.old and listener % 2 == 1 and not hot
-        adapter = f"{self.adapters[plan.adapter]} {plan.adapter_options}".strip() if plan.adapter and not hot else ""
+        old = plan.old and listener % 2 == 1
+        adapter = f"{self.adapters[plan.adapter]} {plan.adapter_options}".strip() if plan.adapter else ""
         if plan.mixed:  # the adapter has this library inside, and so needs the deployment's settings
             adapter = f"{adapter} {round(s.max_ttl_s * 1000)}ms {round(s.grace_s * 1000)}ms chaos" if listener % 2 else ""
-        servers = self.urls(listener) if hot else self._servers(listener)
-        argv = [self._programs["chaos_worker_old" if old else plan.worker], "--nodes", servers, "--threads", threads,
+        argv = [self._programs["chaos_worker_old" if old else plan.worker], "--nodes", self._servers(listener), "--threads", threads,
                 "--names", ",".join(plan.locks or s.names), "--ttl", f"{round(ttl_s * 1000)}ms",
                 "--max-ttl", f"{round(s.max_ttl_s * 1000)}ms", "--seed", f"{s.seed * 1000 + number}",
                 "--register", f"redis://{self._registers.address}", "--own-percent", own_percent,
                 "--deployment", "chaos",
                 *([] if plan.slots else ["--grace", f"{round(s.grace_s * 1000)}ms"]),  # a cluster needs the default
-                *plan.worker_options, *(self._old_options if old else plan.new_options),
-                *(["--adapter", adapter] if adapter else [])]
+                *plan.worker_options, *(["--adapter", adapter] if adapter else [])]
         if hot:  # both APIs must have cohorts, whatever the seed
             argv += [*plan.cohorts, "--api", "async" if listener == len(self._sizes) - 1 else "blocking"]
         worker = Worker(number, listener, list(map(str, (self.names.wrapper if plan.names else []) + argv)), self._directory)

@@ -22,8 +22,6 @@ unchecked=(
   tests/cli/commands/{test_registry,test_replace,test_schema,test_secrets,test_sentinel,test_story,test_tls,test_units,test_usage}
   tests/cli/run/{test_at_least,test_holder,test_lost,test_metrics_file,test_run,test_several,test_shared,test_terminal}
   tests/cli/run/test_timed tests/release/cost/{compare,compare_observer}
-  tests/release/old_and_new/{abi,adaptations,agents,clients,commands,compare,crowd,databases,differences,mistakes,programs,record}
-  tests/release/old_and_new/{released_tests,stalls,test_old_and_new,versions}
   tests/release/package/{test_added,test_package,test_symbols,test_versions,use_installed} tests/prometheus/test_text
 )
 # Exempt from the type check only.

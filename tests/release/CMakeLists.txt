@@ -24,9 +24,4 @@ redlock_python_test(release_files GROUP files FILE test_files.py ARGUMENTS "${PR
 
 redlock_python_test(portable GROUP builds LABELS computes SECONDS 200 FILE test_portable.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
 
-# Tests that scripts/old-and-new can fail. The comparison itself needs builds of the released versions, and only that
-# script runs it.
-if(TARGET redlock_program)
-  redlock_python_test(old_and_new GROUP tools FILE old_and_new/test_old_and_new.py NEEDS redlock_program
-    ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
-endif()
+redlock_python_test(old_and_new_checks GROUP tools FILE old_and_new/test_crowd.py)

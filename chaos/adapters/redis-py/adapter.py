@@ -4,7 +4,6 @@ commands go to the first one and the rest to any, so a lock is often extended or
 Each command and its answer are written to the file REDLOCK_COMMANDS, as ../../events.md describes. With the
 argument `mixed`, some names are locked with the scripts of other_ways.py, and every lock gets a fencing token.
 With `several`, each lock has several keys or shares, which no single command of the judge's model describes.
-With `queued`, REDLOCK.ACQUIRE waits in the nodes' queue, and returns the fencing token.
 With `cluster TAG`, REDLOCK_NODES lists members of a Redis Cluster, and each lock is a plain SET NX in the slot of TAG."""
 
 import functools
@@ -181,14 +180,11 @@ class EitherLock(CountedLock):
 class PermitLock(CountedLock):
     """A lease of REDLOCK.ACQUIRE. It has a connection of its own, whose end frees it if the release has failed."""
 
-    def options(self) -> list[str]:
-        return ["PERMITS", "1"]
-
     def do_acquire(self, token: Any) -> bool:
         def send() -> object:
             pool = self.redis.connection_pool
             self.line = redis.Redis(pool.connection_kwargs["host"], pool.connection_kwargs["port"])
-            self.lease = self.line.execute_command("REDLOCK.ACQUIRE", self.name, round(self.timeout * 1000), *self.options())
+            self.lease = self.line.execute_command("REDLOCK.ACQUIRE", self.name, round(self.timeout * 1000), "PERMITS", "1")
             return self.lease
 
         return self.command("take", token, send)
@@ -237,22 +233,6 @@ class RequestLock(CountedLock):
         return agents[0].execute_command("REDLOCK.CANCEL", *self.request[1:3])
 
 
-class QueuedLock(PermitLock):
-    def options(self) -> list[str]:
-        return ["FENCE", *(["WAIT", str(self.wait_ms)] if self.wait_ms else [])]
-
-    def acquire(self, blocking_timeout: float) -> bool:
-        self.wait_ms = round(blocking_timeout * 1000)
-        if not self.do_acquire(b""):
-            return False
-        self.lease, self.fencing_token = self.lease
-        self.local.token = self.lease
-        return True
-
-    def count(self) -> Any:
-        return self.fencing_token
-
-
 class Cluster(redis.RedisCluster):  # type: ignore[misc]
     RedisClusterRequestTTL = 3  # enough for MOVED and ASK; more would only repeat a timeout
 
@@ -294,7 +274,6 @@ WAYS = {
     "": (Lock,),
     "mixed": (Lock, HashLock, SortedSetLock),
     "several": (EitherLock, PermitLock, TwoNamesLock),
-    "queued": (QueuedLock,),
     "cluster": (ClusterLock,),
 }[MODE]
 

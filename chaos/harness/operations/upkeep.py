@@ -1,10 +1,6 @@
-"""Routine events that lose no data, on a deployment of one node. Running clients must recover without help.
-
-Versions up to 0.6.0 stay on a demoted master, follow a stale Sentinel, and quarantine a node whose clock is set back. Alongside
-such workers, the judge checks the same, but they only have to get locks again once the cause is gone."""
+"""Routine events that lose no data, on a deployment of one node. Running clients must recover without help."""
 
 import asyncio
-from contextlib import nullcontext
 from typing import Any
 
 from ..faults import once
@@ -19,12 +15,8 @@ from .progress import undisturbed
 RECOVERY_S = 15
 
 
-def current_workers(c: Any) -> list[Any]:
-    return [worker for worker in c.workers.running if worker.argv[0] == str(c.programs["chaos_worker"])]
-
-
-async def expect_grants(c: Any, workers: list[Any], when: str) -> None:
-    outcomes = [Outcomes(worker) for worker in workers]
+async def expect_grants(c: Any, when: str) -> None:
+    outcomes = [Outcomes(worker) for worker in c.workers.running]
     if not await eventually(lambda: all("granted" in worker.read() for worker in outcomes), RECOVERY_S):
         c.problem(f"not every worker got a lock within {RECOVERY_S} s {when}: {'; '.join(map(str, outcomes))}")
 
@@ -35,21 +27,21 @@ async def demote_master(c: Any) -> None:
         await worst_moment()
         await once(failover_keeping_connections(c, [node], lag_s=1))
         await c.ready()
-        await expect_grants(c, current_workers(c), "after the quarantine")
+        await expect_grants(c, "after the quarantine")
     await node.tell("reset")
-    await expect_grants(c, c.workers.running, "after the connections were closed")
+    await expect_grants(c, "after the connections were closed")
 
 
 async def set_clock_back(c: Any) -> None:
     (node,) = c.nodes
-    began_us, has_old = c.now_us(), current_workers(c) != c.workers.running
-    async with nullcontext() if has_old else undisturbed(c):
+    began_us = c.now_us()
+    async with undisturbed(c):
         for _ in range(2):  # 460 ms in total, of the 500 ms that the default max_ttl allows
             await once(clock_back(c, [node], by_s=[0.2]))
             async with clock_slow(c, [node], rate=0.03):
                 await asyncio.sleep(1)
         await asyncio.sleep(c.settings.max_ttl_s / 3)  # the leader extends its lease
-    if not has_old and (lost := [event["w"] for event in worker_events(c, "lost") if event["t"] > began_us]):
+    if lost := [event["w"] for event in worker_events(c, "lost") if event["t"] > began_us]:
         c.problem(f"workers lost their leases: {lost}")
     await c.ready()
 
@@ -59,7 +51,7 @@ async def set_clock_back(c: Any) -> None:
         c.problem(f"{node.label} kept voting after its clock was set back by 5 s")
     await once(clock_forward(c, [node], by_s=[-c.clock_of(node) / 1e6]))
     await c.ready()
-    await expect_grants(c, c.workers.running, "after the quarantine")
+    await expect_grants(c, "after the quarantine")
 
 
 async def mislead_sentinel(c: Any) -> None:
@@ -69,7 +61,7 @@ async def mislead_sentinel(c: Any) -> None:
             await asyncio.sleep(pause_s)
             if (result := await redlock(c, "run", "--try", "newcomer", "--", "true")).code != 0:
                 c.problem(f"a new client got no lock: {result.summary}")
-        await expect_grants(c, current_workers(c), "while a Sentinel was stale")
+        await expect_grants(c, "while a Sentinel was stale")
 
 
 UPKEEP_SCENARIOS: dict[str, tuple[str, Body]] = {

@@ -13,6 +13,7 @@ from shared.resp import EXTEND, RELEASE
 from shared.stores import Store
 
 MAX_TTL_S = 30  # the default
+LONG_LOCKS: dict[str, list[str]] = {"one-hour": ["EX", "3600"], "no-expiry": []}
 # A reentrant lock in a hash, as Redisson takes it. Returns how often the owner holds it.
 REENTER = """if redis.call('exists', KEYS[1]) == 1 and redis.call('hexists', KEYS[1], ARGV[1]) == 0 then return 0 end
 local count = redis.call('hincrby', KEYS[1], ARGV[1], 1)
@@ -42,11 +43,6 @@ def agent_of(client: Client) -> Iterator[Agent]:
 
 def agents_continue_each_other(_: Store, first: Client, second: Client) -> None:
     with agent_of(first) as giver, agent_of(second) as other:
-        if not first.has_records:
-            # Until such an agent has connected, it stores a lock's value only after its reply.
-            giver.answers("OK", "SET", "connects", "me", "NX", "PX", "12000")
-            giver.answers(1, "EVAL", RELEASE, "1", "connects", "me")
-        # The released agent stores only a hash of a long value.
         for name, value in (("short-value", "me"), ("long-value", "x" * 5000)):
             giver.answers("OK", "SET", name, value, "NX", "PX", "12000")
             other.answers(None, "SET", name, "you", "NX", "PX", "12000")
@@ -67,7 +63,7 @@ def agents_share_records(_: Store, first: Client, second: Client) -> None:
         for count, agent in enumerate((giver, other, giver, other), 1):
             agent.answers(count, "EVAL", REENTER, "1", "hash", "me")
             agent.answers(0, "EVAL", REENTER, "1", "hash", "you")
-        for name, expiry in (("one-hour", ["EX", "3600"]), ("no-expiry", [])):
+        for name, expiry in LONG_LOCKS.items():
             giver.answers("OK", "SET", name, "me", "NX", *expiry)
             other.answers(None, "SET", name, "you", "NX", *expiry)
             other.answers(1, "EVAL", EXTEND, "1", name, "me", "7200000")
@@ -77,18 +73,17 @@ def agents_share_records(_: Store, first: Client, second: Client) -> None:
 
 def long_locks_outlive_their_agent(_: Store, *clients: Client) -> None:
     """An upgrade and a downgrade. To wait only once, both run at the same time, under different prefixes."""
-    locks = {"one-hour": ["EX", "3600"], "no-expiry": []}
     with ExitStack() as running:
         successors = []
         for before, after in (clients, clients[::-1]):
             prefix = ("--prefix", f"from-{before.version}:")
             with agent_of(replace(before, options=prefix)) as agent:
-                for name, expiry in locks.items():
+                for name, expiry in LONG_LOCKS.items():
                     agent.answers("OK", "SET", name, "me", "NX", *expiry)
             successors.append(running.enter_context(agent_of(replace(after, options=prefix))))
         time.sleep(1.1 * MAX_TTL_S)
         for agent in successors:
-            for name in locks:
+            for name in LONG_LOCKS:
                 agent.answers(None, "SET", name, "you", "NX", "EX", "10")
                 agent.answers(1, "EVAL", RELEASE, "1", name, "me")
                 agent.answers("OK", "SET", name, "you", "NX", "EX", "10")

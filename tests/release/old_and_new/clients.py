@@ -37,7 +37,6 @@ class Client:
     program: Path
     nodes: str
     options: tuple[str, ...] = ()
-    has_records: bool = True  # false for version 0.2, whose agents store a lock's value separately
 
     @contextmanager
     def started(self, *arguments: str) -> Iterator[subprocess.Popen[str]]:

@@ -1,4 +1,4 @@
-"""Lets the released program and today's use the same locks, in real databases, in Redis and in a Redis Cluster.
+"""Lets the previous release's CLI and today's use the same locks, in real databases, in Redis and in a Redis Cluster.
 
 Each version in turn makes the tables and stores locks, which the other one must respect, show and continue, also
 through their agents. Then both contend for one lock while the server restarts. No check is ever repeated.
@@ -6,6 +6,7 @@ through their agents. Then both contend for one lock while the server restarts. 
 
 from __future__ import annotations
 
+import argparse
 import signal
 import subprocess
 import sys
@@ -18,13 +19,10 @@ from pathlib import Path
 from agents import agents_continue_each_other, agents_share_records, long_locks_outlive_their_agent
 from clients import Broken, Client, require, wait_until
 from crowd import DURING_OUTAGE, Crowd
-from differences import Difference, report
 from shared.databases import MariaDB
 from shared.processes import Failed
 from shared.stores import STORES, Store
-from versions import FORMAT_3, existing, intended_list, is_at_least, parser_for
 
-FIRST_WITH_DATABASES = "1bb6698"
 HAND_OVERS = 10  # in each direction, before the restart and after it
 Check = Callable[[Store, Client, Client], None]
 
@@ -113,6 +111,8 @@ def with_sessions(client: Client) -> Client:
 def judge(crowd: Crowd) -> None:
     history = crowd.history()
     print(f"        {len(history.versions)} sections, {history.hand_overs()} hand-overs in each direction")
+    for fault in history.faults():
+        print(f"SAFETY: old and new versions: {fault}")  # scripts/test shows this line
     require(not history.faults(), "; ".join(history.faults()))
 
 
@@ -144,63 +144,58 @@ def control_has_two_holders(store: Store, one: Client, other: Client) -> None:
     require(crowd.history().faults(), "the check found no fault")
 
 
-def differences(name: str, store: Store, programs: dict[str, Path], released: str) -> Iterator[Difference]:
+def count_failures(name: str, store: Store, programs: dict[str, Path]) -> int:
     each_way: list[Check] = [tables_are_accepted, lock_is_respected_and_shown, shares_are_respected_and_shown, waiters_are_served]
-    each_way += [agents_continue_each_other]
-    together: list[Check] = [contention_is_safe, control_has_two_holders]
-    has_records = {"old": is_at_least(released, FORMAT_3), "new": True}
-    if has_records["old"]:
-        each_way += [agents_share_records]
-        together += [long_locks_outlive_their_agent]
+    each_way += [agents_continue_each_other, agents_share_records]
+    together: list[Check] = [contention_is_safe, control_has_two_holders, long_locks_outlive_their_agent]
     if store.has_server:
         each_way += [documented_permissions_are_enough, session_waiters_are_served, lock_survives_a_restart]
         together += [session_contention_is_safe]
+    failures = 0
     for order, checks in ((("new", "old"), each_way), (("old", "new"), each_way + together)):
         store.empty()
-        clients = [Client(version, programs[version], store.nodes(), has_records=has_records[version]) for version in order]
+        clients = [Client(version, programs[version], store.nodes()) for version in order]
         for check in checks:
             title = f"{name}, {order[0]} version first: {check.__name__.replace('_', ' ')}"
             try:
                 check(store, *clients)
                 print(f"ok      {title}", flush=True)
             except Broken as broken:
-                print(f"FAILED  {title}", flush=True)
-                yield Difference(title, str(broken))
+                print(f"FAILED  {title}: {broken}", flush=True)
+                failures += 1
+    return failures
 
 
 def main() -> int:
-    parser = parser_for(__doc__)
-    parser.add_argument("--old", type=existing, required=True, help="the released program")
-    parser.add_argument("--new", type=existing, required=True, help="today's CLI")
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--old", type=Path, required=True, help="the previous release's CLI")
+    parser.add_argument("--new", type=Path, required=True, help="today's CLI")
     parser.add_argument("--short", action="store_true", help="without database servers")
     parser.add_argument("store", nargs="*", help=f"only these of {', '.join(STORES)}")
     options = parser.parse_args()
     if unknown := set(options.store) - set(STORES):
         parser.error(f"no such store: {', '.join(sorted(unknown))}")
-    known = [name for name in STORES if is_at_least(options.version, FORMAT_3 if name == "cluster" else FIRST_WITH_DATABASES)]
-    if not known:
-        print("this version has no databases")
-        return 0
 
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that servers end and directories are deleted
-    names = [name for name in options.store or known if not (options.short and STORES[name].has_server)]
+    names = [name for name in options.store or STORES if not (options.short and STORES[name].has_server)]
     if "mariadb" in names and not options.store:
         try:
             MariaDB.find_program()
         except Failed as missing:
             print(f"SKIPPED: MariaDB, since {missing}")
             names.remove("mariadb")
-    found: list[Difference] = []
+    failures = 0
     for name in names:
         try:
             with tempfile.TemporaryDirectory(prefix="redlock-old-and-new-") as directory, ExitStack() as stack:
                 store = STORES[name](Path(directory))
                 stack.callback(store.end)
                 store.start()
-                found += differences(name, store, {"old": options.old, "new": options.new}, options.version)
+                failures += count_failures(name, store, {"old": options.old, "new": options.new})
         except Failed as missing:
-            found.append(Difference(f"{name}: the server does not work", str(missing)))
-    return report("databases", found, intended_list(options.version), whole=len(names) == len(known))
+            print(f"FAILED  {name}: the server does not work: {missing}", flush=True)
+            failures += 1
+    return 1 if failures else 0
 
 
 if __name__ == "__main__":
