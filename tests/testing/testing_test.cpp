@@ -208,7 +208,7 @@ TEST(TestingManager, WaitersAreServedInOrder) {
 TEST(TestingManager, AWaitEndsByDeadlineByStopRequestAndWithItsManager) {
   World world;
   LockManager holder = world.manager();
-  std::optional<LockManager> locks(std::in_place, world, redlock::ClientOptions{.max_waiters_per_name = 3});
+  std::optional<LockManager> locks = world.manager({.max_waiters_per_name = 3});
   auto lease = holder.acquire("a");
   std::stop_source stop;
   std::optional<ErrorCode> by_clock, by_stop, by_end;
@@ -319,7 +319,7 @@ TEST(TestingManager, ReadersHoldALockTogetherAndPermitsAreLimited) {
 
 TEST(TestingManager, LeasesAndManagersMayBeDestroyedInAnyOrder) {
   std::optional<World> world(std::in_place);
-  std::optional<LockManager> locks(std::in_place, *world);
+  std::optional<LockManager> locks = world->manager();
   auto lease = locks->acquire("a");
   world.reset();
   EXPECT_GT(lease->valid_for(), 0ms);
