@@ -121,7 +121,7 @@ async def hang_once(c: Any, node: AddressedNode, is_cut: bool) -> bool:
         await poll_async(lambda: refuses_without_replicas(former), node.layout.max_lag_s)
 
         async with former_master_stays(c, [node], former=former):
-            await expect_grants(c, c.workers.running, "after the address had moved")
+            await expect_grants(c, "after the address had moved")
             await stack.aclose()
             for client in idle:
                 await expect_released_lock(c, client)
@@ -154,7 +154,7 @@ async def abandon(c: Any) -> None:
         await asyncio.sleep(1)
         await stack.enter_async_context(former_master_stays(c, [node], former=former))
         await c.ready()
-        await expect_grants(c, c.workers.running, "after the quarantine")
+        await expect_grants(c, "after the quarantine")
 
 
 FORMER_MASTER_SCENARIOS: dict[str, tuple[str, Body]] = {

@@ -94,7 +94,7 @@ async def lock_during_tie(c: Any) -> None:
                 c.problem(f"a new client got no lock: {result.summary}")
         if "granted" not in new_worker.read():
             c.problem(f"a new worker got no lock: {new_worker}")
-        await expect_grants(c, c.workers.running, "during the tie")
+        await expect_grants(c, "during the tie")
 
 
 async def tie_with_stranger(c: Any) -> None:
@@ -105,7 +105,7 @@ async def tie_with_stranger(c: Any) -> None:
 async def tie_with_former_master(c: Any) -> None:
     async with sentinel_misses_failover(c, c.nodes):
         await c.ready()
-        await expect_grants(c, c.workers.running, "after the quarantine")
+        await expect_grants(c, "after the quarantine")
         async with undisturbed(c):
             await lock_during_tie(c)
 
@@ -115,7 +115,7 @@ async def leave_stale_sentinel_alone(c: Any) -> None:
     async with sentinel_names_stranger(c, c.nodes), sentinels_down(c, c.nodes, count=2), extra_worker(c, *CONTENDING):
         if (await redlock(c, "run", "--wait", f"{wait_s:.0f}s", "newcomer", "--", "true")).code == 0:
             c.problem("a new client got a lock, though it could only find the unrelated server")
-    await expect_grants(c, c.workers.running, "after the Sentinels had returned")
+    await expect_grants(c, "after the Sentinels had returned")
 
 
 STALE_SENTINEL_SCENARIOS: dict[str, tuple[str, Body]] = {
