@@ -79,7 +79,7 @@ TEST_F(SessionState, CommandsAreRoutedByNameAndArguments) {
   EXPECT_EQ(ask(me, "PUBLISH c " + longest + "; PUBLISH c x" + longest), "1 ERR");
 }
 
-TEST_F(SessionState, ALongValueThatAnOldAgentHasHashedIsRecognized) {
+TEST_F(SessionState, TheHashedValueInANoteCountsOnlyIfTheRecordRefersToIt) {
   const std::string value(1000, 'v');
   on_all_nodes(core::AcquireRequest{{9, 9}, 9s});
   before_reply = [&](const client::test::Sent& /*sent*/, record::ValueResult& result) {
@@ -88,6 +88,11 @@ TEST_F(SessionState, ALongValueThatAnOldAgentHasHashedIsRecognized) {
     found->note = core::holder_text(core::holder_identity("host", "agent", 1), 1s, "", noted_value(value));
     result.text = core::found_text(*found);
   };
+  EXPECT_EQ(ask(me, "DELEX n IFEQ " + value), "0");
+  const auto clock = std::chrono::floor<Millis>(now());
+  const core::ValueRecord noted{
+      {}, clock + 9s, {{}, 2}, keeper::body_of({.kind = keeper::Value::Kind::noted})};
+  for (auto& node : nodes) node.data.values[{9, 9}] = {noted, clock + 1h};
   EXPECT_EQ(ask(me, "DELEX n IFEQ x" + value + "; DELEX n IFEQ " + value), "0 1");
 }
 
