@@ -2,11 +2,13 @@
 
 import select
 import subprocess
+from pathlib import Path
 
 import support
 from shared.relay import Relay
 from shared.resp import EXTEND, RELEASE, Client, Refusal, encode as command  # noqa: F401  (for the tests)
 
+CLIENT_PASSWORD = "for-the-clients-of-this-test"
 # A hash that counts how often its owner has taken it, as with Redisson. ARGV is the owner and the TTL. HASH_RELEASE keeps
 # its result in the latch KEYS[2], so that it can be sent again.
 HASH_TAKE = """if redis.call('exists', KEYS[1]) == 1 and redis.call('hexists', KEYS[1], ARGV[1]) == 0 then
@@ -33,14 +35,33 @@ return redis.call('del', KEYS[1])"""
 
 
 class AgentTest(support.ProgramTest):
+    # An agent's port needs a client password if a node has a login, is a Unix socket or is a database. With this
+    # attribute, agent() sets one, and connect() logs in to those agents.
+    has_client_password = False
+    _protected_ports: tuple[int, ...] = ()
+
+    def password_options(self) -> tuple[str, ...]:
+        """Returns the options that make CLIENT_PASSWORD an agent's client password."""
+        file = Path(self.path("client-password"))
+        if not file.exists():
+            file.touch(mode=0o600)
+            file.write_text(CLIENT_PASSWORD, encoding="utf-8")
+        return "--client-password-file", str(file)
+
     def agent(self, *options: str) -> tuple[subprocess.Popen[str], int]:
         """Starts an agent; returns it and its port."""
-        process = self.start(*support.PATIENT, "agent", *options, "--listen", "127.0.0.1:0")
-        return process, int(support.listening_address(process).rsplit(":", 1)[1])
+        password = self.password_options() if self.has_client_password else ()
+        process = self.start(*support.PATIENT, "agent", *options, *password, "--listen", "127.0.0.1:0")
+        port = int(support.listening_address(process).rsplit(":", 1)[1])
+        if password:
+            self._protected_ports += (port,)
+        return process, port
 
     def connect(self, port: int) -> Client:
         client = Client(port)
         self.addCleanup(client.close)
+        if port in self._protected_ports:
+            self.assertEqual(client.ask("AUTH", CLIENT_PASSWORD), "OK")
         return client
 
     def distant_nodes(self, delay: float) -> list[Relay]:
