@@ -83,7 +83,6 @@ class Simulation {
     overload_.check();
     flood_.check();
     const RoutineResult routine = routine_.check();
-    for (const std::string& violation : changes_.violations()) observer_.violation(violation);
     for (auto& violation : agent_history_.violations(world_.swarm, truth_, observer_.history()))
       observer_.violation(std::move(violation));
     return outcome(routine);

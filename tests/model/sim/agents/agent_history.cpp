@@ -4,8 +4,6 @@
 #include <optional>
 #include <utility>
 
-#include "agent/keeper/state/contents.h"
-#include "agent/keeper/state/value.h"
 #include "tests/model/sim/agents/durable_redis.h"
 
 namespace redlock::sim {
@@ -81,32 +79,14 @@ void check_availability(AgentHistory& history, std::vector<std::string>& violati
   }
 }
 
-// After the loss, earlier grants are sure only for as long as the guard covers them. A value that some node
-// still has may be back, as if its holder had taken the lock once more. Returns whether a grant was cut
-// short.
-bool excuse_data_loss(const GroundTruth::DataLoss& loss, core::Millis max_ttl,
-                      std::vector<verify::Command>& commands) {
-  const core::Micros guarded = max_ttl * 99 / 100 - core::Millis{3};
-  bool has_cut = false;
-  for (verify::Command& command : commands) {
-    const core::Micros sure = std::max(guarded, loss.at - command.sent);
-    if (command.name != loss.name || command.kind == verify::Command::Kind::hold || command.sent > loss.at ||
-        command.ttl <= sure)
-      continue;
-    command.ttl = sure;
-    has_cut = has_cut || command.answer == verify::Command::Answer::yes;
-  }
-  for (const std::string& body : loss.bodies)
-    if (const auto value = keeper::read_body(body))
-      commands.push_back({verify::Command::Kind::take,
-                          "older data",
-                          loss.name,
-                          keeper::read_contents(value->text).owner(),
-                          {},
-                          {},
-                          loss.at,
-                          loss.at});
-  return has_cut;
+// A revived value may be back, as if its holder had taken the lock once more. The model allows that only
+// while the lock is free, so it excuses no violation of rule A1.
+std::vector<verify::Command> with_revivals(std::vector<verify::Command> commands, const GroundTruth& truth) {
+  for (const GroundTruth::Revival& revival : truth.revivals())
+    for (const std::string& owner : revival.owners)
+      commands.push_back(
+          {verify::Command::Kind::take, "older data", revival.name, owner, {}, {}, revival.at, revival.at});
+  return commands;
 }
 
 }  // namespace
@@ -120,17 +100,20 @@ std::vector<std::string> AgentHistory::violations(const Swarm& swarm, const Grou
     const bool is_refusal = command.answer == Command::Answer::foreign ||
                             (command.kind == Command::Kind::take && command.answer == Command::Answer::no);
     if (is_refusal) exemptions.count(Exemption::stray_keys, 0);
-    if (command.answer == Command::Answer::yes && command.ttl >= swarm.max_ttl)
-      exemptions.count(Exemption::data_loss, 0);
-    if (command.kind == Command::Kind::release) exemptions.count(Exemption::failed_release, 0);
+    if (command.kind != Command::Kind::release) continue;
+    exemptions.count(Exemption::failed_release, 0);
+    exemptions.count(Exemption::revived_lock, 0);
   }
-  for (const auto& loss : truth.data_losses())
-    if (excuse_data_loss(loss, swarm.max_ttl, commands)) exemptions.count(Exemption::data_loss, 1, 0);
   for (const verify::Hold& hold : library.holds())
     commands.push_back(
         {Command::Kind::hold, hold.who, hold.name, {}, {}, hold.end() - hold.granted, hold.granted});
   verify::Excused excused;
   std::vector<std::string> found = verify::breaches(commands, &excused);
+  if (const std::size_t without_revivals = found.size(); without_revivals > 0 && !truth.revivals().empty()) {
+    excused = {};
+    found = verify::breaches(with_revivals(commands, truth), &excused);
+    exemptions.count(Exemption::revived_lock, without_revivals - found.size(), 0);
+  }
   exemptions.count(Exemption::stray_keys, excused.refusals, 0);
   exemptions.count(Exemption::failed_release, excused.returns, 0);
   for (std::string& violation : compare_with_durable_redis(*this, swarm, truth))

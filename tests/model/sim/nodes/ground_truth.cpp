@@ -32,11 +32,7 @@ GroundTruth::GroundTruth(World& world, const std::vector<std::unique_ptr<Server>
   world.on_request = [this](int node, int process, const std::string& key) {
     if (key != kPrefix) on_request(static_cast<std::size_t>(node), process, key);
   };
-  const bool is_planned = world.swarm.replication == Swarm::Replication::planned;
-  world.on_data_loss = [this, is_planned](int node) {
-    const auto server = static_cast<std::size_t>(node);
-    is_planned ? on_planned_promotion(server) : on_data_loss(server);
-  };
+  world.on_data_loss = [this](int node) { on_data_loss(static_cast<std::size_t>(node)); };
 }
 
 GroundTruth::Copy GroundTruth::stored(std::size_t node, const std::string& key) const {
@@ -46,10 +42,8 @@ GroundTruth::Copy GroundTruth::stored(std::size_t node, const std::string& key) 
   const core::Micros ttl = entry->second.expires + core::Millis{1} - redis.clock.read(world_.queue.now());
   if (ttl <= core::Micros{0}) return {};
   Copy copy{entry->second.shared() ? core::kOtherOwner : entry->second.owner, {}, world_.queue.now() + ttl};
-  if (const auto value = redis.data.values.find(copy.token); value != redis.data.values.end()) {
+  if (const auto value = redis.data.values.find(copy.token); value != redis.data.values.end())
     copy.version = value->second.record.version;
-    copy.is_long = value->second.record.is_long() || ttl > core::max_key_lifetime(world_.swarm.max_ttl);
-  }
   return copy;
 }
 
@@ -64,12 +58,11 @@ void GroundTruth::on_request(std::size_t node, int process, const std::string& k
   copy.writer = is_unchanged ? before.writer : process;
   if (copy.token != before.token && before.end > world_.queue.now() + core::Millis{20})
     lock.released_by[before.token] = process;
-  copy.is_damaged = is_unchanged && before.is_damaged;
   copy.is_stale = copy.token == before.token && before.is_stale;
   if (copy.is_stale && copy.end > before.end + core::Millis{20} &&
-      count_copies(lock, copy, false) >= core::quorum_of(world_.swarm.nodes)) {
+      count_copies(lock, copy.token) >= core::quorum_of(world_.swarm.nodes)) {
     copy.is_stale = false;
-    note_data_loss(key, lock);
+    note_revival(key, copy.token);
   }
   if (!servers_[node]->may_vote() || servers_[node]->may_be_distrusted())
     lock.met_settling[process] = world_.queue.now();
@@ -194,57 +187,35 @@ void GroundTruth::await_settling(core::Micros limit) {
   is_watching_ = false;
 }
 
-// With `intact`, only undamaged keys of this or a later version count.
-int GroundTruth::count_copies(const LockFacts& lock, const Copy& like, bool intact) const {
+// ---- older data
+
+int GroundTruth::count_copies(const LockFacts& lock, Token token) const {
   int count = 0;
   for (int server = 0; const Copy& copy : lock.copies)
-    if (changes_.is_member(server++) && copy.token == like.token &&
-        (!intact || (copy.version >= like.version && !copy.is_damaged)))
-      ++count;
+    if (changes_.is_member(server++) && copy.token == token) ++count;
   return count;
 }
 
 void GroundTruth::on_data_loss(std::size_t node) {
-  const int quorum = core::quorum_of(world_.swarm.nodes);
   for (auto& [key, lock] : locks_) {
     lock.copies.resize(servers_.size());
     Copy& copy = lock.copies[node];
-    // The former owner of a slot drops outdated keys all the time. Only one that a majority needed is a loss.
-    const bool matters = servers_[node]->has_slot() || count_copies(lock, copy, true) >= quorum;
     const Copy before = std::exchange(copy, stored(node, key));
     copy.writer = before.writer;
     copy.is_stale = before.is_stale || copy.token != before.token || copy.version < before.version;
-    copy.is_damaged = servers_[node]->clock_was_stepped() ||
-                      (copy.token == before.token && copy.end + core::Millis{20} < before.end);
-    const bool was_long = before.is_long || (copy.is_long && copy.token == before.token);
-    const bool is_lost = matters && was_long && count_copies(lock, before, true) < quorum;
-    const bool is_revived =
-        copy.is_long && copy.token != before.token && count_copies(lock, copy, false) >= quorum;
-    if (is_lost || is_revived) note_data_loss(key, lock);
   }
 }
 
-// No grant after the promotion is excused (A8). But agents do not replay the release of an ordinary lock, so
-// a client that extends it after its release brings it back. A lock that is hardly longer than max_ttl soon
-// becomes an ordinary one. The earlier grants of such a name are checked only for max_ttl.
-void GroundTruth::on_planned_promotion(std::size_t successor) {
-  const core::Micros now = world_.queue.now();
-  const core::Millis longest = world_.swarm.max_ttl + core::refresh_due(world_.swarm.max_ttl);
-  const auto& values = servers_[successor]->redis().data.values;
-  for (const auto& [key, lock] : locks_)
-    if (const Copy copy = stored(successor, key); values.contains(copy.token) && copy.end <= now + longest)
-      data_losses_.push_back({key.substr(kPrefix.size()), now, {values.at(copy.token).record.body}});
-}
-
-void GroundTruth::note_data_loss(const std::string& key, const LockFacts& lock) {
-  DataLoss loss{key.substr(kPrefix.size()), world_.queue.now(), {}};
-  for (std::size_t node = 0; node < servers_.size(); ++node) {
-    const auto& values = servers_[node]->redis().data.values;
-    if (const auto value = values.find(lock.copies[node].token); value != values.end())
-      loss.bodies.insert(value->second.record.body);
+void GroundTruth::note_revival(const std::string& key, Token token) {
+  Revival revival{key.substr(kPrefix.size()), world_.queue.now(), {}};
+  for (const auto& server : servers_) {
+    const auto& values = server->redis().data.values;
+    const auto value =
+        values.contains(token) ? keeper::read_body(values.at(token).record.body) : std::nullopt;
+    if (value) revival.owners.insert(keeper::read_contents(value->text).owner());
   }
-  world_.trace(loss.at, "DATA LOSS", key);
-  data_losses_.push_back(std::move(loss));
+  world_.trace(revival.at, "REVIVAL", key);
+  revivals_.push_back(std::move(revival));
 }
 
 }  // namespace redlock::sim

@@ -18,12 +18,11 @@ namespace redlock::sim {
 
 class GroundTruth {
  public:
-  // A node has lost data, and left a long lock on fewer nodes than a majority. Or its older data have given
-  // an ended lock a majority again, which is long or was lengthened.
-  struct DataLoss {
+  // A key that came back with older data was lengthened, and its token has a majority.
+  struct Revival {
     std::string name;
     core::Micros at;
-    std::set<std::string> bodies;  // of the records that the nodes' keys had then
+    std::set<std::string> owners;  // in the records of that token
   };
   // What was true of a lock at some moment of a command.
   struct Circumstances {
@@ -51,7 +50,7 @@ class GroundTruth {
 
   void on_death(int process) { dead_.insert(process); }
   [[nodiscard]] Circumstances since(core::Micros sent, int process, const std::string& name);
-  [[nodiscard]] const std::vector<DataLoss>& data_losses() const { return data_losses_; }
+  [[nodiscard]] const std::vector<Revival>& revivals() const { return revivals_; }
   // Whether several tokens had keys of this lock at some time in between, and none a majority. Only for slow
   // swarms.
   [[nodiscard]] bool were_votes_split(const std::string& name, core::Micros from, core::Micros to) const;
@@ -67,10 +66,8 @@ class GroundTruth {
   struct Copy {
     Token token{};  // {}: there is no key
     core::Version version{};
-    core::Micros end{0};      // in the simulation's own time
-    bool is_long = false;     // by its record, or since it outlasts a settling
-    bool is_damaged = false;  // a step of the clock has shortened it
-    bool is_stale = false;    // it came back with older data
+    core::Micros end{0};    // in the simulation's own time
+    bool is_stale = false;  // it came back with older data
     int writer = -1;
   };
   // The times are the latest at which each of the circumstances was true.
@@ -85,14 +82,13 @@ class GroundTruth {
   };
 
   [[nodiscard]] Copy stored(std::size_t node, const std::string& key) const;
-  [[nodiscard]] int count_copies(const LockFacts& lock, const Copy& like, bool intact) const;
+  [[nodiscard]] int count_copies(const LockFacts& lock, Token token) const;
   [[nodiscard]] std::optional<std::string> holder_of(const std::string& key) const;
   void take_sample();
   void note_split_votes(const std::string& key);
   void on_request(std::size_t node, int process, const std::string& key);
   void on_data_loss(std::size_t node);
-  void on_planned_promotion(std::size_t successor);
-  void note_data_loss(const std::string& key, const LockFacts& lock);
+  void note_revival(const std::string& key, Token token);
   void check_majority(LockFacts& lock);
 
   World& world_;
@@ -101,7 +97,7 @@ class GroundTruth {
   std::map<std::string, LockFacts> locks_;                 // by key
   std::set<std::pair<std::string, core::Micros>> splits_;  // keys and times
   std::set<int> dead_;
-  std::vector<DataLoss> data_losses_;
+  std::vector<Revival> revivals_;
   std::vector<Sample> samples_;
   bool is_watching_ = false;
 };

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <map>
-#include <set>
 #include <utility>
 
 #include "lock/core/vote/quorum.h"
@@ -76,9 +74,7 @@ void NodeChanges::step(bool may_stop) {
   // Whether the old node is switched off is for a person to say. So wait for its answer.
   const bool silent = !seen[old_node].answers && !waited && next.kind != Kind::done;
   if (next.kind == Kind::done) return done();
-  const auto change = core::change_by_replacement(next, seen, old_node, who.size() - 1, world_.swarm.max_ttl);
-  if (change && !keeps_long_locks(*change, who)) return again(200ms);
-  if (next.replaced && !std::exchange(now_->is_swapped, true)) check_long_locks();
+  if (next.replaced) now_->is_swapped = true;
   if (!waited && (next.kind != Kind::wait || silent)) now_->left.reset();
   if (!waited && next.kind == Kind::wait && !silent && !now_->left) {
     now_->left = now;
@@ -96,50 +92,6 @@ void NodeChanges::step(bool may_stop) {
     world_.trace(now, "node", server, "gets the list", stored);
   }
   again(dice_.skewed(300ms) + 1ms);
-}
-
-bool NodeChanges::keeps_long_locks(const core::NodeChange& change, const std::vector<int>& who) {
-  const core::ValueRequest request{.step = core::ValueRequest::Step::index};
-  core::IndexPages pages(who.size());
-  change.witnesses.each([&](core::Node node) {
-    const auto i = static_cast<std::size_t>(core::index(node));
-    RedisModel& redis = servers_[static_cast<std::size_t>(who[i])]->redis();
-    pages[i] = core::read_index(redis.execute_value(world_.queue.now(), request, "").text);
-  });
-  bool is_safe = change.is_covered_by(change.witnesses);
-  for (const core::LockCopies& lock : core::compare_indexes(pages, world_.swarm.max_ttl)) {
-    if (!change.endangers(lock)) continue;
-    is_safe = false;
-    if (world_.queue.now() > world_.swarm.faults_stop + 30s) break_lock(std::string(lock.key));
-  }
-  return is_safe;
-}
-
-// Rule A1, by the keys themselves: no long lock may need the old node for its majority. The clients' history
-// would show that only if another client happened to ask for the lock.
-void NodeChanges::check_long_locks() {
-  const Micros now = world_.queue.now();
-  std::map<std::pair<std::string, Token>, std::set<int>> holders;
-  for (const int server : nodes_) {
-    const RedisModel& redis = servers_[static_cast<std::size_t>(server)]->redis();
-    for (const auto& [key, entry] : redis.data.keys) {
-      const auto value = redis.data.values.find(entry.owner);
-      if (value != redis.data.values.end() && value->second.record.is_long() &&
-          entry.expires - redis.clock.read(now) > 2 * world_.swarm.max_ttl)
-        holders[{key, entry.owner}].insert(server);
-    }
-  }
-  for (const auto& [lock, servers] : holders)
-    if (servers.contains(now_->from) && std::ssize(servers) == core::quorum_of(world_.swarm.nodes))
-      violations_.push_back("A1: a replacement leaves " + lock.first + " without a majority");
-}
-
-// What the runbook advises if no agent can repair a lock. The checker treats it like a loss of data.
-void NodeChanges::break_lock(const std::string& key) {
-  for (std::size_t i = 0; i < servers_.size(); ++i) {
-    servers_[i]->redis().data.keys.erase(key);
-    world_.on_data_loss(static_cast<int>(i));
-  }
 }
 
 bool NodeChanges::is_member(int server) const {

@@ -10,7 +10,6 @@
 #include <string>
 #include <vector>
 
-#include "admin/rules/node_change.h"
 #include "admin/rules/replacement.h"
 #include "tests/model/sim/nodes/server.h"
 #include "tests/model/sim/world/world.h"
@@ -32,9 +31,8 @@ class NodeChanges {
   void finish(const std::function<void(core::Micros)>& run_until);
   // Whether a client with this list can get a majority now.
   [[nodiscard]] bool enough_in(const std::vector<int>& list) const;
-  // Whether the keys on this server count towards the majority of a long lock.
+  // Whether the keys on this server count towards a lock's majority.
   [[nodiscard]] bool is_member(int server) const;
-  [[nodiscard]] const std::vector<std::string>& violations() const { return violations_; }
 
  private:
   struct Replacement {
@@ -48,9 +46,6 @@ class NodeChanges {
   void begin();
   void step(bool may_stop);
   [[nodiscard]] std::vector<core::SeenNode> look(const std::vector<int>& who);
-  [[nodiscard]] bool keeps_long_locks(const core::NodeChange& change, const std::vector<int>& who);
-  void check_long_locks();
-  void break_lock(const std::string& key);
   void done();
 
   World& world_;
@@ -60,7 +55,6 @@ class NodeChanges {
   std::vector<std::vector<int>> earlier_;  // all lists that were right at some time
   std::vector<int> spare_;
   std::optional<Replacement> now_;
-  std::vector<std::string> violations_;
 };
 
 }  // namespace redlock::sim

@@ -20,11 +20,11 @@ struct ExemptionRule {
 // In the order of `Exemption`. Each rate is about three standard errors above the one measured over 1,000 to
 // 4,000 seeds. An exemption that did not occur there may occur in about one seed of 500.
 constexpr std::array kExemptionRules{
-    // Stale data brings back an old lock that is long or is then extended, or a long lock expires early
-    // because too few copies survived data loss or a clock step.
-    ExemptionRule{"A1 data-loss", "long grants", 2.7},
     // A paused agent is late in reporting the loss of a REDLOCK.ACQUIRE lock.
     ExemptionRule{"A1 stalled-agent", "leases", 4.3, 2},
+    // A released lock is held again, because most nodes came back with older data, and its former holder
+    // extended it while they settled. That never happens before all later grants have ended.
+    ExemptionRule{"A2 revived-lock", "releases", 0.1},
     // A free lock is refused because a node still has a leftover key for it.
     ExemptionRule{"A2 stray-keys", "refusals", 2.4, 10},
     // A transaction or two-lock script is refused for any reason, possibly after briefly holding one lock.
@@ -72,13 +72,10 @@ struct RateInMode {
 
 // The first match replaces the rate above.
 constexpr RateInMode kRatesInModes[] = {
-    {"--durable", Exemption::data_loss, 0.04},      {"--durable", Exemption::stray_keys, 0.05},
-    {"--durable", Exemption::refused_script, 0.02}, {"--cluster", Exemption::data_loss, 6.4},
+    {"--durable", Exemption::stray_keys, 0.05},     {"--durable", Exemption::refused_script, 0.02},
     {"--cluster", Exemption::stalled_agent, 8},     {"--cluster", Exemption::stray_keys, 4},
-    {"--restarts", Exemption::data_loss, 4.4},      {"--libraries", Exemption::data_loss, 3.6},
     {"--libraries", Exemption::stalled_agent, 6.5}, {"--libraries", Exemption::stray_keys, 3.5},
-    {"--libraries", Exemption::refused_script, 1},  {"--lists", Exemption::data_loss, 3.2},
-    {"--lists", Exemption::stalled_agent, 6.5},
+    {"--libraries", Exemption::refused_script, 1},  {"--lists", Exemption::stalled_agent, 6.5},
 };
 
 }  // namespace

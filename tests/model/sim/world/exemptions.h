@@ -12,8 +12,8 @@
 namespace redlock::sim {
 
 enum class Exemption : std::uint8_t {
-  data_loss,
   stalled_agent,
+  revived_lock,
   stray_keys,
   refused_script,
   failed_release,
