@@ -75,8 +75,7 @@ foreach(seed 7001434 7003670 9004084)
 endforeach()
 redlock_simulation(sim_lists_agents 60 --lists --agents)
 redlock_simulation(sim_release_without_proof 1 --durable --from 7182043) # the exception of rule A6
-# Seed 326 loses a long lock in a failover to a replica that lacks it, and so keeps the exemption `data-loss` tested.
-redlock_simulation(sim_cluster_agents 60 --cluster --agents --from 301)
+redlock_simulation(sim_cluster_agents 60 --cluster --agents)
 set(seeds 30)
 if(REDLOCK_ALL_TESTS)
   set(seeds 200)

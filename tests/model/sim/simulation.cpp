@@ -98,7 +98,7 @@ class Simulation {
     servers_.push_back(std::make_unique<Server>(world_, i, clock));
   }
   void add_process(bool calls = true) {
-    // The repair of long locks needs some agent that lives.
+    // Only an agent that lives can restore missing keys.
     if (world_.swarm.only_a_minority && !world_.swarm.is_agent(static_cast<int>(processes_.size())))
       start_process(calls);
     start_process(calls);
@@ -216,8 +216,8 @@ class Simulation {
     });
   }
 
-  // Clients may have left locks without an end. A new agent releases them, so that a new process of the
-  // library gets every lock. Both begin when no step of a node's clock can mislead them.
+  // A new agent releases the locks that clients have left behind, and a new process of the library must
+  // get every lock. Both begin when no step of a node's clock can mislead them.
   void begin_tidying() {
     truth_.await_settling(world_.queue.now() + kRest);
     while (std::any_of(servers_.begin(), servers_.end(),

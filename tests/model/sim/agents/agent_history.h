@@ -27,9 +27,8 @@ struct AgentHistory {
 
   std::vector<Entry> entries;
   LibraryHistory of_libraries;
-  std::set<std::string> overwritten;                // values whose connection has sent a plain SET
-  std::map<std::string, std::string> taken;         // the value with which each lock was taken last
-  std::map<std::string, std::string> taken_before;  // the same for the holder before that
+  std::set<std::string> overwritten;         // values whose connection has sent a plain SET
+  std::map<std::string, std::string> taken;  // the value with which each lock was taken last
   std::vector<RoamingClient::Agent> agents;
   std::map<std::string, core::Micros> deaths;  // by the name of the agent
   Exemptions exemptions;

@@ -74,7 +74,7 @@ AgentWorkload::AgentWorkload(World& world, AgentHistory& history, GroundTruth& t
             ++world_.lost_leases;
             end_lease(token);
           }),
-      operations_(keeper_.nodes, keeper_.locks, false),
+      operations_(keeper_.nodes, keeper_.locks),
       library_(world, history.of_libraries, process, keeper_, operations_),
       crowd_(world, history.of_libraries, process, keeper_),
       actors_(static_cast<std::size_t>(world.swarm.actors)) {
@@ -87,6 +87,9 @@ void AgentWorkload::close_entry(std::size_t at) {
   entry.command.answered = process_.truth();
   entry.met = truth_.since(entry.command.sent - 1ms, process_.id(), entry.command.name);
   entry.command.meets_keys = entry.met.met_keys;
+  // Unless the agent has answered it, a command with too long a TTL must change nothing, like a read.
+  if (entry.command.ttl > world_.swarm.max_ttl && entry.command.answer == Told::unknown)
+    entry.command.kind = Act::get;
   open_.erase(at);
 }
 
@@ -111,11 +114,15 @@ void AgentWorkload::think(std::size_t who) {
   process_.post(process_.truth() + dice_.skewed(most), [this, who] { act(who); });
 }
 
+// The agent's margin lies beyond max_ttl for the longest permitted TTLs, wholly or in part.
 Millis AgentWorkload::draw_ttl() {
   const Swarm& swarm = world_.swarm;
-  if (!dice_.chance(swarm.long_per_million))
+  if (!dice_.chance(swarm.limit_per_million))
     return Millis{dice_.between(swarm.ttl_low.count(), swarm.ttl_high.count())};
-  return dice_.chance(300000) ? keeper::kEndless : swarm.max_ttl * dice_.between(2, 6) / 2;
+  if (dice_.coin()) return swarm.max_ttl;
+  if (dice_.coin()) return swarm.max_ttl - Millis{dice_.between(1, swarm.max_ttl.count() / 50 + 60)};
+  const Millis too_long[] = {swarm.max_ttl + 1ms, swarm.max_ttl * 3 / 2, swarm.max_ttl * 3, keeper::kEndless};
+  return dice_.pick(too_long);
 }
 
 std::string AgentWorkload::draw_value() {
@@ -130,26 +137,12 @@ verify::Command AgentWorkload::draw(std::size_t who) {
     if (actor.name.empty() || dice_.chance(300000))
       actor.name = "n" + std::to_string(dice_.below(static_cast<std::uint64_t>(world_.swarm.names)));
     command.name = actor.name;
-    // The previous holder's watchdog still runs, and a successor may still show its lock.
-    if (world_.swarm.has_stale_watchdogs && !history_.taken_before[actor.name].empty() &&
-        dice_.chance(200000)) {
-      command.kind = Act::extend;
-      command.next = command.value = history_.taken_before[actor.name];
-      return command;
-    }
     if (!dice_.chance(world_.swarm.foreign_per_million) || !history_.latest.contains(actor.name)) {
       command.kind = dice_.chance(250000) ? Act::get : Act::take;
       if (command.kind == Act::take) command.value = draw_value();
       return command;
     }
     command.value = history_.latest[actor.name];
-    // A successor may still show the value with which the lock was acquired.
-    if (world_.swarm.replication == Swarm::Replication::planned && history_.taken.contains(actor.name) &&
-        history_.taken[actor.name] != command.value) {
-      command.kind = Act::release;
-      command.value = history_.taken[actor.name];
-      return command;
-    }
   }
   const Act kinds[] = {Act::get, Act::extend, Act::extend, Act::extend, Act::release, Act::release};
   // A watchdog mostly extends, so that its lock outlasts the settling.
@@ -173,19 +166,16 @@ void AgentWorkload::act(std::size_t who) {
   if (command.kind == Act::take) actors_[who].ttl = ttl;
   const bool has_own_ttl = !actors_[who].value.empty() && actors_[who].ttl > 0ms;
   if (world_.swarm.is_durable && has_own_ttl && dice_.chance(850000)) ttl = actors_[who].ttl;
-  // The holder of this long lock sends no further command, which might fail and leave its state unknown.
-  const bool is_last = world_.swarm.has_stale_watchdogs && ttl > world_.swarm.max_ttl;
-  send(command, ttl, [this, who, waits, is_last](const verify::Command& answered) {
+  send(command, ttl, [this, who, waits](const verify::Command& answered) {
     Actor& actor = actors_[who];
     const std::string& value = answered.kind == Act::extend ? answered.next : answered.value;
     const bool sets = answered.kind == Act::take || answered.kind == Act::extend;
     if (sets && answered.answer != Told::no) history_.latest[answered.name] = value;
-    if (answered.kind == Act::take && answered.answer == Told::yes)
-      history_.taken_before[answered.name] = std::exchange(history_.taken[answered.name], value);
+    if (answered.kind == Act::take && answered.answer == Told::yes) history_.taken[answered.name] = value;
     if (sets && answered.answer == Told::yes) actor = {answered.name, value, actor.calls, actor.ttl};
     const bool gives_up = answered.answer != Told::unknown || world_.swarm.is_durable;
     const bool is_over = answered.kind == Act::release ? gives_up : answered.answer == Told::no;
-    if (is_over || is_last || dice_.chance(world_.swarm.expire_per_million / 4)) actor.value.clear();
+    if (is_over || dice_.chance(world_.swarm.expire_per_million / 4)) actor.value.clear();
     if (waits) think(who);
   });
   if (!waits) think(who);
@@ -289,11 +279,12 @@ void AgentWorkload::watch(const verify::Command& command, Millis ttl, Then then)
         if (found.answer == Told::yes && found.value == command.value)
           return run({command}, ttl, {{command.name}, 0, change}, true, then);
         // One Redis would have answered, and so received the transaction.
-        if (AgentHistory::Entry& read = history_.entries[at]; read.is_deferred && read.met.reached) {
+        const bool is_permitted = command.kind == Act::release || ttl <= world_.swarm.max_ttl;
+        if (auto& read = history_.entries[at]; is_permitted && read.is_deferred && read.met.reached) {
           read.command.kind = command.kind;
           read.command.value = command.value;
           read.command.next = command.next;
-          read.command.ttl = command.kind == Act::extend ? std::min(ttl, Millis{1h}) : 0ms;
+          read.command.ttl = command.kind == Act::extend ? ttl : 0ms;
         }
         verify::Command refused = command;
         refused.answer = found.answer == Told::unknown && world_.swarm.is_durable ? Told::unknown : Told::no;
@@ -315,7 +306,7 @@ void AgentWorkload::use_two(std::size_t who, Act kind, const std::string& value)
   };
   // The agent may take one of them for a moment, and give it back since it does not get the other.
   for (const char* name : {"n0", "n1"})
-    if (kind == Act::take)
+    if (kind == Act::take && ttl <= world_.swarm.max_ttl)
       history_.entries.push_back(
           {{kind, process_.name(), name, value, {}, {}, process_.truth(), process_.truth()}, {}, false});
   run({{kind, process_.name(), "n0", value}, {kind, process_.name(), "n1", value}}, ttl,

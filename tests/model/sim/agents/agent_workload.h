@@ -1,6 +1,6 @@
 // A simulated process as an agent, with the real code of src/agent/keeper, and its clients. They take, read,
 // extend, shorten and release locks, also those that another agent has given. They reuse values, and go on
-// without waiting for an answer.
+// without waiting for an answer. Some ask for a TTL above max_ttl, or for none.
 #pragma once
 
 #include <cstddef>

@@ -78,8 +78,8 @@ void LibraryWorkload::act() {
   if (world_.calm() || ++calls_ > swarm.calls_per_actor) return;
   is_busy_ = true;
   owner_ = process_.name() + "/" + std::to_string(calls_);
-  ttl_ =
-      std::min(Millis{dice_.between(swarm.ttl_low.count(), swarm.ttl_high.count())}, swarm.max_ttl * 9 / 10);
+  ttl_ = Millis{dice_.between(swarm.ttl_low.count(), swarm.ttl_high.count())};
+  if (dice_.chance(swarm.limit_per_million)) ttl_ = swarm.max_ttl;
   asked_ = process_.truth();
   switch (swarm.use_of_libraries) {
     case Swarm::LibraryUse::either:

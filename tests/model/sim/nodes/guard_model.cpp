@@ -120,9 +120,7 @@ RedisModel::Data RedisModel::translated(const RedisModel& other, core::Micros tr
     value.expires += apart;
     value.record.key_end += apart;
   }
-  for (auto& [token, lock] : copy.long_locks) lock.overdue += apart;
   for (auto& [key, expires] : copy.counter_markers) expires += apart;
-  for (auto& [token, line] : copy.index) line.end += apart;
   if (copy.settles_until) *copy.settles_until += apart;
   return copy;
 }

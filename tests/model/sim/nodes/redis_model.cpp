@@ -6,7 +6,7 @@
 #include <chrono>
 #include <functional>
 
-#include "lock/core/base/hex.h"
+#include "lock/core/base/assert.h"
 
 namespace redlock::sim {
 namespace {
@@ -118,39 +118,11 @@ core::Reply RedisModel::execute(core::Micros truth, const core::Request& request
   return reply;
 }
 
-std::string RedisModel::overdue(Millis at, Millis stay) const {
-  std::string list;
-  for (const auto& [token, lock] : data.long_locks)
-    if (lock.overdue <= at && lock.overdue > at - stay) list += core::hex(lock.key) + '\n';
-  return list;
-}
-
-core::IndexPage RedisModel::index_page(Millis at, core::IndexRange range) const {
-  constexpr std::size_t kMaxEntries = 2000;
-  core::IndexPage page;
-  for (const auto& [token, line] : data.index) {
-    const int bucket = core::IndexRange::bucket_of(token);
-    if (line.end <= at || bucket < range.first || bucket >= range.first + range.count) continue;
-    if (page.entries.size() == kMaxEntries) return {.overflows = true};
-    const auto key = data.keys.find(line.key);
-    const bool has_key = key != data.keys.end() && key->second.owner == token && key->second.expires > at;
-    page.entries.push_back({token, line.key, core::version_text(line.version), line.end - at,
-                            has_key ? key->second.expires - at : Millis{0}});
-  }
-  return page;
-}
-
 record::ValueResult RedisModel::execute_value(core::Micros truth, const core::ValueRequest& request,
                                               std::string_view key, const Publish& publish,
                                               record::Scripts scripts) {
-  using Listing = core::ValueRequest::Listing;
+  REDLOCK_ASSERT(request.step != core::ValueRequest::Step::index);
   const Millis at = now(truth);
-  const Millis stay = core::max_key_lifetime(request.max_ttl);
-  if (request.step == core::ValueRequest::Step::overdue)
-    return {{core::ReplyKind::granted}, overdue(at, stay)};
-  if (request.step == core::ValueRequest::Step::index)
-    return {{.kind = core::ReplyKind::granted, .node_time = at},
-            core::index_text(index_page(at, request.range))};
   std::erase_if(data.values, [at](const auto& value) { return at > value.second.expires; });
   record::LockRecord lock = take(key);
   const Token owner = lock.key ? lock.key->owner : Token{};
@@ -175,12 +147,6 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
   if (result.stores) data.values.erase(request.token);
   if (result.stores && beside.record)
     data.values[request.token] = {std::move(*beside.record), at + result.record_ttl};
-  if (result.applied && request.listing != Listing::none) data.index.erase(request.token);
-  if (result.applied && request.rest > Millis{0})
-    data.index[request.token] = {std::string(key), request.version, at + result.reply.time_left};
-  if (result.applied && request.listing == Listing::remove) data.long_locks.erase(request.token);
-  if (result.applied && request.listing == Listing::add)
-    data.long_locks[request.token] = {std::string(key), at + core::refresh_overdue(request.max_ttl)};
   return result;
 }
 

@@ -19,7 +19,6 @@
 #include "lock/core/guard/guard.h"
 #include "lock/core/guard/voters.h"
 #include "lock/core/messages/request.h"
-#include "storage/core/long_index.h"
 #include "storage/core/value_request.h"
 #include "tests/model/sim/nodes/fencing_floor.h"
 #include "tests/model/sim/world/clock.h"
@@ -34,20 +33,10 @@ class RedisModel {
   using Keys = std::map<std::string, Entry, std::less<>>;
   using Counter = record::Counter;
   using WaitQueue = record::WaitQueue;
-  // The agent's record for a token, and the lines of a long lock in the list of refreshed locks and in the
-  // index.
+  // The agent's record for a token.
   struct Value {
     core::ValueRecord record;
     core::Millis expires{0};
-  };
-  struct LongLock {
-    std::string key;
-    core::Millis overdue{0};
-  };
-  struct Indexed {
-    std::string key;
-    core::Version version;
-    core::Millis end{0};
   };
   // The data that are saved in a snapshot and copied to a replica.
   struct Data {
@@ -59,8 +48,6 @@ class RedisModel {
     std::string voters{};  // the list of the nodes that vote
     bool mark_is_corrupt = false;
     std::map<Token, Value> values{};
-    std::map<Token, LongLock> long_locks{};
-    std::map<Token, Indexed> index{};
     std::map<std::string, core::Millis, std::less<>> counter_markers{};  // when each expires
     FencingFloor floor{};
     std::map<Token, std::string> notes{};  // holders' notes; only scripted histories store any
@@ -99,7 +86,7 @@ class RedisModel {
   // Executes a request by these scripts.
   core::Reply execute(core::Micros truth, const core::Request& request, std::string_view key,
                       const Publish& publish = {}, record::Scripts scripts = {});
-  // The same for a request of an agent. It writes no holder's note.
+  // The same for a request of an agent. It writes no holder's note. The index of long locks is not modelled.
   record::ValueResult execute_value(core::Micros truth, const core::ValueRequest& request,
                                     std::string_view key, const Publish& publish = {},
                                     record::Scripts scripts = {});
@@ -155,8 +142,6 @@ class RedisModel {
   // Takes the record of one lock out of the data, or stores it there.
   record::LockRecord take(std::string_view key);
   void put(std::string_view key, record::LockRecord record);
-  [[nodiscard]] std::string overdue(core::Millis at, core::Millis stay) const;
-  [[nodiscard]] core::IndexPage index_page(core::Millis at, core::IndexRange range) const;
   [[nodiscard]] core::Millis now(core::Micros truth) const;
 };
 

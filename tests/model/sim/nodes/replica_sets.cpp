@@ -102,9 +102,6 @@ void ReplicaSets::fail_over(int node) {
 void ReplicaSets::fail_over_as_planned(int node) {
   world_.trace(world_.queue.now(), "node", node, "fails over as planned");
   promote(node, world_.swarm.nodes + node);
-  // After CONFIG RESETSTAT or a restart, a replica shows no data received from its master.
-  if (world_.swarm.agents && world_.dice_for(World::Luck::replicas, 1).chance(300000))
-    at(world_.swarm.nodes + node).redis().identity.from_snapshot = true;
   world_.queue.after(dice_.between(0us, 1100ms), [=, this] { at(node).replicas().leave(false); });
   world_.queue.after(8s, [=, this] { demote(node); });
 }

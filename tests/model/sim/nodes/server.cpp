@@ -176,9 +176,8 @@ void Server::execute(Connection& connection, const Flight& flight, Answer& answe
   };
   if (const auto value = core::value_request(flight.request)) {
     record::ValueResult result = redis_.execute_value(now, *value, flight.key, tell, world_.swarm.scripts());
-    if (!value->is_listing())
-      world_.trace(now, "node", index_, "step", value->step, "epoch", value->version.epoch.round, "write",
-                   value->version.write, "ttl", value->ttl.count(), value->sets_key ? "sets" : "");
+    world_.trace(now, "node", index_, "step", value->step, "epoch", value->version.epoch.round, "write",
+                 value->version.write, "ttl", value->ttl.count(), value->sets_key ? "sets" : "");
     answer.reply = result.reply;
     answer.text = std::move(result.text);
     return;
@@ -196,7 +195,7 @@ bool Server::lacks_replicas_for(const Flight& flight) const {
   if (flight.ask != Ask::request)
     return flight.ask == Ask::order || flight.ask == Ask::trim || flight.ask == Ask::voters;
   const auto value = core::value_request(flight.request);
-  return !value || (value->step != core::ValueRequest::Step::read && !value->is_listing());
+  return !value || value->step != core::ValueRequest::Step::read;
 }
 
 // Executes WAIT. If it returns true, the rest of the prompt follows later. An idle server notices the timeout

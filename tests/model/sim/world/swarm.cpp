@@ -296,11 +296,10 @@ std::string Swarm::describe() const {
     out << " trouble=" << static_cast<int>(trouble) << " background=" << static_cast<int>(background);
   if (spares > 0) out << " spares=" << spares << " replace_us=" << us(replace_every);
   if (agents)
-    out << " native_every=" << native_every << " long_ppm=" << long_per_million
+    out << " native_every=" << native_every << " limit_ppm=" << limit_per_million
         << " foreign_ppm=" << foreign_per_million << " leases_ppm=" << leases_per_million
         << " scripts_ppm=" << scripts_per_million << " reuses_values=" << reuses_values
-        << " has_stale_watchdogs=" << has_stale_watchdogs << " only_a_minority=" << only_a_minority
-        << " rolls=" << rolls;
+        << " only_a_minority=" << only_a_minority << " rolls=" << rolls;
   if (libraries)
     out << " use_of_libraries=" << static_cast<int>(use_of_libraries) << " value_type=" << value_type
         << " hears_losses=" << hears_losses;

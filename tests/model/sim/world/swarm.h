@@ -215,14 +215,13 @@ struct Swarm {
   // ---- agents: see agent_workload.h
   bool agents = false;
   int native_every = 0;                   // one of so many processes uses the library instead; 0: none does
-  std::uint32_t long_per_million = 0;     // locks that last longer than max_ttl
+  std::uint32_t limit_per_million = 0;    // TTLs of max_ttl, just below it, or above it
   std::uint32_t foreign_per_million = 0;  // commands about a lock that the client has not taken itself
   std::uint32_t leases_per_million = 0;
   std::uint32_t scripts_per_million = 0;  // calls with WATCH, or for two locks
   bool reuses_values = false;
-  bool has_stale_watchdogs = false;  // they extend the lock of the previous holder
-  bool only_a_minority = false;      // of the nodes fails, and nothing else but agents
-  bool rolls = false;                // that minority is one node after the other, as in a rolling restart
+  bool only_a_minority = false;  // of the nodes fails, and nothing else but agents
+  bool rolls = false;            // that minority is one node after the other, as in a rolling restart
   // How long it is one node's turn: for its faults, for settling, and for the agents to set its keys again.
   [[nodiscard]] core::Micros roll_time() const { return outage_max * 2 + max_ttl + core::Micros{2500000}; }
   int tidy_from = INT32_MAX;  // this process is an agent that tidies up at the end, and the next one is none

@@ -59,11 +59,10 @@ void Swarm::use_agents(std::uint64_t seed) {
   faults_stop -= std::exchange(idle_first, Micros{0});
   crowd = 0;
   if (!guard) max_ttl = ttl_high;
-  // Agents search for overdue locks fifteen times in each max_ttl, which would be most of the events of a
-  // run.
+  // A lock of max_ttl must leave time for the commands that follow its grant.
   max_ttl = std::max(max_ttl, 600ms);
   const std::uint32_t shares[] = {0, 100000, 500000};
-  long_per_million = dice.pick(shares);
+  limit_per_million = dice.pick(shares);
   foreign_per_million = dice.pick(shares);
   leases_per_million = dice.chance(200000) ? 200000 : 0;
   reuses_values = dice.chance(300000);

@@ -33,7 +33,7 @@ Swarm Swarm::draw_durable(std::uint64_t seed) {
   s.death_every = dice.chance(300000) ? Micros{4s} : 0us;
   s.think_max = s.hold_max = 800ms;
   const std::uint32_t shares[] = {0, 100000, 500000};
-  s.long_per_million = dice.pick(shares);
+  s.limit_per_million = dice.pick(shares);
   s.foreign_per_million = dice.pick(shares);
   s.scripts_per_million = dice.chance(300000) ? 500000 : 0;
   s.released_agents_per_million = dice.chance(300000) ? 400000 : 0;

@@ -44,8 +44,8 @@ void add_client_faults(const Swarm& drawn, Swarm& s) {
   s.split_per_million = drawn.split_per_million;
 }
 
-// Agents change long locks all the time. They may doubt their clocks when they find the successor.
-void add_long_locks(const Swarm& drawn, Dice& dice, Swarm& s) {
+// Agents change locks all the time. They may doubt their clocks when they find the successor.
+void add_busy_agents(const Swarm& drawn, Dice& dice, Swarm& s) {
   s.nodes = dice.chance(750000) ? 1 : 3;
   if (dice.coin()) s.servers_apart = 50ms;
   s.ttl_low = 15s;  // no lock expires while the former master still answers reads
@@ -53,18 +53,9 @@ void add_long_locks(const Swarm& drawn, Dice& dice, Swarm& s) {
   s.names = 6;
   s.calls_per_actor = 500;
   s.hold_max = dice.coin() ? 1s : 4s;
-  s.long_per_million = 800000;
+  s.limit_per_million = 500000;
   s.foreign_per_million = drawn.foreign_per_million;
   s.expire_per_million = 600000;
-  s.has_stale_watchdogs = dice.chance(250000);
-  s.reuses_values = s.has_stale_watchdogs && drawn.reuses_values;
-  if (!s.has_stale_watchdogs) return;
-  // Locks change hands more often, so that a failover loses both a release and the next acquisition.
-  s.actors = 3;
-  s.hold_max = 1s;
-  s.think_max = 1s;
-  s.failover_every = 1s;
-  s.long_per_million = 200000;
 }
 
 }  // namespace
@@ -85,7 +76,7 @@ void Swarm::use_planned_failovers(std::uint64_t seed) {
   s.nodes = 1;
   s.servers_apart = 9ms;
   if (agents) {
-    add_long_locks(*this, dice, s);
+    add_busy_agents(*this, dice, s);
   } else {
     s.wait_queue = false;  // a lock that was just handed over has too short a TTL
     s.hold_max = 60s;

@@ -65,18 +65,6 @@ void add_callers_that_only_try(Dice& dice, Swarm& s) {
   s.delay_max = 20ms;
 }
 
-// No lock is granted while most nodes settle, or while an abandoned long lock blocks its name. With few
-// grants, too many would fall under the exemption for data loss. So these runs are longer, and locks change
-// hands more often.
-void make_room_for_long_locks(Swarm& s) {
-  for (Micros* every : {&s.forget_every, &s.power_every, &s.evict_every, &s.demote_every, &s.step_every})
-    *every *= 5;
-  s.faults_stop *= 3;
-  s.calls_per_actor *= 3;
-  s.hold_max = 3s;
-  s.expire_per_million = 0;
-}
-
 void lose_data(Dice& dice, Swarm& s) {
   s.forget_every = dice.between(Micros{300ms}, 4s);
   if (dice.coin()) s.power_every = dice.between(Micros{1s}, 4s);
@@ -121,7 +109,6 @@ void Swarm::use_restarts(std::uint64_t seed) {
   if (dice.coin()) outage_max = std::min<Micros>(outage_max, 300ms);
   nodes_in_step = nodes_in_step || fenced_per_million > 0;
   if (has_plain_nodes) lose_data(dice, *this);
-  if (long_per_million > 0) make_room_for_long_locks(*this);
 }
 
 }  // namespace redlock::sim
