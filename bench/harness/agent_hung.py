@@ -32,7 +32,7 @@ def batch(agent: Agent, count: int) -> dict[str, float]:
     """The median time of each of CALLS, in microseconds."""
     with socket.socket(socket.AF_UNIX) as client:
         client.connect(agent.path)
-        timed(client, ("SET", "held", "me", "NX", "PX", "60000"), b"+OK\r\n")
+        timed(client, ("SET", "held", "me", "NX", "PX", "30000"), b"+OK\r\n")
         times = {name: figures.median([timed(client, *call) for _ in range(count)]) for name, call in CALLS.items()}
         timed(client, ("DEL", "held"), b":1\r\n")
     return times
