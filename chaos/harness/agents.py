@@ -12,16 +12,24 @@ from .resp import Redis
 
 # The agents use the listeners of the workers that faults choose. So what cuts off such a worker cuts off its agent.
 LISTENERS = (1, 2)
+PASSWORD = "chaos"  # an agent's TCP port needs one if the nodes have a login or are databases
 
 
 class Agent(Program):
     def __init__(self, listener: int, argv: list[str], directory: Path) -> None:
-        self.port = free_port()
-        self.url = f"redis://127.0.0.1:{self.port}"
-        super().__init__(f"a{listener}", listener, [*argv, "agent", "--listen", f"127.0.0.1:{self.port}"], directory)
+        self._port, password_file = free_port(), directory / "client-password"
+        if not password_file.exists():
+            password_file.touch(0o600)
+            password_file.write_text(PASSWORD, encoding="ascii")
+        self.url = f"redis://:{PASSWORD}@127.0.0.1:{self._port}"
+        options = ["--listen", f"127.0.0.1:{self._port}", "--client-password-file", str(password_file)]
+        super().__init__(f"a{listener}", listener, [*argv, "agent", *options], directory)
+
+    def connect(self) -> Redis:
+        return Redis("127.0.0.1", self._port, PASSWORD)
 
     async def answers(self) -> bool:
-        line = Redis("127.0.0.1", self.port)
+        line = self.connect()
         try:
             return bool(await line.answers())
         finally:
@@ -43,6 +51,18 @@ async def agent_killed(c: Any, f: Any) -> AsyncIterator[None]:
     for agent in f.clients:
         code = await agent.kill()
         f.prove(code == -9, f"{agent.id}: ended by signal {-code}")
+    try:
+        yield
+    finally:
+        for agent in f.clients:
+            await agent.start()
+
+
+@fault("agent_terminated", "SIGTERM: an agent exits, and is started again")
+async def agent_terminated(c: Any, f: Any) -> AsyncIterator[None]:
+    for agent in f.clients:
+        await agent.terminate()
+        f.prove(agent.code == 0, f"{agent.id}: exited with {agent.code}")
     try:
         yield
     finally:

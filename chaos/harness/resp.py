@@ -1,6 +1,8 @@
 """A small Redis client for asyncio, by which chaos/run talks to each server directly. No call waits longer than its
 timeout. After an error, the next call opens a new connection."""
 import asyncio
+import socket
+import struct
 
 from shared.resp import RedisError as RedisError, encode, parse_info
 
@@ -27,8 +29,8 @@ async def read_reply(reader):
 
 
 class Redis:
-    def __init__(self, host, port):
-        self.host, self.port = host, port
+    def __init__(self, host, port, password=""):
+        self.host, self.port, self._password = host, port, password
         self._reader = self._writer = None
         self._turn = asyncio.Lock()
 
@@ -36,6 +38,11 @@ class Redis:
         if self._writer:
             self._writer.close()
         self._reader = self._writer = None
+
+    def reset(self) -> None:
+        """Ends the open connection with a TCP reset."""
+        self._writer.get_extra_info("socket").setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        self.close()
 
     async def pipeline(self, *commands, timeout=TIMEOUT_S):
         """Returns the replies; errors among them are values. Raises OSError if the server cannot be reached."""
@@ -64,6 +71,8 @@ class Redis:
     async def _exchange(self, commands):
         if self._writer is None:
             self._reader, self._writer = await asyncio.open_connection(self.host, self.port)
+            if self._password and (replies := await self._exchange([("AUTH", self._password)])) != ["OK"]:
+                raise ConnectionError(f"AUTH failed: {replies[0]}")
         self._writer.write(b"".join(encode(*c) for c in commands))
         return [await read_reply(self._reader) for _ in commands]
 

@@ -8,9 +8,9 @@ from dataclasses import dataclass, field, replace
 from .agents import AGENT_SCENARIOS
 from .child import Broken, output, spawn
 from .cluster.gaps import check_gaps
-from .cluster.long_locks import CLUSTER_LONG_LOCK_SCENARIOS
 from .cluster.scenarios import CLUSTER_SCENARIOS
 from .cluster.slots import NODE_TIMEOUT_S, ONLY_TAG, start_slots, stop_slots
+from .cluster.unseen_replica import UNSEEN_REPLICA_SCENARIOS
 from .cohorts import COHORT_SCENARIOS, HOT_LOCK, check_cohorts
 from .nodes.database_node import DatabaseNode
 from .faults.database import DATABASE_SCENARIOS, OF_A_FILE, OF_A_SERVER
@@ -20,12 +20,12 @@ from .operations.mistakes import MISTAKE_SCENARIOS
 from .operations.trees import TREE_SCENARIOS
 from .operations.applications import APPLICATION_SCENARIOS
 from .operations.leases import LEASE_SCENARIOS
+from .operations.lost_locks import EMPTIED_SCENARIOS, STANDBY_SCENARIOS
 from .operations.replacement import REPLACEMENT_SCENARIOS
 from .operations.restarts import RESTART_SCENARIOS
 from .operations.rollout import ROLLOUT_SCENARIOS
 from .operations.rotation import ROTATION_SCENARIOS
 from .operations.scenarios import ISOLATION_SCENARIOS
-from .operations.settling_agents import SETTLING_AGENT_SCENARIOS
 from .operations.upkeep import UPKEEP_SCENARIOS
 from .flood import FLOOD_PAUSE_S, FLOODED, MANY_READERS, THROTTLE, check_load, wait_until_delivered
 from .overload import OVERLOADED, PAUSE_S, check_overload
@@ -36,17 +36,17 @@ from .side_by_side import checks, complaints, judged, read_history, table
 from .sites.addressed import AddressedNode
 from .sites.early_address import EARLY_ADDRESS_SCENARIOS
 from .sites.former_master import FORMER_MASTER_SCENARIOS
-from .sites.long_locks import LONG_LOCK_SCENARIOS
 from .sites.node import GRACE_S, Layout, ReplicatedNode
+from .sites.restarted_agents import RESTARTED_AGENT_SCENARIOS
 from .sites.scenarios import SITE_SCENARIOS
 from .sites.stale_sentinels import STALE_SENTINEL_SCENARIOS
 
 EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS, **SITE_SCENARIOS,
                   **ROTATION_SCENARIOS, **CAMPAIGN_SCENARIOS, **TREE_SCENARIOS, **MISTAKE_SCENARIOS,
                   **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS, **REPLACEMENT_SCENARIOS,
-                  **COHORT_SCENARIOS, **LEASE_SCENARIOS, **SETTLING_AGENT_SCENARIOS, **APPLICATION_SCENARIOS, **UPKEEP_SCENARIOS,
-                  **FORMER_MASTER_SCENARIOS, **STALE_SENTINEL_SCENARIOS, **LONG_LOCK_SCENARIOS, **CLUSTER_LONG_LOCK_SCENARIOS,
-                  **EARLY_ADDRESS_SCENARIOS}
+                  **COHORT_SCENARIOS, **LEASE_SCENARIOS, **APPLICATION_SCENARIOS, **UPKEEP_SCENARIOS,
+                  **FORMER_MASTER_SCENARIOS, **STALE_SENTINEL_SCENARIOS, **RESTARTED_AGENT_SCENARIOS, **UNSEEN_REPLICA_SCENARIOS,
+                  **EARLY_ADDRESS_SCENARIOS, **EMPTIED_SCENARIOS, **STANDBY_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
@@ -87,6 +87,27 @@ IN_COHORTS = {"locks": (HOT_LOCK, "hot-2"), "workers": [(1, 100), (24, 0), (24, 
 BEHIND_COHORTS = {"scenarios": list(COHORT_SCENARIOS), "locks": (HOT_LOCK,), "workers": [(12, 0), (1, 0), (12, 0), (12, 0)],
                   "worker_options": ["--hold-max", "10ms", "--long-percent", "0", "--wait-max", "60s"],
                   "cohorts": ["--secret-percent", "100"], "single_waiter": 1}
+
+
+def losing_locks(max_ttl_s: float) -> dict[str, object]:
+    """Returns the clients of a series in which a fault loses locks of agents. Two of three workers have a TTL of exactly max_ttl,
+    and a tenth of their sections lasts for about that long. max_ttl must outlast the fault, or its control would find nothing."""
+    factor = max_ttl_s / Settings.ttl_s
+    return {"adapter": "redis-py", "adapter_options": "mixed", "agents": 2, "max_ttl_s": max_ttl_s,
+            "ttls": (factor, factor, factor / 2), "workers": [(1, 100), (5, 30), (5, 30)],
+            "worker_options": [*HOLDING, "--wait-max", "2s"]}
+
+
+# Each of these series has a control without the guard.
+LOST_LOCKS = {
+    "emptied": ("every node is emptied",
+                {"scenarios": list(EMPTIED_SCENARIOS), "nodes": 3, "only_processes": True, **losing_locks(5)}),
+    "standby": ("a lagging PostgreSQL standby is promoted",
+                {"scenarios": list(STANDBY_SCENARIOS), "rounds": 3, "database": "postgresql", "near": True, **losing_locks(8)}),
+    "sentinel": ("the agents restart during a Sentinel failover",
+                 {"scenarios": list(RESTARTED_AGENT_SCENARIOS), "layout": Layout(1, 2, max_lag_s=10, down_after_s=5),
+                  "grace_s": 12.0, **losing_locks(12)}),
+}
 
 
 @dataclass
@@ -173,14 +194,13 @@ ALL = [
            layout=WITHOUT_PROOF, **ACROSS_A_HANG),
     Series("unproven-agent", "replica_proof=off: a replaced master resumes behind two agents", "overlaps", ["hung-cut"],
            layout=WITHOUT_PROOF, **ACROSS_A_HANG, **ONE_AGENT_EACH),
-    Series("long-locks-sentinel", "ten-minute locks survive a planned failover, whenever they were granted", "clean",
-           list(LONG_LOCK_SCENARIOS), layout=Layout(1, 2, max_lag_s=10, down_after_s=5), max_ttl_s=30.0, grace_s=12.0,
-           workers=[(1, 100)]),
-    Series("long-locks-address", "ten-minute locks survive a promotion that comes after the address has moved", "clean",
-           list(EARLY_ADDRESS_SCENARIOS), layout=Layout(1, 2, max_lag_s=10, by_address=True), max_ttl_s=30.0, grace_s=12.0,
-           workers=[(1, 100)]),
-    Series("long-locks-cluster", "ten-minute locks survive a failover to a replica that is disconnected or has restarted", "clean",
-           list(CLUSTER_LONG_LOCK_SCENARIOS), slots=1, max_ttl_s=30.0, grace_s=12.0, workers=[(1, 100)]),
+    *(Series(f"agents-{name}", f"locks of agents: {title}", "clean", **options) for name, (title, options) in LOST_LOCKS.items()),
+    *(Series(f"plain-agents-{name}", f"locks of agents without the guard: {title}", "overlaps", guard=False, **options)
+      for name, (title, options) in LOST_LOCKS.items()),
+    Series("agents-address", "locks of agents: a replica is promoted after the address has moved to it", "clean",
+           list(EARLY_ADDRESS_SCENARIOS), layout=WITH_PROOF, grace_s=12.0, **losing_locks(12)),
+    Series("agents-cluster", "locks of agents: a slot fails over to a replica that is disconnected or has restarted", "clean",
+           list(UNSEEN_REPLICA_SCENARIOS), slots=1, grace_s=12.0, **losing_locks(12)),
     Series("sentinel-minority", "one Sentinel of three is stale, and others are down", "clean", list(STALE_SENTINEL_SCENARIOS),
            layout=Layout(1, 2, max_lag_s=6, down_after_s=5), max_ttl_s=6.0, grace_s=GRACE_S, ttls=(3,), **UPKEEP),
     Series("names", "guarded and fenced, with a name server that hangs, fails and changes its answers", "clean",
@@ -188,7 +208,7 @@ ALL = [
     # With this max_ttl, clients verify a node several times while it settles, as they do with the default.
     Series("isolation", "misconfigured clients, one bad node, and an operator who follows the runbook", "clean",
            list(ISOLATION_SCENARIOS), max_ttl_s=4.0, workers=[(1, 100), (4, 10), (4, 10)]),
-    # A lock of the usual ttl, which is max_ttl, is one that the agent must renew. So half of that is tried too.
+    # The usual ttl is max_ttl, so the agent's margin lies beyond max_ttl. With half of that ttl, it does not.
     Series("agent", "strings, hashes and sorted sets through two agents, fenced, every fault", "clean",
            [*SCENARIOS, *AGENT_SCENARIOS], adapter="redis-py", adapter_options="mixed", agents=2, ttls=(0.5, 1),
            workers=THROUGH_AGENTS["workers"]),
@@ -198,15 +218,15 @@ ALL = [
     Series("agent-npm", "the npm package redlock through two agents, which are killed and stopped", "clean",
            [*MEMORY, "stop-long", "partition-client-majority", *AGENT_SCENARIOS], adapter="npm-redlock", agents=1,
            ttls=(0.5, 1), **THROUGH_AGENTS),
-    *(Series(f"rollout-{word}", f"a rolling restart of {word} hosts, whose agents hold ten-minute locks", "clean",
-             ["rollout-empty", other, "rollout-contended"], nodes=count, max_ttl_s=12.0, workers=[(1, 100)])
+    *(Series(f"rollout-{word}", f"a rolling restart of {word} hosts, whose agents extend locks", "clean",
+             ["rollout-empty", other], nodes=count, max_ttl_s=12.0, workers=[(1, 100)])
       for word, count, other in (("three", 3, "rollout-kept"), ("five", 5, "rollout-one-down"))),
-    Series("replacement", "ten-minute locks outlive two of three nodes", "clean", ["replace-twice"],
+    Series("replacement", "two of three nodes are replaced while an agent extends locks", "clean", ["replace-twice"],
            nodes=3, max_ttl_s=12.0, workers=[(1, 100)]),
     Series("rotation", "rotation with a refused password on Redis 8", "clean", list(ROTATION_SCENARIOS),
            nodes=3, redis="8.0", near=True, max_ttl_s=12.0, workers=[(1, 100)]),
-    Series("agent-restarts", "extensions and releases through agents while most nodes settle", "clean",
-           list(SETTLING_AGENT_SCENARIOS), nodes=3, max_ttl_s=12.0, workers=[(1, 100)]),
+    Series("agent-restarts", "extensions through agents while most nodes settle", "clean",
+           ["agents-most-restart", "agents-all-restart"], nodes=3, max_ttl_s=12.0, workers=[(1, 100)]),
     Series("trees", "no process that a command has started writes under the next holder", "clean", list(TREE_SCENARIOS),
            max_ttl_s=4.0, workers=[(1, 100), (2, 10)]),
     Series("mistakes", "dev=true on production nodes, and keys that are deleted by hand", "clean", list(MISTAKE_SCENARIOS),

@@ -63,7 +63,7 @@ class Workers:
             old = len(self.agents) < self._plan.old_agents
             argv = [self._programs["redlock_old" if old else "redlock"], "--nodes", self.urls(listener),
                     "--max-ttl", f"{round(s.max_ttl_s * 1000)}ms", "--deployment", "chaos",
-                    "--guard-grace", f"{round(s.grace_s * 1000)}ms"]
+                    "--guard-grace", f"{round(s.grace_s * 1000)}ms", *([] if self._plan.guard else ["--no-guard"])]
             self.agents.append(Agent(listener, argv, self._directory))
             await self.agents[-1].start()
 

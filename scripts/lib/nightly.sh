@@ -82,17 +82,19 @@ part_chaos-nodes() {
   fi
   if ((EUID == 0)); then in_containers "$seed" names; else step other chaos-names say 'SKIPPED: it needs root'; fi
   in_processes other "$seed" rotation redis-8.0
+  in_processes other "$seed" agents-emptied
+  in_processes other 1 plain-agents-emptied
 }
 part_chaos-failovers() {
   local series
   needs dev chaos_programs
   for series in cluster cluster-one-shard; do in_processes either "$seed" "$series" redis-next; done
   in_processes either 1 plain-cluster redis-next
-  for series in sites upkeep hung-master{,-agent} long-locks-{sentinel,address,cluster} \
+  for series in sites upkeep hung-master{,-agent} agents-{sentinel,address,cluster} \
     leases-{restart,standby,reshard,failover,one-shard,crash,crash-five,promotion}; do
     in_processes either "$seed" "$series"
   done
-  for series in sites-unsafe unproven-agent; do in_processes either 1 "$series"; done
+  for series in sites-unsafe unproven-agent plain-agents-sentinel; do in_processes either 1 "$series"; done
   for series in upkeep-sentinel sentinel-minority leases-{one-replica,two-replicas,hostname}; do in_processes quiet "$seed" "$series"; done
   in_processes alone "$seed" cluster-five
 }
@@ -103,8 +105,8 @@ part_databases() {
   # The oldest and the newest MySQL; the chaos run uses 8.4.
   for server in mariadb-11 mysql-8.0 mysql-9; do server_tests mariadb "$server"; done
   needs dev chaos_programs
-  for series in restarts-database postgresql mariadb sqlite; do in_processes either "$seed" "$series"; done
-  in_processes either 1 plain-database
+  for series in restarts-database agents-standby postgresql mariadb sqlite; do in_processes either "$seed" "$series"; done
+  for series in plain-database plain-agents-standby; do in_processes either 1 "$series"; done
   if command -v micromamba >/dev/null; then in_processes either "$seed" mysql; else step other chaos-mysql say 'SKIPPED: it needs micromamba'; fi
 }
 part_old-and-new-full() { comparison old-and-new-full --seed "$seed"; }

@@ -178,12 +178,11 @@ class EitherLock(CountedLock):
 
 
 class PermitLock(CountedLock):
-    """A lease of REDLOCK.ACQUIRE. It has a connection of its own, whose end frees it if the release has failed."""
+    """A lease of REDLOCK.ACQUIRE. It has a connection of its own, whose end lets it expire if the release has failed."""
 
     def do_acquire(self, token: Any) -> bool:
         def send() -> object:
-            pool = self.redis.connection_pool
-            self.line = redis.Redis(pool.connection_kwargs["host"], pool.connection_kwargs["port"])
+            self.line = redis.Redis(**self.redis.connection_pool.connection_kwargs)
             self.lease = self.line.execute_command("REDLOCK.ACQUIRE", self.name, round(self.timeout * 1000), "PERMITS", "1")
             return self.lease
 

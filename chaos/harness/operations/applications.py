@@ -3,17 +3,17 @@ and the holders of resumable requests move to whichever agent answers."""
 
 import asyncio
 from collections import Counter
-from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, closing
+from collections.abc import Awaitable, Callable
+from contextlib import ExitStack, closing
 from itertools import count
 from typing import Any
 
 from ..agents import Agent, agent_killed
 from ..faults import once
-from ..resp import Redis, RedisError
-from .clients import CORRECT, Claims
-from .faults import operator
-from .rollout import host_restart
+from ..resp import RedisError
+from .clients import Claims
+from .jobs import reply_of, running_agents
+from .rollout import host_restart, probe
 
 HANDLERS = 4
 DELIVERIES = 3
@@ -25,31 +25,18 @@ class Pool:
     """Sends each command over the connection that has been idle for longest, and returns errors as values."""
 
     def __init__(self, agents: list[Agent], size: int = HANDLERS * DELIVERIES) -> None:
-        self._idle = [Redis("127.0.0.1", agent.port) for agent in agents * size]
+        self._idle = [agent.connect() for agent in agents * size]
 
     async def send(self, *command: object) -> Any:
         connection = self._idle.pop(0)
         try:
-            return (await connection.pipeline(command))[0]
-        except ConnectionError as error:
-            return error
+            return await reply_of(connection, *command)
         finally:
             self._idle.append(connection)
 
     def close(self) -> None:
         for connection in self._idle:
             connection.close()
-
-
-@asynccontextmanager
-async def running_agents(c: Any) -> AsyncIterator[list[Agent]]:
-    agents = [Agent(0, CORRECT.cli(c), c.directory) for _ in c.nodes]
-    async with AsyncExitStack() as running:
-        for agent in agents:
-            await agent.start()
-            running.push_async_callback(agent.terminate)
-        yield agents
-        await c.last()  # the agents may still have keys to remove from slower nodes
 
 
 async def during_restarts(c: Any, agents: list[Agent], clients: int, client: Callable[[int, Any], Awaitable[None]]) -> None:
@@ -59,7 +46,7 @@ async def during_restarts(c: Any, agents: list[Agent], clients: int, client: Cal
         await c.sleep(1)
         for node, memory in zip(c.pick(len(c.nodes)), ("empty", "kept", "empty")):
             await once(host_restart(c, [node], [agents[node.id]], memory=memory))
-            await once(operator(c, [node], args=["probe", node.url(0), "--wait", "2m"]))
+            await probe(c, node)
             async with agent_killed(c, clients=c.random.sample(agents, c.random.randint(1, len(agents)))):
                 await c.sleep(1)
             await c.sleep(1)
@@ -93,7 +80,7 @@ class Handlers:
 
 
 async def duplicate_events(c: Any) -> None:
-    async with running_agents(c) as agents:
+    async with running_agents(c, len(c.nodes)) as agents:
         with closing(Pool(agents)) as pool:
             handlers = Handlers(c, pool)
             await during_restarts(c, agents, HANDLERS, handlers.run)
@@ -139,7 +126,7 @@ async def hold(c: Any, agents: list[Agent], rival: Pool, number: int, restarts: 
 
 
 async def resumed_requests(c: Any) -> None:
-    async with running_agents(c) as agents:
+    async with running_agents(c, len(c.nodes)) as agents:
         with closing(Pool(agents)) as rival:
             await during_restarts(c, agents, HOLDERS, lambda number, restarts: hold(c, agents, rival, number, restarts))
 

@@ -77,18 +77,21 @@ class Claims:
     """Records the locks that the harness takes as if it were a worker, so that the judge checks them too."""
 
     def __init__(self, c: Any, ttl_s: float) -> None:
-        self._id = f"w{c.workers.next_number()}"
-        self._events = Events(c.directory / "events" / f"{self._id}.jsonl")
-        self._events.write("worker", w=self._id, client="harness", threads=1, ttl_us=round(ttl_s * 1e6))
+        self.id = f"w{c.workers.next_number()}"
+        self._events = Events(c.directory / "events" / f"{self.id}.jsonl")
+        self._events.write("worker", w=self.id, client="harness", threads=1, ttl_us=round(ttl_s * 1e6))
         self._count = 0
 
     def grant(self, name: str, until_us: int, **fields: int) -> int:
         self._count += 1
-        self._events.write("grant", w=f"{self._id}.1", id=self._count, name=name, until=until_us, **fields)
+        self._events.write("grant", w=f"{self.id}.1", id=self._count, name=name, until=until_us, **fields)
         return self._count
 
+    def extend(self, claim: int, until_us: int) -> None:
+        self._events.write("extend", w=f"{self.id}.1", id=claim, until=until_us)
+
     def release(self, claim: int) -> None:
-        self._events.write("release", w=f"{self._id}.1", id=claim)
+        self._events.write("release", w=f"{self.id}.1", id=claim)
 
     def close(self) -> None:
         self._events.close()

@@ -1,6 +1,6 @@
-"""Two of three nodes are replaced, one after the other, while a job holds long locks through an agent. The operator is
-hasty: the second replacement begins before the agent has learned of the first. The judge checks that nobody else gets
-these locks."""
+"""Two of three nodes are replaced, one after the other, while a job extends its locks through an agent. The operator is hasty:
+the second replacement begins before the agent has learned of the first. The job may lose its locks, but the judge checks that
+nobody else gets them before their TTL ends."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -12,7 +12,8 @@ from ..faults import once
 from ..proxy import Proxy
 from .clients import CORRECT
 from .faults import operator
-from .rollout import LOCKS, Jobs, expect_all
+from .jobs import locks_kept
+from .rollout import probe
 from .scenarios import restart_worker
 
 HEAD_START_S = 2
@@ -45,22 +46,17 @@ async def double_replacement(c: Any) -> None:
         agents[0] = Agent(0, CORRECT.cli(c), c.directory)
         await agents[0].start()
 
-    names = [f"job-{number}" for number in range(LOCKS)]
-    holder, rival = Jobs(c, agents, "holder"), Jobs(c, agents, "rival")
     first, second = c.pick(2)
     await agents[0].start()
     try:
-        expect_all(c, [await holder.take(name) for name in names], "OK", "requests for a free lock")
-        async with replacing(c, first):
-            pass
-        async with replacing(c, second):
-            await c.sleep(HEAD_START_S)
+        async with locks_kept(c, agents, may_lose=True):
+            async with replacing(c, first):
+                pass
+            async with replacing(c, second):
+                await c.sleep(HEAD_START_S)
+                await update_agent()
             await update_agent()
-        await update_agent()
-        await once(operator(c, [second], args=["probe", second.url(0), "--wait", "2m"]))
-        expect_all(c, await asyncio.gather(*map(rival.take, names)), None, "requests for a held lock")
-        await holder.release_all()
-        await rival.release_all()
+            await probe(c, second)
         await c.last()  # the agent may still have keys to remove from slower nodes
     finally:
         await agents[0].terminate()

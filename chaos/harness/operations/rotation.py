@@ -10,12 +10,11 @@ from pathlib import Path
 from typing import Any
 
 from shared.polling import poll_async
+from shared.resp import RELEASE
 
 from ..agents import Agent
 from ..faults import fault
-from ..resp import Redis
-from .clients import CORRECT
-from .rollout import RELEASE, Jobs, expect_all
+from .jobs import Jobs, expect_all, repeating, running_agents
 
 USER = "rotating"
 CALLERS = 12
@@ -63,25 +62,22 @@ async def rotate(c: Any, options: tuple[str, ...]) -> None:
     for node in c.nodes:
         await node.master.redis.call("ACL", "SETUSER", USER, "reset", "on", ">first", "~*", "&*", "+@all")
     login = ["--user", USER, "--password-command", f"cat {shlex.quote(str(file))}", "--password-refresh", "1s"]
-    agents = [Agent(0, [*CORRECT.cli(c), *login, *options], c.directory) for _ in range(2)]
-    holder, rival = Jobs(c, agents[:1], "holder"), Jobs(c, agents[1:], "rival")
     names = [f"rotation-{len(options)}-{number}" for number in range(CALLERS)]
     over = asyncio.Event()
 
-    async def work(name: str, agent: Agent) -> list[object]:
+    async def work(name: str, agent: Agent, rival: Jobs) -> list[object]:
         rounds: list[object] = []
-        with closing(Redis("127.0.0.1", agent.port)) as caller:
+        with closing(agent.connect()) as caller:
             while not over.is_set():
                 free = [("SET", f"{name}-free", "me", "NX", "PX", 5000), ("EVAL", RELEASE, 1, f"{name}-free", "me")]
                 rounds.append([await rival.take(name), *await caller.pipeline(*free)])
         return rounds
 
-    async with AsyncExitStack() as running:
-        for agent in agents:
-            await agent.start()
-            running.push_async_callback(agent.terminate)
-        expect_all(c, [await holder.take(name) for name in names], "OK", "requests for a free lock")
-        callers = asyncio.gather(*(work(name, agents[number % 2]) for number, name in enumerate(names)))
+    async with running_agents(c, 2, *login, *options) as agents, AsyncExitStack() as running:
+        holder, rival = Jobs(c, agents[:1], "holder"), Jobs(c, agents[1:], "rival")
+        expect_all(c, await holder.take_all(names), "OK", "requests for a free lock")
+        await running.enter_async_context(repeating(holder.extend_all))
+        callers = asyncio.gather(*(work(name, agents[number % 2], rival) for number, name in enumerate(names)))
         running.callback(callers.cancel)
         await c.last()
         before = await connections(c.nodes)
@@ -92,9 +88,9 @@ async def rotate(c: Any, options: tuple[str, ...]) -> None:
         expect_all(c, sum(await callers, []), [None, "OK", 1], "rounds with a held lock, a free lock and its release")
         if closed := before - await connections(c.nodes):
             c.problem(f"the agents lost {len(closed)} of {len(before)} connections")
-        await holder.release_all()
+        await running.aclose()
+        expect_all(c, await holder.release_all(), 1, "releases by the holder")
         await rival.release_all()
-        await c.last()  # the agents may still have keys to remove from slower nodes
 
 
 ROTATION_SCENARIOS = {

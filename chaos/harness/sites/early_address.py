@@ -1,17 +1,14 @@
-"""The node's address moves to a lagging replica before that is promoted, so an agent's connection survives the promotion. The agent
-has failed releases of former owners, whom the replica still shows. The judge checks that the holder keeps its long locks."""
+"""The node's address moves to a lagging replica before that is promoted, so the agents' connections survive the promotion. The
+judge checks that nobody else gets the locks that the replica lacks before their TTL ends."""
 
 import asyncio
 from collections.abc import AsyncIterator
-from contextlib import AsyncExitStack
 from typing import Any
 
 from shared.redis_cluster import HOST
 
-from ..agents import agent_stopped
 from ..faults import fault
-from ..operations.long_locks import expect_still_held, fail_to_release, new_names, start_agents
-from ..operations.rollout import Jobs, expect_all
+from ..operations.lost_locks import rivalry
 from .node import SiteServer
 
 
@@ -34,24 +31,14 @@ async def address_moves_first(c: Any, f: Any, successor: SiteServer) -> AsyncIte
 
 async def promote_after_the_address(c: Any) -> None:
     (node,) = c.nodes
-    successor, names = node.replicas()[0], new_names(c)
-    async with AsyncExitStack() as running:
-        slow, quick = await start_agents(c, running)
-        former, holder, rival = Jobs(c, [slow], "former"), Jobs(c, [slow], "holder"), Jobs(c, [quick], "rival")
-        expect_all(c, await asyncio.gather(*map(former.take, names)), "OK", "requests for a free lock")
-        await c.sleep(1)
+    successor = node.replicas()[0]
+    async with rivalry(c) as take_locks:
         node.network.cut([node.master.name], [successor.name])
-        await holder.take_over(former)
-        async with agent_stopped(c, clients=[slow]):
-            async with address_moves_first(c, [node], successor=successor):
-                await fail_to_release(c, rival, names, "former")
-                await c.sleep(1)
-            await c.sleep(2)
-        await c.ready()
-        await c.last()
-        await expect_still_held(c, holder, rival, names)
+        await take_locks()
+        async with address_moves_first(c, [node], successor=successor):
+            await c.sleep(1)
 
 
 EARLY_ADDRESS_SCENARIOS = {
-    "address-first": ("releases fail on a lagging replica, which is then promoted", promote_after_the_address),
+    "address-first": ("agents reach a lagging replica, which is then promoted", promote_after_the_address),
 }

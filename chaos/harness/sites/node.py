@@ -154,4 +154,4 @@ class ReplicatedNode:
             return "down", "master"
         if int(facts.get("min_slaves_good_slaves", 0)) < self.layout.min_replicas:
             return "cut", "master"
-        return "settling" if settling or facts["master_replid"][:32] not in (mark or "") else "up", "master"
+        return "settling" if guard and (settling or facts["master_replid"][:32] not in (mark or "")) else "up", "master"
