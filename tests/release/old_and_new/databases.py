@@ -16,7 +16,7 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import replace
 from pathlib import Path
 
-from agents import agents_continue_each_other, agents_share_records, long_locks_outlive_their_agent
+from agents import agents_continue_each_other, agents_share_records, old_long_locks_last_until_released
 from clients import Broken, Client, require, wait_until
 from crowd import DURING_OUTAGE, Crowd
 from shared.databases import MariaDB
@@ -147,7 +147,7 @@ def control_has_two_holders(store: Store, one: Client, other: Client) -> None:
 def count_failures(name: str, store: Store, programs: dict[str, Path]) -> int:
     each_way: list[Check] = [tables_are_accepted, lock_is_respected_and_shown, shares_are_respected_and_shown, waiters_are_served]
     each_way += [agents_continue_each_other, agents_share_records]
-    together: list[Check] = [contention_is_safe, control_has_two_holders, long_locks_outlive_their_agent]
+    together: list[Check] = [contention_is_safe, control_has_two_holders, old_long_locks_last_until_released]
     if store.has_server:
         each_way += [documented_permissions_are_enough, session_waiters_are_served, lock_survives_a_restart]
         together += [session_contention_is_safe]
