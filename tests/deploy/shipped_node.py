@@ -5,17 +5,24 @@ import re
 import select
 import signal
 import termios
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from pathlib import Path
+from threading import Event
 
 import redis
 from containers import ROOT, eventually, run
 from shared import manual, processes
 from shared.ports import free_port
 from shared.processes import Process
+from shared.resp import EXTEND
 
 SCRIPT = ROOT / "deploy/helm/redlock/files/start-node.sh"
 CONFIG = 'dir /data\nappendonly yes\nappendfsync always\nsave ""\naclfile /run/redis/users.acl\n'
 RUNBOOK = "docs/operate/runbook.md"
+# Stores KEYS[1] for an hour. The second write makes the server log a transaction, as the scripts of real locks do.
+STORE = "redis.call('SET', KEYS[1], 'first') return redis.call('PEXPIRE', KEYS[1], 3600000)"
 
 
 def succeeds(client: redis.Redis, *command: str) -> bool:
@@ -23,6 +30,27 @@ def succeeds(client: redis.Redis, *command: str) -> bool:
         return bool(client.execute_command(*command))
     except redis.RedisError:
         return False
+
+
+@contextmanager
+def holding(agent: redis.Redis, names: list[str], ttl_seconds: int) -> Iterator[None]:
+    """Takes the locks, and keeps extending those that have not been broken."""
+    end = Event()
+
+    def extend() -> None:
+        while not end.wait(0.3):
+            for name in names:
+                succeeds(agent, "EVAL", EXTEND, "1", name, "worker", str(ttl_seconds * 1000))
+
+    for name in names:
+        assert agent.set(name, "worker", nx=True, ex=ttl_seconds)
+    with ThreadPoolExecutor(1) as pool:
+        extending = pool.submit(extend)
+        try:
+            yield
+        finally:
+            end.set()
+        extending.result()
 
 
 class ShippedNode(Process):
@@ -82,16 +110,15 @@ class Operator:
             os.close(screen)
             os.close(terminal)
 
-    def find_and_break_locks(self, agent: redis.Redis) -> None:
+    def find_and_break_locks(self, agent: redis.Redis, max_ttl_seconds: int) -> None:
         self.run("status")
         self.run("doctor --lock-user locker")
-        for name in ("task_1", "task_2", "stuck"):
-            assert agent.set(name, "worker", nx=True, ex=3600)
-        assert set(agent.scan_iter("task_*")) == {b"task_1", b"task_2"}
-        for line in ("list", "inspect task_1 -vv", "break --match task_* --dry-run"):
-            assert "task_1" in self.run(line), line
-        self.watch_top_until(b"task_1")
-        self.run("break --match task_* --yes")
-        assert agent.mget("task_1", "task_2", "stuck") == [None, None, b"worker"]
-        self.run("break stuck --prefix lock: --now --yes")
-        assert not agent.exists("stuck")
+        with holding(agent, ["task_1", "task_2", "stuck"], max_ttl_seconds):
+            assert set(agent.scan_iter("task_*")) == {b"task_1", b"task_2"}
+            for line in ("list", "inspect task_1 -vv", "break --match task_* --dry-run"):
+                assert "task_1" in self.run(line), line
+            self.watch_top_until(b"task_1")
+            self.run("break --match task_* --yes")
+            assert agent.mget("task_1", "task_2", "stuck") == [None, None, b"worker"]
+            self.run("break stuck --prefix lock: --now --yes")
+            assert not agent.exists("stuck")

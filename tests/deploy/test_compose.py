@@ -19,7 +19,7 @@ import redis
 from containers import PROGRAM, ROOT, eventually, main, run, skip
 from shared import images, manual
 from shared.name_server import NameServer
-from shipped_node import Operator
+from shipped_node import STORE, Operator
 
 START, LOCK, OVERRIDE, APP, LOOK, ROLL, REMOVE = manual.COMPOSE.blocks()
 TOP = tempfile.TemporaryDirectory()  # holds only compose.yaml, as after a download
@@ -85,8 +85,14 @@ def connect() -> redis.Redis:
     return redis.Redis("127.0.0.1", 6380, password=passwords()[0], socket_timeout=20)
 
 
+def ask_nodes(*command: str) -> list[str]:
+    """Sends the command to each node directly. That can store a key which, unlike a lock, outlasts the quarantine."""
+    as_locker = 'REDISCLI_AUTH=$(cat /etc/redlock/locker) redis-cli --user locker "$@"'
+    return [compose("exec", "-T", node, "sh", "-c", as_locker, "sh", *command).strip() for node in NODES]
+
+
 def take(agent: redis.Redis, name: str, value: str) -> bool:
-    """Takes a lock for the longest time that nobody has to extend."""
+    """Takes a lock with the longest TTL that the agent allows."""
     try:
         return bool(agent.set(name, value, nx=True, ex=MAX_TTL))
     except redis.ResponseError as error:
@@ -157,7 +163,7 @@ class Compose(unittest.TestCase):
     def test_the_runbook_finds_and_breaks_locks(self) -> None:
         agent = compose("ps", "--quiet", "agent").strip()
         cli, terminal_cli = (["docker", "exec", flags, agent, "redlock"] for flags in ("-i", "-it"))
-        Operator(cli, "/run/logins/doctor", terminal_cli).find_and_break_locks(connect())
+        Operator(cli, "/run/logins/doctor", terminal_cli).find_and_break_locks(connect(), MAX_TTL)
 
     def test_nothing_is_open_and_no_password_shows(self) -> None:
         with self.assertRaises(redis.AuthenticationError):
@@ -209,16 +215,16 @@ class Compose(unittest.TestCase):
     def test_the_agent_resolves_the_full_name_of_an_external_host(self) -> None:
         self.assertIn("127.0.0.78", compose("exec", "-T", "agent", "getent", "hosts", "node1.office.test"))
 
-    def test_a_long_lock_survives_a_power_loss_that_tears_every_log(self) -> None:
-        agent = connect()
-        self.assertTrue(agent.set("torn", "first", nx=True, ex=3600))
+    def test_the_data_survives_a_power_loss_that_tears_every_log(self) -> None:
+        ask_nodes("EVAL", STORE, "1", "redlock:test:torn")
         compose("kill")
         for node in NODES:
             compose("run", "--rm", "--no-deps", "-T", node, "sh", "-c", "truncate -s +200 /data/*/*.incr.aof")
         compose("up", "--wait")
         self.setUp()
         self.assertEqual(compose("logs").count("WARNING: repaired"), 5)
-        self.assertEqual(agent.get("torn"), b"first")
+        self.assertEqual(ask_nodes("GET", "redlock:test:torn"), ["first"] * 5)
+        self.assertTrue(take(connect(), "torn", "first"))
 
     def test_at_the_memory_limit_new_locks_are_refused_and_held_ones_stay(self) -> None:
         self.addCleanup(compose, "up", "--wait")
@@ -227,14 +233,14 @@ class Compose(unittest.TestCase):
         compose("up", "--detach")  # --wait would fail, since the running agent is unhealthy while all nodes settle
         self.setUp()
         agent = connect()
-        held = agent.lock("held", timeout=3600)
+        held = agent.lock("held", timeout=MAX_TTL)
         self.assertTrue(held.acquire(blocking=False))
         for node in NODES:
             self.assertIn("OOM", compose("exec", "-T", node, "sh", "-c", FILL))
+            self.assertTrue(held.reacquire())
         with self.assertRaisesRegex(redis.ResponseError, "memory"):
             for number in range(50):  # the filler's connection has freed a little memory
-                agent.set(f"large:{number}", os.urandom(60_000), nx=True, ex=3600)
-        time.sleep(MAX_TTL + 5)
+                agent.set(f"large:{number}", os.urandom(60_000), nx=True, ex=MAX_TTL)
         self.assertTrue(held.reacquire())
         held.release()
         states = run("docker", "inspect", "--format={{.RestartCount}} {{.State.OOMKilled}}", *compose("ps", "-q", *NODES).split())
@@ -246,16 +252,16 @@ class Compose(unittest.TestCase):
         images.import_tree(images.redis_tree(), "redis:7.4.12-bookworm", images.REDIS_SETTINGS)
         carry_out(REMOVE)
         compose("--file", released.name, "up", "--wait")
-        before, agent = passwords(), connect()
-        self.assertTrue(agent.set("upgraded", "first", nx=True, ex=3600))
+        before = passwords()
         self.setUp()
+        ask_nodes("EVAL", STORE, "1", "redlock:test:upgraded")
         with locks_in_use():  # the first step of a rolling upgrade
             compose("up", "--detach", "--no-deps", "--force-recreate", "node1")
             self.setUp()
         compose("up", "--wait")
         self.setUp()
         self.assertEqual(passwords(), before)
-        self.assertEqual(agent.get("upgraded"), b"first")
+        self.assertEqual(ask_nodes("GET", "redlock:test:upgraded"), ["first"] * 5)
 
     def down_and_up(self, *options: str) -> None:
         """The next holder gets the lock only when the first one's time is over, and has a larger fencing token."""

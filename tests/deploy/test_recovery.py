@@ -1,4 +1,4 @@
-"""start-node.sh brings real servers back after a power loss or a change of image, and never frees a long lock."""
+"""start-node.sh brings real servers back after a power loss or a change of image, and never loses a stored key."""
 
 import functools
 import itertools
@@ -12,9 +12,8 @@ from pathlib import Path
 
 import redis
 from containers import PROGRAM, ROOT, eventually, run, skip
-from shared.ports import free_port
 from shared.processes import Process
-from shipped_node import ShippedNode, succeeds
+from shipped_node import STORE, ShippedNode, succeeds
 
 REDIS, VALKEY, NEWEST_REDIS, NEWEST_VALKEY = "redis-7.4", "valkey-8.0", "redis-next", "valkey-next"
 SERVERS = (REDIS, VALKEY, NEWEST_REDIS, NEWEST_VALKEY)
@@ -134,44 +133,43 @@ class OneNode(unittest.TestCase):
 
 
 class Recovery(unittest.TestCase):
-    """Each fault hits all five nodes while no agent runs, so only the nodes' own files can preserve a lock."""
+    """Each fault hits all five nodes. The keys are written directly, since no lock would outlast the quarantine."""
 
     def setUp(self) -> None:
         top = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.nodes = [Node(top / str(number)) for number in range(5)]
         for node in self.nodes:
             self.addCleanup(run, "umount", "--lazy", node.data)
-        urls, port = ",".join(f"redis://locker:secret@127.0.0.1:{node.port}" for node in self.nodes), free_port()
+        urls, socket = ",".join(f"redis://locker:secret@127.0.0.1:{node.port}" for node in self.nodes), top / "agent.sock"
         settings = {"REDLOCK_NODES": urls, "REDLOCK_MAX_TTL": "2s"}  # each test settles several times
-        self.agent = Process([PROGRAM, "agent", "--listen", f"127.0.0.1:{port}"], top / "agent.log", settings)
-        self.client = redis.Redis("127.0.0.1", port)
+        self.agent = Process([PROGRAM, "agent", "--listen", f"unix:{socket}"], top / "agent.log", settings)
+        self.client = redis.Redis(unix_socket_path=str(socket))
         self.addCleanup(self.power_off)
-        self.held: list[str] = []
+        self.stored: list[str] = []
         self.power_on()
-        self.acquire("in-snapshot")
+        self.store("in-snapshot")
         for node in self.nodes:
             node.write_snapshot()
-        self.acquire("in-log")
+        self.store("in-log")
         self.power_off()
 
-    def acquire(self, name: str) -> None:
-        self.assertTrue(self.client.set(name, "first", nx=True, ex=3600))
-        eventually(lambda: all(node.client.pttl(f"lock:{name}") > 60_000 for node in self.nodes), "all nodes have the lock")
-        self.held.append(name)
+    def store(self, name: str) -> None:
+        for node in self.nodes:
+            node.client.eval(STORE, 1, f"lock:{name}")
+        self.stored.append(f"lock:{name}")
 
     def power_off(self) -> None:
         for process in (self.agent, *self.nodes):
             process.kill()
 
     def power_on(self) -> None:
-        """Waits until locks are granted again, and checks that the long locks still belong to their first holder."""
+        """Waits until locks are granted again, and checks that every node still has the stored keys."""
         for node in self.nodes:
             self.assertTrue(node.starts(), node.log.read_text())
         self.agent.start()
         eventually(lambda: succeeds(self.client, "SET", "free", "me", "NX", "PX", "1000"), "the nodes have settled")
-        for name in self.held:
-            self.assertFalse(self.client.set(name, "second", nx=True, ex=1), f"{name} has two holders")
-            self.assertEqual(self.client.get(name), b"first")
+        for node, key in itertools.product(self.nodes, self.stored):
+            self.assertEqual(node.client.get(key), b"first", key)
 
     def assert_repaired(self, originals: list[bytes]) -> None:
         for node, original in zip(self.nodes, originals, strict=True):
@@ -189,7 +187,7 @@ class Recovery(unittest.TestCase):
         originals = [node.tear_log(tail) for node, tail in zip(self.nodes, tails, strict=True)]
         self.power_on()
         self.assert_repaired(originals)
-        self.acquire("after-repair")
+        self.store("after-repair")
         self.power_off()
         self.power_on()
 
@@ -203,7 +201,7 @@ class Recovery(unittest.TestCase):
                 self.assert_repaired(originals)
             for node in self.nodes:
                 node.write_snapshot()
-            self.acquire(f"step-{step}")
+            self.store(f"step-{step}")
             self.power_off()
 
     def test_damage_that_may_hide_a_lock_keeps_the_nodes_down(self) -> None:

@@ -9,7 +9,6 @@ from pathlib import Path
 import redis
 from containers import PROGRAM, eventually
 from shared import manual
-from shared.ports import free_port
 from shared.processes import Process
 from shipped_node import RUNBOOK, Operator, ShippedNode, succeeds
 
@@ -22,8 +21,8 @@ class Runbook(unittest.TestCase):
             self.addCleanup(node.kill)
             self.assertTrue(node.starts())
         self.operator = Operator([], str(self.top / "0/etc/redlock/doctor"))
-        self.port = free_port()
-        self.client = redis.Redis("127.0.0.1", self.port)
+        self.socket = self.top / "agent.sock"
+        self.client = redis.Redis(unix_socket_path=str(self.socket))
         self.agent = Process([], self.top / "agent.log")
         self.addCleanup(lambda: self.agent.kill())
 
@@ -36,7 +35,7 @@ class Runbook(unittest.TestCase):
     def use(self, nodes: list[ShippedNode]) -> None:
         self.configure(nodes)
         self.agent.end()
-        self.agent = Process([*self.operator.cli, "agent", "--listen", f"127.0.0.1:{self.port}"], self.agent.log)
+        self.agent = Process([*self.operator.cli, "agent", "--listen", f"unix:{self.socket}"], self.agent.log)
         self.agent.start()
         eventually(lambda: succeeds(self.client, "SET", "free", "me", "NX", "PX", "1000"), "locks are granted")
         for node in nodes:
@@ -50,13 +49,12 @@ class Runbook(unittest.TestCase):
     def test_every_command(self) -> None:
         nodes, run = self.nodes, self.operator.run
         self.use(nodes[:5])
-        self.operator.find_and_break_locks(self.client)
+        self.operator.find_and_break_locks(self.client, max_ttl_seconds=3)
         run("help status")
         run("run --ttl 3s job -- true")
 
         self.restart_empty(nodes[0])
         run("init --force --yes")
-        self.assertTrue(self.client.set("kept", "me", nx=True, ex=3600))
         self.restart_empty(nodes[1])
         run(f"probe {nodes[1].address} --wait 2m")
         nodes[2].client.set("redlock:guard", "corrupt")
@@ -74,7 +72,6 @@ class Runbook(unittest.TestCase):
         self.configure(nodes[4:])
         run("init --reconfigure --yes")
         self.use(nodes[4:])
-        self.assertEqual(self.client.get("kept"), b"me")
 
         for line in (*manual.inline(RUNBOOK, "redlock "), *manual.inline(RUNBOOK, "--")):
             words = set(re.findall(r"(?<=^redlock )\w+|(?<!\S)-[\w-]+", line))

@@ -203,6 +203,11 @@ class Units(unittest.TestCase):
                 self.assertTrue(locks(client(0, "root")))
                 self.assertFalse(locks(client(1000, other)))
 
+    def test_the_agent_has_no_port_for_clients_by_default(self) -> None:
+        self.start()
+        eventually(locks, "the agent gives a lock")
+        self.assertFalse(works("exec 3<>/dev/tcp/127.0.0.1/6380"))
+
     def test_a_credential_passes_the_clients_password(self) -> None:
         sh("umask 077; echo secret >/etc/redlock/clients.password")
         drop_in("redlock-agent", CREDENTIAL)

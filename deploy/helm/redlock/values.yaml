@@ -3,7 +3,7 @@
 # All clients depend on the next five values, and on whether TLS is on. An upgrade cannot change them.
 # The number of nodes. Five can lose one more while one restarts; three cannot.
 nodes: 5
-# The longest ttl of a lock, and the time for which a restarted node does not vote.
+# The longest TTL of any lock, also through an agent, and the time for which a restarted node does not vote.
 maxTtl: 30s
 # The nodes refuse clients with another deployment name.
 deployment: default

@@ -43,8 +43,9 @@ def event(kind: str, **fields: object) -> None:
 
 class Agent:
     def __init__(self) -> None:
-        host, port = os.environ["LOCKS_URL"].removeprefix("redis://").split(":")
-        self.stream = socket.create_connection((host, int(port))).makefile("rw", newline="\r\n")
+        connection = socket.socket(socket.AF_UNIX)
+        connection.connect(os.environ["LOCKS_URL"].removeprefix("unix://"))
+        self.stream = connection.makefile("rw", newline="\r\n")
 
     def ask(self, *arguments: str) -> str:
         """Returns the answer, which is one line for all commands here."""

@@ -3,8 +3,8 @@
 # chart's files/start-node.sh, run scripts/update-compose to copy it into compose.yaml.
 #
 # It creates the users of docs/operate/acl.md, fits maxmemory to the container, and repairs the data files where that
-# loses no acknowledged write. It never starts a damaged node empty: a power loss or a new image hits all nodes alike,
-# and settling does not outlast long locks, so they would be granted twice.
+# loses no acknowledged write. It never starts a damaged node empty, because a power loss or a new image hits all
+# nodes alike: the deployment would forget its settings, and any long locks that older agents have stored.
 set -eu
 export LC_ALL=C
 run_dir=${RUN_DIR:-/run/redis}
@@ -79,7 +79,6 @@ END
   [ "$(tail -c 1 "$1" | od -An -tx1)" != ' 00' ] || [ "$valid" = 0 ] || max_damage=1048576
   [ $((size - valid)) -le "$max_damage" ] || return 0
   repair "$1" "ends with $((size - complete)) bytes of an unfinished write" head -c "$complete" "$1"
-  warn "if this disk ignores fsync, those bytes may have held long locks."
 }
 
 setting() { # NAME DEFAULT
@@ -131,7 +130,7 @@ memory_limit() {
 locker=$(passwords locker)
 doctor=$(passwords doctor)
 # Nobody can log in as `default`, but the server replays its log with that user's permissions. Without them, it skips
-# the transactions that scripts have written, and so loses long locks.
+# the transactions that scripts have written, and so loses locks.
 # SCAN ignores key permissions. `locker` may use it here, since these nodes store no other application's keys.
 cat >"$run_dir/users.acl" <<END
 user default off ~* +@all
