@@ -223,17 +223,17 @@ groups:
           description: >-
             A full node grants no locks. Raise its maxmemory or delete other data.
 
-      # The ratio is estimated from a sample, so it is averaged.
-      - alert: RedlockManyLongLocks
-        expr: avg_over_time(redlock_deployment_long_lock_usage_ratio[10m]) > 0.6
-        for: 5m
+      # Only agents of 0.8 and earlier store such locks. Short ones end within 15 minutes, without anybody's help.
+      - alert: RedlockStoredLongLocks
+        expr: redlock_deployment_long_locks > 0
+        for: 15m
         labels:
           severity: warning
         annotations:
-          summary: Long locks use more than 60% of their limit.
+          summary: The nodes store locks that last longer than max_ttl.
           description: >-
-            At the limit, agents refuse new keys of the largest group, so duplicate requests may be processed again. Run
-            `redlock doctor` to find that group, and shorten its TTL.
+            If nodes lose their data, such a lock can get a second holder. Run `redlock status` to list these locks. Upgrade
+            all agents, and let the locks end before you restart nodes.
 
       # 5% of the lock commands, so that PINGs cannot hide the failures. When all nodes restart, the errors leave the window
       # before `for` has passed.
@@ -263,6 +263,18 @@ groups:
           description: >-
             Check the agent and client logs for the error. Common causes are a wrong password, an unsupported command, and a
             key that `--keys` does not allow.
+
+      # Some libraries hide this error, and a scheduled job may cause it only once a day, so a single refusal counts.
+      - alert: RedlockAgentTtlRefused
+        expr: sum without (outcome) (increase(redlock_agent_commands_total{outcome="max_ttl"}[15m])) > 0
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: Agent {{ $labels.instance }} refused a lock whose TTL is missing or exceeds max_ttl.
+          description: >-
+            The application may be skipping its work. Find the lock name in the agent's log by searching for MAXTTL. Give
+            that lock a shorter TTL, or raise max_ttl, which lengthens the quarantine.
 
       # As with RedlockLeasesLost, a single loss is worth a look.
       - alert: RedlockAgentLocksLost

@@ -369,28 +369,28 @@ tests:
     alert_rule_test:
       - {alertname: RedlockNodeMemory, eval_time: 3m, exp_alerts: []}
 
-  - name: Markers fill the room for long locks
+  - name: An older agent has left a lock without expiry
     interval: 1m
     input_series:
-      - series: redlock_deployment_long_lock_usage_ratio
-        values: 0.7x20
+      - series: redlock_deployment_long_locks
+        values: 1x20
     alert_rule_test:
-      - alertname: RedlockManyLongLocks
-        eval_time: 12m
+      - alertname: RedlockStoredLongLocks
+        eval_time: 16m
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: Long locks use more than 60% of their limit.
+              summary: The nodes store locks that last longer than max_ttl.
               description: >-
-                At the limit, agents refuse new keys of the largest group, so duplicate requests may be processed again. Run
-                `redlock doctor` to find that group, and shorten its TTL.
-  - name: Half of the room for long locks is in use
+                If nodes lose their data, such a lock can get a second holder. Run `redlock status` to list these locks.
+                Upgrade all agents, and let the locks end before you restart nodes.
+  - name: The last long lock ends after five minutes
     interval: 1m
     input_series:
-      - series: redlock_deployment_long_lock_usage_ratio
-        values: 0.5x20
+      - series: redlock_deployment_long_locks
+        values: 1x5 0x20
     alert_rule_test:
-      - {alertname: RedlockManyLongLocks, eval_time: 12m, exp_alerts: []}
+      - {alertname: RedlockStoredLongLocks, eval_time: 16m, exp_alerts: []}
 
   - name: A certificate has 10 days left
     interval: 1m
@@ -499,6 +499,23 @@ tests:
         values: 0+90x20
     alert_rule_test:
       - {alertname: RedlockAgentErrors, eval_time: 16m, exp_alerts: []}
+
+  - name: An agent refused one TTL
+    interval: 1m
+    input_series:
+      - series: redlock_agent_commands_total{job="agent", instance="web1", outcome="max_ttl"}
+        values: 0x4 1x30
+    alert_rule_test:
+      - alertname: RedlockAgentTtlRefused
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: agent, instance: web1}
+            exp_annotations:
+              summary: Agent web1 refused a lock whose TTL is missing or exceeds max_ttl.
+              description: >-
+                The application may be skipping its work. Find the lock name in the agent's log by searching for MAXTTL.
+                Give that lock a shorter TTL, or raise max_ttl, which lengthens the quarantine.
+      - {alertname: RedlockAgentTtlRefused, eval_time: 30m, exp_alerts: []}
 
   - name: An agent lost a lock
     interval: 1m
