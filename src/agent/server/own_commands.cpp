@@ -191,6 +191,8 @@ expected<keeper::Leases::Request, std::string> OwnCommands::lease_for(const Want
   for (std::string& key : keys) key = stored_name(LockPlace{caller.database, key}.name());
   if (const auto first = LockName::make(keys.front()); !first)
     return Wrong(keeper::error_text(first.error()));
+  if (auto refusal = keeper::refusal_of_ttl(keeper_.nodes.config(), keys.front(), wanted.options.ttl.value()))
+    return Wrong(std::move(*refusal));
   if (const auto error = validate(wanted.options, options_)) return Wrong(keeper::error_text(*error));
   auto names = core::distinct_names(keys);
   const auto sharing = core::sharing_of(wanted.shared, wanted.permits);
@@ -290,7 +292,7 @@ void OwnCommands::inspect(const LockName& name, OnReply answer) {
       facts.push_back(std::move(value));
     };
     add("token", Reply::bulk(state.token == core::kOtherOwner ? "" : state.token.to_string()));
-    const Millis left = seen->is_long ? state.left : seen->key_ttl;
+    const Millis left = std::max(state.left, seen->key_ttl);
     add("time_left", Reply::integer(left == keeper::kEndless ? -1 : left.count()));
     add("waiting", Reply::integer(seen->waiting));
     if (const auto holder = core::read_holder_text(seen->note)) {

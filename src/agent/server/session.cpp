@@ -39,9 +39,9 @@ Session::Session(Shared& shared, std::function<void(Reply)> push)
       }) {}
 
 Session::~Session() {
+  shared_.channels.end(id_);
   shared_.leases.end(id_);
   shared_.own.end(id_);
-  shared_.channels.end(id_);
   shared_.signals.end(id_);
 }
 

@@ -54,8 +54,6 @@ class Session {
   [[nodiscard]] std::size_t held() const { return multi_.held() + name_.size() + shared_.channels.held(id_); }
   // The version of the protocol that the client understands.
   [[nodiscard]] int protocol() const { return protocol_; }
-  // The agent closes the connection. The client may still be at work, so its leases are left to expire.
-  void turn_away() { shared_.leases.lose_all_of(id_, "the agent closed the holder's connection"); }
   // See CommandOrder::set_full().
   void set_full(bool is_full) { order_->set_full(is_full); }
   // Whether the client has sent QUIT.

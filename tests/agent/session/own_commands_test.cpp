@@ -109,9 +109,9 @@ TEST_F(SessionOwn, InspectDescribesTheHolder) {
   EXPECT_EQ(ask(me, "REDLOCK.INSPECT n"), "{token token time_left 3000 waiting 0}");
   pass(2s);
   EXPECT_EQ(keeper::read_body(nodes[0].data.values.begin()->second.record.body).value().text, "backup");
-  ask(me, "REDLOCK.ACQUIRE r 3000 SHARED; SET endless v NX; SET short v NX PX 1000");
+  ask(me, "REDLOCK.ACQUIRE r 3000 SHARED; SET longest v NX PX 30000; SET short v NX PX 1000");
   EXPECT_EQ(ask(me, "REDLOCK.INSPECT r"), "{token '' time_left 3000 waiting 0}");
-  EXPECT_TRUE(mentions(ask(me, "REDLOCK.INSPECT endless"), {"time_left -1"}));
+  EXPECT_TRUE(mentions(ask(me, "REDLOCK.INSPECT longest"), {"time_left 30"}));
   ask(me, "REDLOCK.INSPECT short");
   EXPECT_EQ(Millis{me.last.parts.at(3).number},
             nodes[0].keys(now()).at("lock:short").expires - nodes[0].clock.read(now()));
@@ -133,8 +133,6 @@ TEST_F(SessionOwn, WrongCallsAreRefusedWithTheirReason) {
                                            {"INSPECT n 9000", "arguments"},
                                            {"RELEASE n x", "token"},
                                            {"ACQUIRE n x", "TTL"},
-                                           {"ACQUIRE n 30001", "max_ttl"},
-                                           {"REQUEST n id 30001", "max_ttl"},
                                            {"REQUEST n id 9000 NOTIFY", "channel"},
                                            {"REQUEST n id 9000 RESUME", "syntax"},
                                            {"REQUEST n id 9000 X y", "syntax"},
@@ -156,6 +154,12 @@ TEST_F(SessionOwn, WrongCallsAreRefusedWithTheirReason) {
   }
   send(me, {"REDLOCK.REQUEST", "n", "", "9000"});
   EXPECT_EQ(ask(me, "REDLOCK.REQUEST n " + longest + " 9000 WAIT 0 NOTIFY " + longest), "ERR [waiting]");
+}
+
+TEST_F(SessionOwn, ATtlAboveTheLimitHasItsOwnErrorCode) {
+  EXPECT_EQ(ask(me, "REDLOCK.ACQUIRE n 30001; REDLOCK.REQUEST n id 30001"), "MAXTTL MAXTTL");
+  EXPECT_TRUE(mentions(me.last.text, {"max_ttl"}));
+  EXPECT_EQ(ask(me, "REDLOCK.ACQUIRE n 30000"), "token");
 }
 
 TEST_F(SessionOwn, OnlyBlockingCommandsCountAsWaiting) {

@@ -47,6 +47,7 @@ class SessionDriver : public keeper::KeeperDriver {
                journal,
                KeyPolicy(std::move(keys), journal)} {
     operations.signalled = [this](const std::string& name) { channels.signal(name); };
+    operations.awaited = std::bind_front(&Channels::wake_when_free, &channels);
   }
   ~SessionDriver() override {
     idle_host.close();
@@ -81,7 +82,7 @@ class SessionDriver : public keeper::KeeperDriver {
   std::vector<std::string> log;
   Statistics statistics;
   Journal journal{statistics, [this](LogLevel /*level*/, std::string_view line) { log.emplace_back(line); }};
-  keeper::Operations operations{first.keeper->nodes, first.locks(), false};
+  keeper::Operations operations{first.keeper->nodes, first.locks()};
   OwnCommands own;
   SignalWaits signals{first.keeper->nodes, operations};
   Channels channels{*first.keeper, signals, [](std::string_view /*notice*/) {}};

@@ -1,5 +1,4 @@
 // The commands for keys of any type, and those without a key.
-#include <algorithm>
 #include <cstdint>
 #include <string>
 
@@ -8,12 +7,6 @@
 
 namespace redlock::keeper {
 namespace {
-
-// A script that finds another owner in a hash answers with the key's TTL, and its client sleeps for that long
-// or until a message comes. Messages may be lost, and programs that use the library send none. So such a
-// script is told at most these times.
-constexpr Millis kMaxSleep{1000};
-constexpr Millis kMaxSleepForForeign{100};
 
 Reply remove(Transaction& keys, const Arguments& args) {
   std::int64_t removed = 0;
@@ -55,13 +48,11 @@ Reply type(Transaction& keys, const Arguments& args) {
 
 template <const Millis& Unit>
 Reply time_left(Transaction& keys, const Arguments& args) {
-  const Key& key = keys.at(args[1]);
+  Key& key = keys.at(args[1]);
   if (!key.exists) return Reply::integer(-2);
   if (!keys.sees_ttl(args[1])) return Transaction::wait();
-  Millis ttl = key.ttl;
-  if (key.is_others && keys.is_in_script && Unit == kMillisecond)
-    ttl = std::min(ttl, key.is_foreign() ? kMaxSleepForForeign : kMaxSleep);
-  return Reply::integer(ttl == kEndless ? -1 : (ttl + Unit / 2) / Unit);
+  key.is_awaited = key.is_others && keys.is_in_script;
+  return Reply::integer(key.ttl == kEndless ? -1 : (key.ttl + Unit / 2) / Unit);
 }
 
 template <const Millis& Unit, bool IsMoment>

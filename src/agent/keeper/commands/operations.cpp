@@ -8,6 +8,7 @@
 #include "agent/keeper/commands/limits.h"
 #include "agent/keeper/commands/signal_program.h"
 #include "agent/keeper/commands/watched_read.h"
+#include "agent/keeper/jobs/job.h"
 #include "agent/keeper/state/contents.h"
 #include "lock/core/api/lock_request.h"
 
@@ -20,9 +21,8 @@ using Kind = KeyState::Kind;
 // locks.
 constexpr int kMaxRuns = 400;
 constexpr int kMaxCostlyRuns = 40;  // of a script or transaction
-// After this many refusals of a lock that reads as free, the agent reports it as held. Either another agent
-// keeps it for a client that polls, or leftover keys prevent a majority.
-constexpr int kMaxRefusals = 2;
+// If the nodes refuse a lock that then reads as free, a program tries to acquire it at least this often.
+constexpr int kMinRefusals = 2;
 // The most programs that run in one loop iteration, and the most time for them. Then the loop serves renewals
 // and other clients.
 constexpr int kRunsAtOnce = 128;
@@ -31,7 +31,7 @@ constexpr Micros kTurn{2'000};
 // reply.
 constexpr Millis kMomentary{100};
 
-// See kMaxRefusals.
+// Stands for a lock that another agent keeps for a client that polls.
 KeyState placeholder() {
   return {.kind = Kind::held, .left = Millis{1}};
 }
@@ -55,6 +55,7 @@ struct Operations::Operation {
   std::size_t blocked_in = 0;  // the number of queues in which this operation is not yet the first
   int runs = 0;
   int refusals = 0;
+  Instant first_refusal{};
   bool trusts_memory = true;
   bool has_caught_up = false;  // with the backlog
   States states{};             // what the nodes have said
@@ -78,8 +79,8 @@ struct Operations::Operation {
   std::vector<Message> messages{};
 };
 
-Operations::Operations(Nodes& nodes, Store& store, bool strict_ttl)
-    : nodes_(nodes), store_(store), strict_ttl_(strict_ttl), backlog_(nodes, store, slow_) {
+Operations::Operations(Nodes& nodes, Store& store)
+    : nodes_(nodes), store_(store), backlog_(nodes, store, slow_) {
   backlog_.publish = [this](const Message& message) { publish ? publish(message) : void(); };
 }
 
@@ -153,7 +154,7 @@ void Operations::advance(const Shared& one) {
   // The key is changing hands, and the program cannot do with a placeholder for its value.
   const auto is_placeholder = [](const auto& named) { return named.second == placeholder(); };
   if (transaction.error() && std::erase_if(one->states, is_placeholder) > 0) return make_ready(one);
-  one->error = transaction.error() ? transaction.error() : refusal_of(nodes_.config(), changes, strict_ttl_);
+  one->error = transaction.error() ? transaction.error() : refusal_of(nodes_.config(), changes);
   for (const auto& [name, made] : one->made) {
     const auto is_made = [&made = made](const Change& change) { return is_same(change, made); };
     const bool is_harmless =
@@ -165,6 +166,8 @@ void Operations::advance(const Shared& one) {
           quoted_key(name) + " did take effect";
   }
   if (one->error) return finish(one, Reply::error(*one->error));
+  if (awaited && changes.empty())
+    for (const std::string& name : transaction.awaited()) awaited(name, states.at(name));
   one->signals = transaction.signals();
   one->messages = transaction.messages();
   one->is_second = false;
@@ -213,15 +216,19 @@ void Operations::hear(const std::string& name, std::uint64_t asked_for,
   if (queue->second.said_for != 0) queue->second.said = std::move(said);
 }
 
-void Operations::see(Operation& one, const std::string& name, const expected<KeyState, std::string>& found) {
+// A lock that was refused but reads as free is not reported as held (rule A3), unless it is reserved.
+void Operations::see(Operation& one, const std::string& name,
+                     const expected<KeyState, std::string>& found) const {
   if (!found) {
     one.error = found.error();
     return;
   }
   KeyState& state = one.states[name];
-  const bool is_kept =
-      state.kind == Kind::taken && found->kind == Kind::missing && one.refusals >= kMaxRefusals;
-  state = is_kept ? placeholder() : *found;
+  const bool is_elusive =
+      state.kind == Kind::taken && found->kind == Kind::missing && one.refusals >= kMinRefusals;
+  state = is_elusive && found->is_reserved ? placeholder() : *found;
+  if (is_elusive && !found->is_reserved && core::passed(one.first_refusal + Job::kRoundTimeout, nodes_.now()))
+    one.error = "NOQUORUM " + quoted_key(name) + " is free, but other attempts are in the way; try again";
 }
 
 void Operations::look(const Shared& one, const std::vector<std::string>& names) {
@@ -301,11 +308,10 @@ void Operations::on_made(Operation& one, const Change& change, const KeyState& b
     made.token = outcome->token;
     made.change = outcome->change;
     claims_.on_made(one.program.client, change, takes(change) ? made.token : change.token);
-    // The reply must reach the client while the lock is still valid. A long lock sets no such deadline,
-    // because its keys outlive the agent's lease.
+    // The reply must reach the client while the lock is still valid.
     const bool is_momentary = !one.second.empty() && change.ttl <= kMomentary;
     const bool promises_time = change.kind != Change::Kind::release && !change.keeps_ttl && !is_momentary;
-    if (promises_time && outcome->valid_until != Instant{} && !outcome->is_long)
+    if (promises_time && outcome->valid_until != Instant{})
       one.good_until = core::within_both(one.good_until.value_or(outcome->valid_until), outcome->valid_until);
   }
 }
@@ -322,7 +328,7 @@ void Operations::on_all_made(const Shared& one) {
     one->is_confirming = true;
     return look(one, std::exchange(one->premises, {}));
   }
-  ++one->refusals;
+  if (one->refusals++ == 0) one->first_refusal = nodes_.now();
   // A second change that got an error may have been made. Its takes then stay: libraries set such a key to
   // remember that they must not repeat the change.
   if (!one->error || !one->is_second) give_back_takes(*one);
@@ -376,7 +382,7 @@ void Operations::fail(const Shared& one, const Reply& reply) {
   const bool may_repeat = reply.is_error(WireError::no_quorum) && !(is_partial && one->in_doubt.empty());
   const auto end = [this, one, reply, may_repeat] {
     const auto answer = [one, reply] { one->done(reply, std::nullopt); };
-    auto failed = may_repeat ? FailedProgram::of(one->program, nodes_, claims_, strict_ttl_) : std::nullopt;
+    auto failed = may_repeat ? FailedProgram::of(one->program, nodes_, claims_) : std::nullopt;
     leave_queues(*one);
     if (!failed) return answer();
     failed->sent = {one->in_doubt, one->messages};

@@ -35,8 +35,7 @@ class Operations {
   // If the program has taken or extended locks, its reply must not reach the client after `good_until`.
   using Done = std::function<void(Reply reply, std::optional<Instant> good_until)>;
 
-  // With `strict_ttl`, locks that last longer than max_ttl are refused.
-  Operations(Nodes& nodes, Store& store, bool strict_ttl);
+  Operations(Nodes& nodes, Store& store);
 
   // Calls `done` exactly once, never from inside the call.
   void start(Program program, Done done);
@@ -45,9 +44,11 @@ class Operations {
     return slow_.rank_of(program.rank) != 0 || program.would_take(nodes_.wall());
   }
 
-  // Both may be empty. The second is called when a signal is set, with the name of its key on the nodes.
+  // These may be empty. `signalled` is called when a signal is set, with the name of its key on the nodes,
+  // and `awaited` when a script has found another owner's lock and read its TTL.
   std::function<void(const Message&)> publish;
   std::function<void(const std::string& name)> signalled;
+  std::function<void(const std::string& name, const KeyState&)> awaited;
   [[nodiscard]] Backlog& backlog() { return backlog_; }
 
  private:
@@ -69,7 +70,7 @@ class Operations {
   void hear(const std::string& name, std::uint64_t asked_for, expected<KeyState, std::string> said);
   void look(const Shared& one, const std::vector<std::string>& names);
   void on_looked(const Shared& one, const std::string& name, const expected<KeyState, std::string>& found);
-  static void see(Operation& one, const std::string& name, const expected<KeyState, std::string>& found);
+  void see(Operation& one, const std::string& name, const expected<KeyState, std::string>& found) const;
   void make(const Shared& one, const std::vector<Change>& changes, const States& states);
   void on_made(Operation& one, const Change& change, const KeyState& before,
                const expected<Outcome, std::string>& outcome);
@@ -82,7 +83,6 @@ class Operations {
 
   Nodes& nodes_;
   Store& store_;
-  const bool strict_ttl_;
   SlowLane slow_{nodes_};
   Claims claims_;
   Backlog backlog_;

@@ -11,12 +11,13 @@
 namespace redlock::keeper {
 
 // An error begins with its code. Clients depend on the code; the rest is only for people.
-enum class WireError : std::uint8_t { generic, no_quorum, no_script, other };
+enum class WireError : std::uint8_t { generic, no_quorum, max_ttl, no_script, other };
 
 inline WireError code_of(std::string_view error) {
   const std::string_view code = error.substr(0, error.find(' '));
   if (code == "ERR") return WireError::generic;
   if (code == "NOQUORUM") return WireError::no_quorum;
+  if (code == "MAXTTL") return WireError::max_ttl;
   return code == "NOSCRIPT" ? WireError::no_script : WireError::other;
 }
 

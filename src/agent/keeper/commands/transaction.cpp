@@ -233,12 +233,15 @@ Reply Transaction::publish(Message message) {
 // ---- when the program has ended
 
 // A key that was assumed to be free must be read from the nodes, unless the program takes it. Taking it tests
-// the assumption anyway.
+// the assumption anyway. A take without a TTL would be refused, but may stand for a change that keeps the TTL
+// of a held lock, as HINCRBY does.
 std::vector<std::string> Transaction::wanted() const {
   if (name_bytes_ > kMaxNameBytes) return {};
   std::set<std::string> names = wanted_;
-  for (const auto& [name, key] : keys_)
-    if (key.before.kind == KeyState::Kind::assumed && !(key.changed && key.exists)) names.insert(name);
+  for (const auto& [name, key] : keys_) {
+    const bool is_taken = key.changed && key.exists && (key.ttl != kEndless || key.is_pushed);
+    if (key.before.kind == KeyState::Kind::assumed && !is_taken) names.insert(name);
+  }
   return {names.begin(), names.end()};
 }
 
@@ -263,6 +266,13 @@ std::vector<std::string> Transaction::premises() const {
   std::vector<std::string> names;
   for (const auto& [name, key] : keys_)
     if (key.relied_on && !key.differs() && !key.is_pushed) names.push_back(name);
+  return names;
+}
+
+std::vector<std::string> Transaction::awaited() const {
+  std::vector<std::string> names;
+  for (const auto& [name, key] : keys_)
+    if (key.is_awaited && key.before.kind == KeyState::Kind::held) names.push_back(name);
   return names;
 }
 

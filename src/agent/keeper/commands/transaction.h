@@ -42,9 +42,10 @@ struct Key {
   Millis ttl{0};  // from now on; or kEndless
   bool changed = false;
   bool sets_ttl = false;
-  bool relied_on = false;  // what the program does to other keys may depend on this one
-  bool compared = false;   // the program has seen the value, or makes sure that it is the right one
-  bool is_others = false;  // the program has looked for a field of this hash, and found another owner's
+  bool relied_on = false;   // what the program does to other keys may depend on this one
+  bool compared = false;    // the program has seen the value, or makes sure that it is the right one
+  bool is_others = false;   // the program has looked for a field of this hash, and found another owner's
+  bool is_awaited = false;  // a script has then read its TTL, for which its client probably sleeps
   bool is_unconditional = false;  // the program has set it without making sure that it is free
   bool is_deleted = false;        // the program has sent DEL for it
   bool is_pushed = false;         // the program makes it a signal, which is set after all other changes
@@ -113,6 +114,8 @@ class Transaction {
   [[nodiscard]] std::vector<Change> changes();
   // The locks that the program leaves as they are, although its changes may depend on them.
   [[nodiscard]] std::vector<std::string> premises() const;
+  // The locks with Key::is_awaited.
+  [[nodiscard]] std::vector<std::string> awaited() const;
   // What follows once the changes are made: the signals to set, and the messages to publish.
   [[nodiscard]] std::vector<Change> signals() const;
   [[nodiscard]] const std::vector<Message>& messages() const { return messages_; }

@@ -281,12 +281,6 @@ void Leases::lose_all(std::string_view why) {
   while (!leases_.empty()) lose(leases_.begin()->first, why);
 }
 
-void Leases::lose_all_of(std::uint64_t client, std::string_view why) {
-  const auto holder = holders_.find(client);
-  while (holder != holders_.end() && !holder->second.tokens.empty())
-    lose(*holder->second.tokens.begin(), why);
-}
-
 void Leases::revoke_if(const std::function<bool(const std::string& name)>& is_meant) {
   std::map<Token, std::string> revoked;
   for (const auto& [token, lease] : leases_)
@@ -380,7 +374,8 @@ void Leases::end(std::uint64_t client) {
   const auto holder = holders_.extract(client);
   if (!holder) return;
   cancel_calls(holder.mapped());
-  for (const Token token : holder.mapped().tokens) give_back(token, {});
+  for (const Token token : holder.mapped().tokens)
+    lose(token, "its holder's connection has ended; the lock remains held until it expires");
 }
 
 }  // namespace redlock::keeper

@@ -68,13 +68,13 @@ class Leases {
   // it, through `released_for_another`, which may be empty. That agent then calls on_released().
   std::function<void(const std::string& name, Token token)> released_for_another;
   void on_released(const std::string& name, Token token);
-  // Call this when the client has disconnected. Cancels its calls, and releases its locks.
+  // Call this when the client has disconnected. Cancels its calls, and loses its leases like lose_all(): a
+  // client library may reconnect without telling the holder (rule A1).
   void end(std::uint64_t client);
   // Cancels the calls of all clients, which get no answer.
   void cancel_all();
   // Reports all leases as lost, and leaves their keys to expire: their holders may still be at work.
   void lose_all(std::string_view why);
-  void lose_all_of(std::uint64_t client, std::string_view why);
   // Only for development: releases these leases while their holders may still be at work.
   void revoke_if(const std::function<bool(const std::string& name)>& is_meant);
 

@@ -11,13 +11,16 @@ void Journal::on_answer(const Reply& reply, bool is_quiet, Clock::time_point now
   if (reply.is_script_result) return void(++statistics_.commands.at(Statistics::nil));
   const bool is_nil = reply.kind == Reply::Kind::nil || reply.kind == Reply::Kind::nil_array;
   const bool is_down = reply.is_error(keeper::WireError::no_quorum);
+  const bool is_too_long = reply.is_error(keeper::WireError::max_ttl);
   ++statistics_.commands.at(is_down            ? Statistics::no_quorum
+                            : is_too_long      ? Statistics::max_ttl
                             : reply.is_error() ? Statistics::refused
                             : is_nil           ? Statistics::nil
                                                : Statistics::ok);
   if (!reply.is_error() || is_quiet || reply.is_error(keeper::WireError::no_script)) return;
-  write(is_down ? no_quorum : refused, now,
-        [&] { return "replied with " + printable(reply.text.substr(0, kMaxQuoted)); });
+  // Some libraries hide the refusal of a TTL, so other errors must not crowd it out of the log.
+  const Kind kind = is_down ? no_quorum : is_too_long ? max_ttl : refused;
+  write(kind, now, [&] { return "replied with " + printable(reply.text.substr(0, kMaxQuoted)); });
 }
 
 void Journal::on_lost(const std::string& name, std::string_view why, Clock::time_point now) {

@@ -39,7 +39,7 @@ class Journal {
   void on_misuse(Misuse misuse, const std::string& command, Clock::time_point now);
 
  private:
-  enum Kind : std::uint8_t { no_quorum, refused, lost, dropped, turned_away, kinds };
+  enum Kind : std::uint8_t { no_quorum, max_ttl, refused, lost, dropped, turned_away, kinds };
   struct Limit {
     Clock::time_point since{};
     int written = 0;

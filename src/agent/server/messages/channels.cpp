@@ -37,7 +37,10 @@ Channels::Channels(keeper::Keeper& keeper, SignalWaits& signals,
       id_(keeper.nodes.random().token.low),
       announce_(std::move(announce)),
       order_([this](const Notice& notice) { dispatch(notice); }),
-      gap_alarm_(keeper.nodes) {}
+      gap_alarm_(keeper.nodes),
+      releases_(
+          keeper, [this](const std::string& channel) { return by_name_.contains(channel); },
+          std::bind_front(&Channels::deliver, this)) {}
 
 std::optional<std::string> Channels::refusal(std::uint64_t client, By by, const Arguments& args) const {
   const auto found = subscribers_.find(client);

@@ -17,6 +17,7 @@
 #include "agent/keeper/keeper.h"
 #include "agent/server/base/names.h"
 #include "agent/server/messages/notice_order.h"
+#include "agent/server/messages/release_watch.h"
 #include "agent/server/messages/signal_waits.h"
 
 namespace redlock::agent {
@@ -44,6 +45,7 @@ class Channels {
   // Tells this agent's subscribers of redlock:lost.
   void report_loss(const std::string& name, const std::string& owner);
   void signal(const std::string& name);
+  void wake_when_free(const std::string& name, const KeyState& state) { releases_.start(name, state); }
   void announce_release(const std::string& name, Token token);
   // Call this with each notice from a node.
   void on_notice(std::string_view notice);
@@ -73,6 +75,7 @@ class Channels {
   std::uint64_t notices_ = 0;  // how many this agent has sent
   NoticeOrder order_;
   keeper::Nodes::Alarm gap_alarm_;
+  ReleaseWatch releases_;
 };
 
 }  // namespace redlock::agent

@@ -23,9 +23,21 @@ TEST_F(CommandOnKey, ReadsShowTheTypeAndTheTtl) {
           {"PTTL known", "ERR reads known"},
           {"PTTL taken", "ERR reads taken"},
           {"PEXPIRE known 9; PTTL known", "1 9 => extend known=me 9"},
-          {"HGET hash you; TTL hash; PTTL hash", "nil 5 1000"}});
+          {"HGET hash you; TTL hash; PTTL hash", "nil 5 5000"}});
+}
+
+TEST_F(CommandOnKey, OnlyAScriptThatReadsTheTtlOfAnotherOwnersLockAwaitsIt) {
+  const auto awaited_by = [this](const std::string& script) {
+    Transaction keys = begin();
+    for (const Arguments& args : commands_of(script)) keys.execute(args);
+    return keys.awaited();
+  };
+  EXPECT_EQ(awaited_by("HEXISTS hash you; PTTL hash; PTTL held"), Arguments{"hash"});
+  EXPECT_EQ(awaited_by("HEXISTS foreign you; PTTL foreign"), Arguments{"foreign"});
+  EXPECT_EQ(awaited_by("HEXISTS hash me; PTTL hash"), Arguments{});
+  EXPECT_EQ(awaited_by("HEXISTS hash you"), Arguments{});
   is_in_script = false;
-  expect({{"HGET hash you; PTTL hash", "nil 5000"}});
+  EXPECT_EQ(awaited_by("HEXISTS hash you; PTTL hash"), Arguments{});
 }
 
 TEST_F(CommandOnKey, ExpireSetsTheTtlIfItsOptionAllows) {
@@ -52,8 +64,8 @@ TEST_F(CommandOnKey, PersistRemovesTheTtlOfAnAgentsLock) {
 }
 
 TEST_F(CommandOnKey, OnlyAScriptMaySelectAnotherDatabase) {
-  expect(
-      {{"SELECT 15; SETNX held a", "OK 1 => take db15:held=a endless"}, {"SELECT 16; SELECT x", "ERR ERR"}});
+  expect({{"SELECT 15; SETNX held a", "OK 1 => take db15:held=a endless reads db15:held"},
+          {"SELECT 16; SELECT x", "ERR ERR"}});
   is_in_script = false;
   expect({{"SELECT 1", "refused"}});
 }

@@ -18,6 +18,7 @@ namespace redlock::keeper {
 class OnMemoryStore : public BareNodes, private Store {
  protected:
   // A command that ends with "=TEXT" ends the script unless that is its reply. The last reply is returned.
+  // A key that a command leaves without expiry gets a TTL of 9 s, so that SETNX and MSETNX can be used.
   Program program(const std::string& keys, const std::string& script) {
     return {words_of(keys), 0, [this, commands = commands_of(script)](Transaction& transaction) {
               ++runs;
@@ -26,6 +27,10 @@ class OnMemoryStore : public BareNodes, private Store {
                 const std::string wanted = args.back().starts_with('=') ? args.back().substr(1) : "";
                 if (!wanted.empty()) args.pop_back();
                 reply = transaction.execute(args);
+                for (const std::string& name : keys_of(args)) {
+                  if (!transaction.has_used(name)) continue;
+                  if (Key& key = transaction.at(name); key.sets_ttl && key.ttl == kEndless) key.ttl = 9s;
+                }
                 if (!wanted.empty() && text_of(reply) != wanted) break;
               }
               return reply;
@@ -56,6 +61,7 @@ class OnMemoryStore : public BareNodes, private Store {
 
   States locks;
   States memory;
+  KeyState free{KeyState::Kind::missing};  // what a read reports of any other lock
   Peek peeked;
   // Both are by call, such as "take a". An event happens once, before the call is executed.
   std::multimap<std::string, std::function<void()>> events;
@@ -64,7 +70,7 @@ class OnMemoryStore : public BareNodes, private Store {
   std::string doubt;    // of that refusal
   int runs = 0;
   std::int64_t good_for = 0;  // of the latest reply, in ms; -1: without a deadline
-  Operations operations{nodes, *this, false};
+  Operations operations{nodes, *this};
 
  private:
   void call(const std::string& text, std::function<void()> execute, std::function<void(std::string)> fail) {
@@ -79,8 +85,7 @@ class OnMemoryStore : public BareNodes, private Store {
   std::optional<Sighting> last_write(const std::string& /*name*/) override { return std::nullopt; }
   void look(const std::string& name, Looked done) override {
     call(
-        "look " + name,
-        [=, this] { done(locks.contains(name) ? locks.at(name) : KeyState{KeyState::Kind::missing}); },
+        "look " + name, [=, this] { done(locks.contains(name) ? locks.at(name) : free); },
         [done](const std::string& error) { done(unexpected<std::string>(error)); });
   }
   void peek(const std::string& name, Token /*expected*/, Peeked done) override {
@@ -106,8 +111,7 @@ class OnMemoryStore : public BareNodes, private Store {
     if (change.kind == Change::Kind::take) hold(change.name);
     KeyState& state = locks.at(change.name);
     state = {state.kind, state.token, change.value, change.ttl, ++ids_};
-    Outcome made{true,  state.token, host.now() + std::min<Millis>(change.ttl, 30s), change.ttl > 30s,
-                 false, ids_};
+    Outcome made{.made = true, .token = state.token, .valid_until = host.now() + change.ttl, .change = ids_};
     if (change.kind == Change::Kind::release) locks.erase(change.name);
     return made;
   }

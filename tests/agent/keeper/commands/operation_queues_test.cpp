@@ -18,9 +18,7 @@ class CommandQueues : public OnMemoryStore {
     return get;
   }
   bool is_in_backlog(const std::string& name) { return operations.backlog().has_any({name}); }
-  std::optional<FailedProgram> failed(const Program& one) {
-    return FailedProgram::of(one, nodes, claims, true);
-  }
+  std::optional<FailedProgram> failed(const Program& one) { return FailedProgram::of(one, nodes, claims); }
 
   Claims claims;
 };

@@ -51,7 +51,8 @@ TEST_F(CommandOrder, ACommandRunsAtMost400TimesAndAScript40Times) {
   EXPECT_EQ(runs, 40);
 }
 
-TEST_F(CommandOrder, AnOverwriteOutlastsAKeyThatKeepsChangingHands) {
+TEST_F(CommandOrder, AnOverwriteOutlastsAReservation) {
+  free.is_reserved = true;
   refused = "take a";
   for (const bool is_last : {false, false, true})
     events.emplace("look a", [=, this] { refused = is_last ? "" : refused; });
@@ -73,7 +74,21 @@ TEST_F(CommandOrder, TheKeysOfAScriptHaveAtMost2MiB) {
   EXPECT_TRUE(ask("a", script + " b") == "-> ERR");
 }
 
-TEST_F(CommandOrder, ALockThatReadsAsFreeButIsRefusedTwiceIsReportedAsHeld) {
+TEST_F(CommandOrder, AFreeLockThatIsRefusedIsTriedForASecondAndThenGivesAnError) {  // A3
+  refused = "take a";
+  for (const bool is_last : {false, false, false, true})
+    events.emplace("look a", [=, this] { refused = is_last ? "" : refused; });
+  EXPECT_TRUE(ask("a", "SETNX a me =0; PTTL a").ends_with("look a, take a, -> 1"));
+  EXPECT_EQ(locks.at("a").value, "me");
+
+  refused = "take b";
+  for (int look = 0; look < 4; ++look) events.emplace("look b", [this] { host.stop(300ms, 300ms); });
+  EXPECT_EQ(ask("b", "SETNX b me =0; PTTL b"),
+            "take b, look b, take b, look b, take b, look b, take b, look b, -> NOQUORUM");
+}
+
+TEST_F(CommandOrder, AReservedLockThatIsRefusedTwiceIsReportedAsHeld) {
+  free.is_reserved = true;
   refused = "take a";
   EXPECT_EQ(ask("a", "SETNX a me =0; PTTL a"), "take a, look a, take a, look a, -> 1");
   events.emplace("look a", [] {});
@@ -83,6 +98,12 @@ TEST_F(CommandOrder, ALockThatReadsAsFreeButIsRefusedTwiceIsReportedAsHeld) {
   for (int look = 0; look < 3; ++look)
     events.emplace("look a", [=, this] { look == 2 ? locks.clear() : void(); });
   EXPECT_TRUE(ask("a", "GETDEL a").ends_with("release a, look a, -> nil"));
+}
+
+TEST_F(CommandOrder, ATtlAboveTheLimitReachesNoNode) {
+  EXPECT_EQ(ask("a b", "SET a 1 PX 30000; SET b 1 PX 30001"), "-> MAXTTL");
+  EXPECT_EQ(ask("a", "SET a 1 PX 30000"), "take a, -> OK");
+  EXPECT_EQ(ask("a", "PEXPIRE a 30001"), "look a, -> MAXTTL");
 }
 
 TEST_F(CommandOrder, TooManyKeysAndInvalidNamesReachNoNode) {
@@ -201,7 +222,7 @@ TEST_F(CommandOrder, ChangesThatWereMadeAreNotRepeatedAndAreAnErrorIfTheProgramN
 TEST_F(CommandOrder, TheReplyMustArriveWhileTheTtlsThatItPromisesLast) {
   const std::pair<const char*, std::int64_t> rows[] = {{"SET a 1 PX 9; SET c 1 PX 20", 9},
                                                        {"PEXPIRE b 9", 9},
-                                                       {"SETNX a 1", -1},
+                                                       {"SETNX a 1", 9000},
                                                        {"DEL b", -1},
                                                        {"EXPIRE c 9", -1},
                                                        {"SET b 1 XX KEEPTTL", -1},

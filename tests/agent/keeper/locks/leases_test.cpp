@@ -125,7 +125,7 @@ TEST_F(KeeperLeases, ASettlingMinorityGetsItsKeyBack) {
   EXPECT_EQ(keys_of(token), 3);
 }
 
-TEST_F(KeeperLeases, ADisconnectReleasesLeasesAndCancelsCalls) {
+TEST_F(KeeperLeases, ADisconnectCancelsCallsAndLeavesLeasesToExpire) {
   options.wait = 60s;
   for (const Sharing sharing : {Sharing::exclusive, Sharing::readers}) {
     acquire(sharing);
@@ -141,17 +141,30 @@ TEST_F(KeeperLeases, ADisconnectReleasesLeasesAndCancelsCalls) {
     EXPECT_TRUE(nodes[0].live_entries(now()).empty());
     EXPECT_TRUE(has_keys());
     leases.end(1);
-    pass(1ms);
+    EXPECT_EQ(std::exchange(first.lost, {}), std::vector{token});
+    pass(2990ms);
+    EXPECT_TRUE(has_keys()) << "rule A1";
+    pass(100ms);
     EXPECT_FALSE(has_keys());
     EXPECT_EQ(result, "");
+  }
+}
+
+TEST_F(KeeperLeases, AHolderThatHasReconnectedCanRelease) {
+  for (const Sharing sharing : {Sharing::exclusive, Sharing::readers}) {
+    acquire(sharing);
+    leases.end(1);
+    pass(100ms);
+    EXPECT_EQ(release_through(first), "released");
+    pass(1s);
+    EXPECT_FALSE(has_keys());
   }
 }
 
 TEST_F(KeeperLeases, TheKeysOfLostLeasesAreLeftToExpire) {
   acquire(Sharing::readers, 1);
   acquire(Sharing::readers, 2);
-  run(first, [&] { leases.lose_all_of(3, "why"); });
-  run(first, [&] { leases.lose_all_of(2, "why"); });
+  leases.end(2);
   EXPECT_EQ(first.lost, std::vector{token});
   run(first, [&] { leases.lose_all("why"); });
   EXPECT_EQ(first.lost.size(), 2U);
