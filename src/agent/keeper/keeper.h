@@ -10,21 +10,16 @@
 #include "agent/keeper/locks/leases.h"
 #include "agent/keeper/locks/locks.h"
 #include "agent/keeper/nodes/nodes.h"
-#include "agent/keeper/nodes/replay_log.h"
 
 namespace redlock::keeper {
 
 // Call nodes.close() before the client is destroyed. This object must exist until the client's host has
 // closed.
 struct Keeper {
-  // LockContext (jobs/lock.h) describes `noted_value` and `lost`. `lost` is also called for the leases in
-  // `leases`.
+  // LockContext (jobs/lock.h) describes `noted_value`, and Leases describes `lost`.
   Keeper(client::Client& client, std::function<std::string(const std::string&)> noted_value,
          const Leases::Lost& lost)
-      : nodes(client),
-        locks({nodes, std::move(noted_value), lost}),
-        leases(nodes, locks, lost),
-        replay_log(nodes) {
+      : nodes(client), locks({nodes, std::move(noted_value)}), leases(nodes, locks, lost) {
     nodes.clock_stopped = [this] {
       leases.lose_all("this machine's clock was paused");
       locks.distrust();
@@ -34,7 +29,6 @@ struct Keeper {
   Nodes nodes;
   Locks locks;
   Leases leases;
-  ReplayLog replay_log;
 };
 
 }  // namespace redlock::keeper

@@ -34,7 +34,7 @@ class FailedCommand : public ProgramDriver {
 
 TEST_F(FailedCommand, AnyAgentReleasesOnSettlingNodesBeforeItAnswers) {
   for (Agent* releaser : {&first, &second}) {
-    ASSERT_EQ(ask(first, {"SET", "n", "me", "NX"}), Reply::ok());
+    ASSERT_EQ(ask(first, {"SET", "n", "me", "NX", "EX", "30"}), Reply::ok());
     settling = kMajority;
     expect_no_quorum(*releaser, if_owner("you", {"DEL", "n"}));
     EXPECT_EQ(copies(), 3);
@@ -48,9 +48,9 @@ TEST_F(FailedCommand, AnyAgentReleasesOnSettlingNodesBeforeItAnswers) {
 }
 
 TEST_F(FailedCommand, AReleaseFindsALockThatHasChangedHandsThroughAnotherAgent) {
-  ASSERT_EQ(ask(first, {"SET", "n", "1", "NX"}), Reply::ok());
+  ASSERT_EQ(ask(first, {"SET", "n", "1", "NX", "EX", "30"}), Reply::ok());
   ASSERT_EQ(ask(second, {"DEL", "n"}), Reply::integer(1));
-  ASSERT_EQ(ask(second, {"SET", "n", "1", "NX"}), Reply::ok());
+  ASSERT_EQ(ask(second, {"SET", "n", "1", "NX", "EX", "30"}), Reply::ok());
   settling = kAll;
   expect_no_quorum(first, Arguments{"DEL", "n"});
   EXPECT_EQ(copies(), 0);
@@ -70,34 +70,34 @@ TEST_F(FailedCommand, AHolderThatKeepsExtendingKeepsItsLockAndNoLonger) {
   EXPECT_EQ(copies(), 0);
 }
 
-TEST_F(FailedCommand, ALongTtlIsStoredAfterTheSettlingAndCountsFromItsCommand) {
+TEST_F(FailedCommand, ALongerTtlCountsFromItsCommand) {
   ASSERT_EQ(ask(first, {"SET", "n", "me", "NX", "PX", "2000"}), Reply::ok());
   settling = kAll;
-  expect_no_quorum(second, Arguments{"EXPIRE", "n", "100"});
-  pass(35s);
+  expect_no_quorum(second, Arguments{"EXPIRE", "n", "30"});
+  pass(10s);
   settling = {};
   pass(1s);
-  EXPECT_NEAR(static_cast<double>(seconds_left()), 64, 1);
+  EXPECT_EQ(seconds_left(), 19);
 }
 
-TEST_F(FailedCommand, ALongTtlDelaysNoCommandWhileItsMajorityIncludesASettlingNode) {
+TEST_F(FailedCommand, ANewValueDelaysNoCommandWhileItsMajorityIncludesASettlingNode) {
   const auto empty = nodes[2];
   ASSERT_EQ(ask(first, {"SET", "n", "me", "NX", "PX", "2000"}), Reply::ok());
   nodes[2] = empty;
   settling = NodeSet::first(1);
   for (int i = 0; i < 5; ++i) {
     const Micros began = now();
-    expect_no_quorum(second, Arguments{"EXPIRE", "n", "100"});
+    expect_no_quorum(second, Arguments{"SET", "n", "new", "XX", "EX", "30"});
     EXPECT_LT(now() - began, 1100ms) << "its own read retries for a second";
     pass(300ms);
   }
   settling = {};
   pass(1s);
-  EXPECT_GT(seconds_left(), 90);
+  EXPECT_EQ(ask(first, {"GET", "n"}), Reply::bulk("new"));
 }
 
 TEST_F(FailedCommand, AShorterTtlStartsAfterTheSettling) {
-  ASSERT_EQ(ask(first, {"SET", "n", "me", "NX", "EX", "600"}), Reply::ok());
+  ASSERT_EQ(ask(first, {"SET", "n", "me", "NX", "EX", "30"}), Reply::ok());
   settling = kAll;
   expect_no_quorum(second, Arguments{"EXPIRE", "n", "5"});
   pass(8s);
@@ -106,7 +106,7 @@ TEST_F(FailedCommand, AShorterTtlStartsAfterTheSettling) {
 }
 
 TEST_F(FailedCommand, ANewScoreIsStoredAlthoughAnotherAgentWroteTheLastOne) {
-  ASSERT_EQ(ask(first, {"ZADD", "n", "1", "me"}), Reply::integer(1));
+  ASSERT_EQ(ask(first, with_ttl({"ZADD", "n", "1", "me"})), Reply::integer(1));
   ASSERT_EQ(ask(second, {"ZADD", "n", "2", "me"}), Reply::integer(0));
   settling = kAll;
   expect_no_quorum(first, Arguments{"ZADD", "n", "3", "me"});
@@ -118,33 +118,19 @@ TEST_F(FailedCommand, ANewScoreIsStoredAlthoughAnotherAgentWroteTheLastOne) {
 TEST_F(FailedCommand, AResultReplacesItsClaimAfterTheSettling) {
   ASSERT_EQ(ask(first, {"SET", "n", "working", "NX", "EX", "2"}), Reply::ok());
   settling = kAll;
-  expect_no_quorum(second, Arguments{"SET", "n", "done", "XX", "EX", "86400"});
+  expect_no_quorum(second, Arguments{"SET", "n", "done", "XX", "EX", "30"});
   pass(10s);
   settling = {};
   EXPECT_EQ(ask(second, {"GET", "n"}), Reply::bulk("done"));
-  EXPECT_GT(seconds_left(), 86'000);
+  EXPECT_EQ(seconds_left(), 20);
 }
 
-TEST_F(FailedCommand, ANewCountIsNotRepeatedButReported) {
-  std::vector<std::string> dropped;
-  operations_of(second).backlog().gave_up = [&](const std::string& name) { dropped.push_back(name); };
-  ASSERT_EQ(ask(first, {"HINCRBY", "n", "me", "2"}), Reply::integer(2));
+TEST_F(FailedCommand, ANewCountIsNotRepeated) {
+  ASSERT_EQ(ask(first, with_ttl({"HINCRBY", "n", "me", "2"})), Reply::integer(2));
   settling = kAll;
   expect_no_quorum(second, leave(false));
   settling = {};
   EXPECT_EQ(ask(second, {"HGET", "n", "me"}), Reply::bulk("2"));
-  EXPECT_EQ(dropped, std::vector<std::string>{"n"});
-}
-
-TEST_F(FailedCommand, AnAgeProvesNothingAfterTheClockHasStopped) {
-  ASSERT_EQ(ask(first, {"SET", "n", "me", "NX"}), Reply::ok());
-  pass(1s);
-  second.unreachable = kAll;
-  expect_no_quorum(second, Arguments{"DEL", "n"});
-  static_cast<client::Guest&>(second.keeper->nodes).on_clock_stopped();
-  second.unreachable = {};
-  pass(1s);
-  EXPECT_EQ(copies(), 3);
 }
 
 TEST_F(FailedCommand, AFullBacklogReportsWhatItDrops) {
@@ -160,41 +146,28 @@ TEST_F(FailedCommand, AFullBacklogReportsWhatItDrops) {
   EXPECT_EQ(dropped, 1);
 }
 
-TEST_F(FailedCommand, AReleaseWaitsForNodesThatAreDown) {
-  ASSERT_EQ(ask(first, {"SET", "n", "me", "NX"}), Reply::ok());
+TEST_F(FailedCommand, AReleaseWaitsForNodesThatAreDownIfItsAgentKnowsTheLock) {
+  ASSERT_EQ(ask(first, {"SET", "n", "me", "NX", "EX", "30"}), Reply::ok());
+  first.unreachable = kAll;
   pass(1s);
-  first.unreachable = second.unreachable = kAll;
-  pass(1s);
-  expect_no_quorum(second, Arguments{"DEL", "n"});
+  Program release = if_owner("me", {"DEL", "n"});
+  release.keys.emplace_back("other");  // so that it fails on a read, before a release is sent
+  expect_no_quorum(first, release);
   pass(10s);
   settling = kAll;
-  second.unreachable = {};
+  first.unreachable = {};
   pass(1s);
   EXPECT_EQ(copies(), 0);
 }
 
 TEST_F(FailedCommand, AReleaseLeavesALockThatWasAcquiredAfterIt) {
-  std::vector<std::string> dropped;
-  operations_of(second).backlog().gave_up = [&](const std::string& name) { dropped.push_back(name); };
   second.unreachable = kAll;
   expect_no_quorum(second, Arguments{"DEL", "n"});
   pass(100ms);
-  ASSERT_EQ(ask(first, {"SET", "n", "later", "NX"}), Reply::ok());
+  ASSERT_EQ(ask(first, {"SET", "n", "later", "NX", "EX", "30"}), Reply::ok());
   pass(2s);
   second.unreachable = {};
   pass(2s);
-  EXPECT_EQ(ask(second, {"GET", "n"}), Reply::bulk("later"));
-  EXPECT_EQ(dropped, std::vector<std::string>{"n"});
-}
-
-TEST_F(FailedCommand, OneClockThatJumpsDoesNotMakeALaterLockLookOlderThanARelease) {
-  second.unreachable = kAll;
-  expect_no_quorum(second, Arguments{"DEL", "n"});
-  pass(100ms);
-  ASSERT_EQ(ask(first, {"SET", "n", "later", "NX"}), Reply::ok());
-  clock_ahead[1] = 10s;
-  second.unreachable = {};
-  pass(1s);
   EXPECT_EQ(ask(second, {"GET", "n"}), Reply::bulk("later"));
 }
 
@@ -214,7 +187,7 @@ TEST_F(FailedCommand, AReleaseOfStaleDataLeavesTheNodeThatKnowsBetter) {
 }
 
 TEST_F(FailedCommand, AChangeThatWasSentIsNotMadeTwice) {
-  ASSERT_EQ(ask(first, {"HINCRBY", "n", "me", "2"}), Reply::integer(2));
+  ASSERT_EQ(ask(first, with_ttl({"HINCRBY", "n", "me", "2"})), Reply::integer(2));
   Program once = leave(false);
   once.keys = {"n"};
   settling = kMajority;
@@ -226,7 +199,7 @@ TEST_F(FailedCommand, AChangeThatWasSentIsNotMadeTwice) {
 TEST_F(FailedCommand, AScriptWithALatchReleasesALockThatWasOnlyExtended) {
   std::vector<Message> published;
   operations_of(second).publish = [&](const Message& message) { published.push_back(message); };
-  ASSERT_EQ(ask(first, {"HINCRBY", "n", "me", "1"}), Reply::integer(1));
+  ASSERT_EQ(ask(first, with_ttl({"HINCRBY", "n", "me", "1"})), Reply::integer(1));
   for (Agent* agent : {&first, &second}) ASSERT_EQ(ask(*agent, {"EXPIRE", "n", "30"}), Reply::integer(1));
   settling = kAll;
   expect_no_quorum(second, leave(true));
@@ -235,13 +208,13 @@ TEST_F(FailedCommand, AScriptWithALatchReleasesALockThatWasOnlyExtended) {
 }
 
 TEST_F(FailedCommand, ARepeatedScriptDoesNotLeaveASecondLevel) {
-  ASSERT_EQ(ask(first, {"HINCRBY", "n", "me", "2"}), Reply::integer(2));
+  ASSERT_EQ(ask(first, with_ttl({"HINCRBY", "n", "me", "2"})), Reply::integer(2));
   ASSERT_EQ(ask(first, leave(true)), Reply::ok());
-  second.unreachable = kAll;
+  first.unreachable = kAll;
   pass(200ms);
-  expect_no_quorum(second, leave(true));
+  expect_no_quorum(first, leave(true));
   pass(2s);  // the latch expires
-  second.unreachable = {};
+  first.unreachable = {};
   pass(1s);
   EXPECT_EQ(ask(first, {"HGET", "n", "me"}), Reply::bulk("1"));
 }
@@ -261,7 +234,7 @@ TEST_F(FailedCommand, OnlyATransactionSeesWhatSettlingNodesHave) {
 }
 
 TEST_F(FailedCommand, AReadAfterWatchWaitsForNodesThatAreDown) {
-  ASSERT_EQ(ask(first, {"SET", "n", "me", "NX"}), Reply::ok());
+  ASSERT_EQ(ask(first, {"SET", "n", "me", "NX", "EX", "30"}), Reply::ok());
   Program get{{"n"}, 0, [](Transaction& keys) { return keys.execute({"GET", "n"}); }};
   get.use = Program::Use::watches;
   for (const NodeSet back_settling : {NodeSet(), kAll}) {
@@ -308,8 +281,8 @@ TEST_F(FailedCommand, AnAgentThatStopsNamesTheReleasesThatItOwes) {
 TEST_F(FailedCommand, PollersLeaveNothingBehind) {
   ASSERT_EQ(ask(first, {"SET", "n", "me", "NX", "EX", "20"}), Reply::ok());
   second.unreachable = kAll;
-  expect_no_quorum(second, Arguments{"SET", "n", "you", "NX"});
-  expect_no_quorum(second, Arguments{"HSETNX", "n", "you", "1"});
+  expect_no_quorum(second, Arguments{"SET", "n", "you", "NX", "EX", "30"});
+  expect_no_quorum(second, with_ttl({"HSETNX", "n", "you", "1"}));
   expect_no_quorum(second, Arguments{"GET", "n"});
   EXPECT_FALSE(operations_of(second).backlog().has_any({"n"}));
 }

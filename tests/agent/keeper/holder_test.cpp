@@ -61,6 +61,7 @@ TEST_F(KeeperHolderInJobs, EveryNoteOfALeaseNamesItsClient) {
     for (const auto& note : first.host.notes)
       EXPECT_NE(note.text.find(request.holder.empty() ? named("agent") : request.holder), std::string::npos);
     run(first, [&] { first.keeper->leases.end(1); });
+    pass(4s);  // the lock expires
   }
 }
 

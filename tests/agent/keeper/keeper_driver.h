@@ -91,6 +91,24 @@ class KeeperDriver : public testing::Test {
     return make(agent, {.kind = Change::Kind::release, .name = "n", .token = token}).value();
   }
 
+  // Stores a long lock on all nodes, as an agent of version 0.8 does. It first gives the keys only max_ttl.
+  Outcome store_long_lock(const std::string& text, Millis ttl, bool is_first_write = false) {
+    constexpr Millis kMaxTtl = 30s;
+    Value value{.changes = 1, .ids = {(std::uint64_t{5} << 32U) + 1}, .text = text};
+    value.slack = ttl == kEndless ? 0ms : ttl / 99 + 53ms;
+    value.rest = ttl == kEndless ? kEndless : ttl + value.slack - kMaxTtl;
+    const core::ValueTexts texts{body_of(value)};
+    core::ValueRequest write{.token = {5, 5}, .step = core::ValueRequest::Step::write, .sets_key = true};
+    write.version = is_first_write ? kTaken : kSeen;
+    write.ttl = is_first_write ? kMaxTtl : value.full_ttl(kMaxTtl);
+    write.rest = write.ttl - kMaxTtl;
+    write.max_ttl = kMaxTtl;
+    write.texts = &texts;
+    Outcome stored{.token = write.token, .change = value.id()};
+    for (auto& node : nodes)
+      if (node.execute_value(now(), write, kKey).reply.kind == core::ReplyKind::granted) stored.made = true;
+    return stored;
+  }
   // Executes the request of some other client on all nodes.
   void on_all_nodes(const core::Request& request) {
     for (auto& node : nodes) node.execute(now(), request, kKey);

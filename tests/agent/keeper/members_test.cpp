@@ -65,14 +65,15 @@ TEST_F(AgentMembers, OwnerIsNotRemovedByTheAgentsClock) {
   }
 }
 
-TEST_F(AgentMembers, RefusedClientIsToldToAskAgainSoon) {
-  const auto ttl_for = [](Transaction one, const std::string& owner) {
+TEST_F(AgentMembers, RefusedClientLearnsTheWholeTtlAndAwaitsTheLock) {
+  const auto awaits = [](Transaction one, const std::string& owner) {
     one.execute({"HEXISTS", "k", owner});
-    return one.execute({"PTTL", "k"}).number;
+    EXPECT_EQ(one.execute({"PTTL", "k"}).number, 5000);
+    return !one.awaited().empty();
   };
-  EXPECT_EQ(ttl_for(holding(with_member(Type::hash)), "me"), 5000);
-  EXPECT_EQ(ttl_for(holding(with_member(Type::hash)), "you"), 1000);
-  EXPECT_EQ(ttl_for(holding({}), "you"), 100);
+  EXPECT_FALSE(awaits(holding(with_member(Type::hash)), "me"));
+  EXPECT_TRUE(awaits(holding(with_member(Type::hash)), "you"));
+  EXPECT_TRUE(awaits(holding({}), "you"));
 }
 
 TEST_F(AgentMembers, SignalAndMessageFollowTheRelease) {

@@ -37,6 +37,14 @@ class ProgramDriver : public KeeperDriver {
           return found == Reply::bulk(value) ? keys.execute(args) : found.is_error() ? found : Reply::nil();
         }};
   }
+  // A script that executes `args`, and then gives the lock a TTL.
+  static Program with_ttl(const Arguments& args, Millis ttl = 30s) {
+    return {{"n"}, 0, [=](Transaction& keys) {
+              Reply reply = keys.execute(args);
+              keys.execute({"PEXPIRE", "n", std::to_string(ttl.count())});
+              return reply;
+            }};
+  }
   Operations& operations_of(Agent& agent) { return &agent == &first ? of_first_ : of_second_; }
 
   // How many nodes have a key for the lock.
@@ -47,8 +55,8 @@ class ProgramDriver : public KeeperDriver {
   }
 
  private:
-  Operations of_first_{first.keeper->nodes, first.locks(), false};
-  Operations of_second_{second.keeper->nodes, second.locks(), false};
+  Operations of_first_{first.keeper->nodes, first.locks()};
+  Operations of_second_{second.keeper->nodes, second.locks()};
 };
 
 }  // namespace redlock::keeper

@@ -104,7 +104,7 @@ TEST_F(KeeperRound, TheTtlOnAQuorumIsAtMostMaxTtl) {
   EXPECT_EQ(round.ttl_on_quorum(round.counted), 30s);
 }
 
-TEST_F(KeeperRound, FindsTheKeysOfALongLockThatWereTrimmed) {
+TEST_F(KeeperRound, FindsTheKeysThatEndBeforeTheirRecordSays) {
   for (const int node : {0, 1})
     reply(node, kMine, node == 0 ? 1h + 10s : 30s).found.record = {.key_end = 10s};
   EXPECT_EQ(round.cut_short(round.counted, {.rest = 1h}), set_of({1}));

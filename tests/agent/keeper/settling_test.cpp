@@ -33,7 +33,7 @@ class TakeWhileSettling : public client::test::ClientGuardTest {
     NodeSet setting;
     for (const auto& one : host.sent) {
       const auto request = core::value_request(one.request);
-      if (!request || request->is_listing()) continue;
+      if (!request) continue;
       asked.add(one.node);
       if (request->sets_key) setting.add(one.node);
     }

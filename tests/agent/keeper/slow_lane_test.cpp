@@ -27,7 +27,7 @@ class SlowPrograms : public KeeperDriver {
     operations.start(program(name, rank), [this](const Reply&, auto) { ++answers; });
   }
 
-  Operations operations{first.keeper->nodes, first.locks(), false};
+  Operations operations{first.keeper->nodes, first.locks()};
   std::string order;
   int answers = 0;
 };

@@ -67,27 +67,31 @@ TEST(KeeperValue, TheKeyOutlastsTheClientsTtlByDriftAndMargin) {  // A1
   Value value;
   const Millis key_ttl = value.plan(9900ms, 50ms, 30s);
   EXPECT_EQ(key_ttl, 9900ms + 103ms + 50ms);
-  EXPECT_FALSE(value.is_long());
+  EXPECT_EQ(value.rest, 0ms);
   EXPECT_EQ(value.left(key_ttl), 9900ms);
   EXPECT_EQ(value.left(10ms), 1ms) << "a lock that exists has some time left";
 }
 
-TEST(KeeperValue, RefreshesOfALongLockDoNotMoveItsEnd) {
+TEST(KeeperValue, TheMarginBeyondMaxTtlBecomesTheRest) {
   Value value;
-  EXPECT_EQ(value.plan(99s, 47ms, 30s), 30s);
-  EXPECT_TRUE(value.is_long());
-  EXPECT_EQ(value.full_ttl(30s), 100'050ms);
-  EXPECT_EQ(value.refresh(20s, 30s), 30s);  // 10 s later
-  EXPECT_EQ(value.left(30s), 89s);
-  EXPECT_EQ(value.refresh(-40s, 30s), 20'050ms);  // another 70 s later
-  EXPECT_FALSE(value.is_long());
+  EXPECT_EQ(value.plan(30s, 50ms, 30s), 30s);
+  EXPECT_EQ(body_of(value), "s 356 356 0 0\n");
+  EXPECT_EQ(value.full_ttl(30s), 30'356ms);
+  EXPECT_EQ(value.left(30s), 30s);
 }
 
-TEST(KeeperValue, ALockWithoutExpiryStaysSo) {
-  Value value;
-  EXPECT_EQ(value.plan(kEndless, 50ms, 30s), 30s);
-  EXPECT_EQ(value.slack, 0ms);
-  EXPECT_EQ(value.refresh(-1h, 30s), 30s);
+TEST(KeeperValue, RebasingAStoredLongLockDoesNotMoveItsEnd) {
+  Value value{.rest = 70'050ms, .slack = 1050ms};
+  EXPECT_EQ(value.left(30s), 99s);
+  EXPECT_EQ(value.rebase(20s, 30s), 30s);  // 10 s later
+  EXPECT_EQ(value.left(30s), 89s);
+  EXPECT_EQ(value.rebase(-40s, 30s), 20'050ms);  // another 70 s later
+  EXPECT_EQ(value.rest, 0ms);
+}
+
+TEST(KeeperValue, AStoredLockWithoutExpiryStaysSo) {
+  Value value{.rest = kEndless};
+  EXPECT_EQ(value.rebase(-1h, 30s), 30s);
   EXPECT_EQ(value.left(1s), kEndless);
   EXPECT_EQ(value.full_ttl(1s), std::chrono::years(100));
 }

@@ -4,8 +4,8 @@
 //   -  has no key     k  has our token's key         o  has another token's key
 //
 // Further letters describe the node's record: `p` has promised our epoch, `h` a higher one; a digit is its
-// version; `c` has our change, `x` another one; `t` is a tombstone; `l` is a long lock, and `L` one whose key
-// has the full lifetime. A tombstone with `a` is from the audit.
+// version; `c` has our change, `x` another one; `t` is a tombstone; `l` is a stored long lock, and `L` one
+// whose key has the full lifetime. A tombstone with `a` has kLeftoverMark.
 #include "agent/keeper/nodes/verdicts.h"
 
 #include <gtest/gtest.h>
@@ -125,13 +125,6 @@ TEST(Verdicts, PromiseLeadsOnlyWithAMajorityThatHasPromisedAndHasTheKey) {
                                         {"kh kh ?", outbid}});
 }
 
-TEST(Verdicts, LeftoverNeedsThePromisesOfNodesWithoutTheKey) {
-  for (const char* nodes : {"-p -p kp", "-p op ?", "-p -p kp kp", "-p"})
-    EXPECT_TRUE(is_leftover(round_of(nodes))) << nodes;
-  for (const char* nodes : {"-p ? kp", "-p s kp", "-p -h kp", "-p kp kp"})
-    EXPECT_FALSE(is_leftover(round_of(nodes))) << nodes;
-}
-
 TEST(Verdicts, ChangeOfAnEndedLockIsDeniedOnlyIfNobodyCanHaveSeenIt) {
   using enum FewKeysVerdict;
   const PendingChange unsent{kBase};
@@ -163,7 +156,7 @@ TEST(Verdicts, ChangeOfAnEndedLockIsDeniedOnlyIfNobodyCanHaveSeenIt) {
     EXPECT_EQ(judge_few_keys(round_of(nodes), change), verdict) << nodes;
 }
 
-TEST(Verdicts, TombstoneOfTheAuditDeniesNoChangeThatMayHaveEndedTheLock) {
+TEST(Verdicts, TombstoneOfALeftoverDeniesNoChangeThatMayHaveEndedTheLock) {
   using enum FewKeysVerdict;
   const Round removed = round_of("-p5ta -p5ta -p5ta");
   const PendingChange release{
@@ -248,7 +241,7 @@ TEST(Verdicts, AShorterTtlIsDeniedIfTheLockHasEndedWithoutIt) {
         << nodes;
 }
 
-TEST(Verdicts, OnlyALongLockTakesItsEndFromItsRecord) {
+TEST(Verdicts, OnlyALockWithARestTakesItsEndFromItsRecord) {
   Round round = round_of("k k3 ?");
   round.answers[0].reply.time_left = -1ms;
   round.answers[1].reply.time_left = 2s;

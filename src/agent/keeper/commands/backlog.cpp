@@ -19,9 +19,6 @@ constexpr int kRunsInAPass = 32;
 constexpr std::size_t kMaxWaitingEntries = 8;
 // A program runs on at most so many versions of its lock.
 constexpr std::size_t kMaxVersions = 2;
-// Beyond this size, programs do not wait for replays. Most of them concern locks that will never appear, and
-// would leave no room for the commands of those that are held.
-constexpr std::size_t kMaxBytesToAwaitReplays = Backlog::kMaxBytes / 2;
 // Enough for a peek, two promises and a release.
 constexpr int kMarginsToWait = 4;
 
@@ -53,8 +50,8 @@ void Backlog::add(FailedProgram failed, std::function<void()> answer) {
     if (!failed.acquires && gave_up) gave_up(*failed.names.begin());
     return nodes_.later(std::move(answer));
   }
-  const auto entry = std::make_shared<Entry>(
-      Entry{std::move(failed), ++entries_, nodes_.now(), nodes_.clock_stops(), std::move(memory)});
+  const auto entry =
+      std::make_shared<Entry>(Entry{std::move(failed), ++entries_, nodes_.now(), std::move(memory)});
   for (const std::string& name : entry->failed.names) {
     if (auto written = store_.last_write(name)) entry->earlier.push_back(*written);
     queues_.try_emplace(name, nodes_).first->second.entries.push_back(entry);
@@ -152,7 +149,7 @@ void Backlog::run_entries(const std::string& name, std::size_t count,
     Entry& entry = *queue.entries[at];
     if (entry.is_over) continue;
     auto& seen = entry.peeks[name];
-    const bool is_new = !seen || !is_same(seen->state, peek->state) || seen->is_final() != peek->is_final();
+    const bool is_new = !seen || !is_same(seen->state, peek->state) || seen->is_decided != peek->is_decided;
     if (is_new && entry.number > queue.sealed)
       entry.earlier.insert(entry.earlier.end(), peek->sightings.begin(), peek->sightings.end());
     if (runs >= kRunsInAPass) {
@@ -196,19 +193,9 @@ bool Backlog::run(Entry& entry) {
   const bool runs = is_shown && failed.sent.changes.empty();
   const FailedProgram::Effects effects = runs ? effects_of(entry) : failed.sent;
   const bool changes = std::ranges::any_of(effects.changes, concerns_a_held_lock);
-  const bool is_final = all_peeks([](const Peek& peek) { return peek.is_final(); });
-  // After a failover, the release may be meant for a later holder, whose write is yet to be replayed.
-  const auto is_release = [](const Change& change) { return change.kind == Change::Kind::release; };
-  const bool may_run_again = runs && std::ranges::any_of(effects.changes, is_release) &&
-                             !all_peeks([](const Peek& peek) { return !peek.awaits_replays; });
+  const bool is_decided = all_peeks([](const Peek& peek) { return peek.is_decided; });
   // Pollers send too many programs to keep them.
-  entry.is_over = (changes && !may_run_again) || is_final || failed.acquires;
-  const bool only_awaits_replays =
-      !entry.is_over && all_peeks([](const Peek& peek) { return peek.is_decided; });
-  if (only_awaits_replays && usage_->bytes > kMaxBytesToAwaitReplays) {
-    entry.is_over = true;
-    if (!changes && gave_up) gave_up(*failed.names.begin());
-  }
+  entry.is_over = changes || is_decided || failed.acquires;
   for (const Change& change : effects.changes)
     if (concerns_a_held_lock(change)) defer(entry, change, effects);
   return runs;
@@ -269,7 +256,6 @@ void Backlog::defer(const Entry& entry, const Change& change, const FailedProgra
   if (was_sent && !counts) deferred->bases.insert(*change.change);
   // Once a new value may have taken effect, the old one may be back through a later command.
   if (!counts && !(was_sent && is_new_value)) {
-    deferred->clock_stops = entry.clock_stops;
     if (earlier != nullptr && earlier->change.before == change.before)
       deferred->bases.insert(earlier->bases.begin(), earlier->bases.end());
     for (const Sighting& one : entry.earlier)

@@ -39,8 +39,7 @@ class Backlog {
   // Reports the locks whose commands have not taken effect yet. Call this before the agent stops.
   void give_up() const;
 
-  // Both may be empty. The second is called if a command is dropped that may have been the release of a long
-  // lock.
+  // Both may be empty. The second is called if a command is dropped that may have been a release.
   std::function<void(const Message&)> publish;
   std::function<void(const std::string& name)> gave_up;
 
@@ -49,7 +48,6 @@ class Backlog {
     FailedProgram failed;
     std::uint64_t number;
     Instant received;
-    std::uint32_t clock_stops;
     std::shared_ptr<void> memory;
     bool is_in_lane = false;
     bool is_over = false;

@@ -8,17 +8,6 @@
 #include "agent/keeper/state/drift.h"
 
 namespace redlock::keeper {
-namespace {
-
-// The scores of a sorted set are its expiry, which each extension raises.
-bool keeps_value(const Change& change) {
-  if (!is_sorted_set(change.before)) return change.value == change.before;
-  return std::ranges::equal(
-      read_contents(change.before).members, read_contents(change.value).members,
-      [](const auto& before, const auto& after) { return before.first == after.first; });
-}
-
-}  // namespace
 
 Millis DeferredChange::left(Instant at) const {
   if (change.ttl == kEndless) return kEndless;
@@ -32,12 +21,8 @@ KeyState DeferredChange::applied_to(KeyState state, Instant at) const {
   return state;
 }
 
-void DeferredChange::advance(Nodes& nodes, Store& store, const Peek& peek, const Done& done) {
-  if (peek.state.token != change.token) return done(peek.is_final() ? Result::closed : Result::open);
-  if (clock_stops == nodes.clock_stops() && peek.state.value == change.before) {
-    if (peek.unchanged_for > core::elapsed(received, nodes.now())) bases.insert(peek.state.change);
-    if (peek.unchanged_for == Millis{0} && peek.is_likely && !peek.votes) predates_restart = true;
-  }
+void DeferredChange::advance(Nodes& nodes, Store& store, const Peek& peek, const Done& done) const {
+  if (peek.state.token != change.token) return done(peek.is_decided ? Result::closed : Result::open);
   if (change.kind == Change::Kind::release) return release(nodes, store, peek, done);
   if (peek.votes && peek.is_decided && !concerns(change.token, peek.state.change))
     return done(Result::closed);
@@ -47,15 +32,14 @@ void DeferredChange::advance(Nodes& nodes, Store& store, const Peek& peek, const
   Change tentative = change;
   tentative.is_tentative = true;
   tentative.ttl = left(nodes.now());
-  if (change.keeps_ttl || peek.shortest_ttl >= std::min(tentative.ttl, nodes.config().max_ttl))
-    return record(nodes, store, peek, done);
+  if (change.keeps_ttl || peek.shortest_ttl >= tentative.ttl) return record(nodes, store, peek, done);
   store.make(tentative, [self = shared_from_this(), &nodes, &store, peek, done](const auto& /*outcome*/) {
     self->record(nodes, store, peek, done);
   });
 }
 
 void DeferredChange::release(Nodes& nodes, Store& store, const Peek& peek, const Done& done) const {
-  if (!peek.is_final()) return done(Result::open);
+  if (!peek.is_decided) return done(Result::open);
   const bool applies = bases.contains(peek.state.change);
   if (!applies && !peek.votes) return done(Result::open);
   if (!applies || (has_latch && !peek.has_first_value)) {
@@ -70,8 +54,7 @@ void DeferredChange::release(Nodes& nodes, Store& store, const Peek& peek, const
   });
 }
 
-// The keys alone cannot store a new value, last longer than max_ttl, or end earlier. That takes an ordinary
-// extension.
+// The keys alone cannot store a new value or end earlier. That takes an ordinary extension.
 void DeferredChange::record(Nodes& nodes, Store& store, const Peek& peek, const Done& done) const {
   const Millis max_ttl = nodes.config().max_ttl;
   const Millis wanted = left(nodes.now());
@@ -80,20 +63,16 @@ void DeferredChange::record(Nodes& nodes, Store& store, const Peek& peek, const 
   // more.
   update.ttl = std::max(wanted, std::min({may_shorten ? change.ttl : max_ttl, max_ttl, peek.state.left}));
   update.change = peek.state.change;
-  const bool lengthens = wanted > max_ttl && wanted > peek.state.left;
   const bool shortens = may_shorten && peek.state.left - 2 * nodes.margin() > update.ttl;
-  if (change.value == change.before && !lengthens && !shortens) {
+  if (change.value == change.before && !shortens) {
     const bool lasts = peek.is_complete && peek.shortest_ttl >= wanted;
-    const bool is_over =
-        lasts || wanted <= Millis{0} || (peek.votes && peek.is_on_majority && wanted > max_ttl);
+    const bool is_over = lasts || wanted <= Millis{0};
     // An earlier, longer extension may still take effect when the nodes vote again.
     return done(is_over && (peek.votes || !may_shorten) ? Result::closed : Result::open);
   }
   // An extension that cannot succeed would retry for a second, and later ones would wait behind it.
   if (!peek.is_on_voters) return done(Result::open);
-  const bool only_lengthens = lengthens && keeps_value(change);
-  if (!bases.contains(peek.state.change) && !(only_lengthens && predates_restart))
-    return done(Result::closed);
+  if (!bases.contains(peek.state.change)) return done(Result::closed);
   store.make(update, [done](const expected<Outcome, std::string>& outcome) {
     // The peek may have shown a write that only a minority has. The next one shows what has replaced it.
     const bool is_over = outcome ? outcome->made : code_of(outcome.error()) != WireError::no_quorum;

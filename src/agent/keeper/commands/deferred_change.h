@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -19,7 +18,7 @@ struct DeferredChange : std::enable_shared_from_this<DeferredChange> {
   enum class Result : std::uint8_t {
     open,
     released,
-    dropped,  // a long lock stays held, because the release may not be meant for its present state
+    dropped,  // a stored long lock stays held, because the release may not be meant for its present state
     closed    // the lock lasts as long as requested, has ended, or was changed by a later command
   };
   using Done = std::function<void(Result)>;
@@ -33,7 +32,7 @@ struct DeferredChange : std::enable_shared_from_this<DeferredChange> {
   // Returns what Redis would have at this time instead of such a state.
   [[nodiscard]] KeyState applied_to(KeyState state, Instant at) const;
   // Takes the next step for a lock that looks like this. Calls `done` once, perhaps before it returns.
-  void advance(Nodes& nodes, Store& store, const Peek& peek, const Done& done);
+  void advance(Nodes& nodes, Store& store, const Peek& peek, const Done& done) const;
 
   const Change change;
   const Instant received;  // the TTL counts from here
@@ -41,17 +40,12 @@ struct DeferredChange : std::enable_shared_from_this<DeferredChange> {
   // change never affects a lock that was acquired or extended afterwards. With none, the lock is only
   // lengthened.
   std::set<std::uint64_t> bases{};
-  // Set if a long lock's age may add to `bases`: Nodes::clock_stops() at the time of the command.
-  std::optional<std::uint32_t> clock_stops{};
   // The script also sets a key by which it detects that it is repeated. A peek may miss that key, so an
   // earlier try may have left one level of a reentrant lock already, unless the lock still has its first
   // value.
   bool has_latch = false;
   // If false and the lock lasts longer, the cause is a later extension through another agent.
   bool may_shorten = true;
-  // A short lock has no timestamp, but the nodes had this one before they restarted. It is older than the
-  // command, unless the agent lost them before they went down. That suffices only for a longer TTL.
-  bool predates_restart = false;
   std::vector<Message> messages{};
 
  private:

@@ -9,9 +9,9 @@
 namespace redlock::keeper {
 
 std::optional<FailedProgram> FailedProgram::of(const Program& program, const Nodes& nodes,
-                                               const Claims& claims, bool strict_ttl) {
+                                               const Claims& claims) {
   if (program.use != Program::Use::writes) return std::nullopt;
-  FailedProgram failed{program, nodes, claims, strict_ttl, nodes.wall()};
+  FailedProgram failed{program, nodes, claims, nodes.wall()};
   if (program.wrapped) failed.program.run = std::exchange(failed.program.wrapped, nullptr);
   States taken;
   for (const std::string& key : program.keys)
@@ -33,8 +33,7 @@ FailedProgram::Effects FailedProgram::run(const States& states) const {
   Transaction transaction = program.begin(states, wall, claims);
   program.run(transaction);
   Effects effects{transaction.changes(), transaction.messages()};
-  const bool is_valid =
-      transaction.wanted().empty() && !refusal_of(nodes.config(), effects.changes, strict_ttl);
+  const bool is_valid = transaction.wanted().empty() && !refusal_of(nodes.config(), effects.changes);
   return is_valid ? effects : Effects{};
 }
 

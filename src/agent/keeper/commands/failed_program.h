@@ -18,15 +18,13 @@ struct FailedProgram {
   };
 
   // Returns nothing if the program does not depend on who has a lock, like SET NX.
-  static std::optional<FailedProgram> of(const Program& program, const Nodes& nodes, const Claims& claims,
-                                         bool strict_ttl);
+  static std::optional<FailedProgram> of(const Program& program, const Nodes& nodes, const Claims& claims);
   // Returns what the program would have done on these states. Do not call this if `sent` has changes.
   [[nodiscard]] Effects run(const States& states) const;
 
   Program program;
   const Nodes& nodes;
   const Claims& claims;
-  bool strict_ttl;
   Micros wall;  // when it failed, as the time since 1970
   std::set<std::string> names{};
   // It acquires its locks if they are free. Its client then takes the error for a refusal, so it releases

@@ -1,8 +1,6 @@
 #include "agent/keeper/commands/limits.h"
 
 #include "agent/keeper/commands/lock_place.h"
-#include "agent/keeper/state/drift.h"
-#include "agent/keeper/state/value.h"
 #include "lock/core/acquire/own_keys.h"
 #include "lock/core/api/lock_request.h"
 #include "lock/core/guard/guard_facts.h"
@@ -11,7 +9,6 @@
 namespace redlock::keeper {
 namespace {
 
-constexpr Millis kStrictMargin{50};
 // Keys may contain an Authorization header. Common web servers accept at most so many bytes of headers.
 constexpr std::size_t kMaxKeyBytes = 32U << 10U;
 
@@ -29,24 +26,24 @@ std::optional<std::string> refusal_of(const client::ClientConfig& config, const 
   return refusal_of_size(LockPlace::of(name).key);
 }
 
-std::optional<std::string> refusal_of(const client::ClientConfig& config, const std::vector<Change>& changes,
-                                      bool strict_ttl) {
-  const Millis max_ttl = config.max_ttl;
+std::optional<std::string> refusal_of_ttl(const client::ClientConfig& config, const std::string& name,
+                                          Millis ttl) {
+  if (ttl <= config.max_ttl) return std::nullopt;
+  const std::string asked = ttl == kEndless ? "no TTL" : "a TTL of " + format_duration(ttl);
+  const char* const cure = ttl == kEndless ? "set a TTL in the same command or script" : "use a shorter TTL";
+  return "MAXTTL " + quoted_key(name) + " would have " + asked + ", but max_ttl limits every lock to " +
+         format_duration(config.max_ttl) + "; " + cure +
+         ", or raise max_ttl with 'redlock init --reconfigure', which also lengthens the quarantine";
+}
+
+std::optional<std::string> refusal_of(const client::ClientConfig& config,
+                                      const std::vector<Change>& changes) {
   if (changes.size() > core::kMaxNames)
     return "ERR a script can change at most " + std::to_string(core::kMaxNames) + " keys";
   for (const Change& change : changes) {
     if (auto why = refusal_of(config, change.name)) return why;
-    if (!strict_ttl || change.keeps_ttl || change.is_counter) continue;
-    if (change.ttl == kEndless)
-      return "ERR the agent is running with --strict-ttl, so every lock must have a TTL; add PX "
-             "<milliseconds> to SET";
-    Value value;
-    value.plan(change.ttl, kStrictMargin, max_ttl);
-    if (value.is_long())
-      return "ERR " + quoted_key(change.name) + " has a TTL of " + format_duration(change.ttl) + ", but " +
-             format_duration(without_drift(max_ttl - kStrictMargin - drift_allowance({}))) +
-             " is the maximum that --strict-ttl allows; use a shorter TTL, or raise max_ttl for the whole "
-             "deployment";
+    if (change.is_counter || (change.kind == Change::Kind::extend && change.keeps_ttl)) continue;
+    if (auto why = refusal_of_ttl(config, change.name, change.ttl)) return why;
   }
   return std::nullopt;
 }

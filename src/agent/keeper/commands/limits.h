@@ -12,8 +12,11 @@ namespace redlock::keeper {
 
 std::optional<std::string> refusal_of_size(const std::string& name);
 std::optional<std::string> refusal_of(const client::ClientConfig& config, const std::string& name);
-// With `strict_ttl`, locks that last longer than max_ttl are refused.
-std::optional<std::string> refusal_of(const client::ClientConfig& config, const std::vector<Change>& changes,
-                                      bool strict_ttl);
+// No lock may outlast a node's quarantine, because a node that has lost its data cannot know what it granted
+// (rule A1 in docs/internals/agent-protocol.md). The agent's margin is not counted, since no client relies on
+// it.
+std::optional<std::string> refusal_of_ttl(const client::ClientConfig& config, const std::string& name,
+                                          Millis ttl);
+std::optional<std::string> refusal_of(const client::ClientConfig& config, const std::vector<Change>& changes);
 
 }  // namespace redlock::keeper

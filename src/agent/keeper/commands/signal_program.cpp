@@ -7,7 +7,7 @@ namespace redlock::keeper {
 
 Program signal_program(const Change& change, const Nodes& nodes) {
   const LockPlace place = LockPlace::of(change.name);
-  // As a long lock, it would outlive a node's quarantine, and stale data could deliver it a second time.
+  // If its keys outlived a node's quarantine, stale data could deliver it a second time.
   const Millis longest = std::max((nodes.config().max_ttl - nodes.margin()) / 2, Millis{1});
   const auto set = [change, longest, name = place.key](Transaction& keys) {
     Key& key = keys.at(name);

@@ -8,9 +8,9 @@
 namespace redlock::keeper {
 namespace {
 
-// If the same token blocks this many attempts, the lock is reported as taken. A competing attempt would have
-// been withdrawn by then. So either that token has a majority that includes nodes that do not answer us, or
-// its process has died.
+// A competing attempt would have been withdrawn after blocking this many attempts. So either its token has a
+// majority that includes nodes that do not answer us, or its process has died. The lock is reported as taken
+// only if such a majority is possible (rule A3).
 constexpr int kMaxObstructed = 4;
 
 constexpr const char* kMayBeTaken =
@@ -33,10 +33,6 @@ void AcquireJob::send(Token token) {
   // A client may rely on a take that a read has seen, so even a stopping agent restores its keys.
   if (lock_.is_stopping() && !is_seen_) return fail(kMayBeTaken);
   attempt_ = lock_.write(token, is_seen_ ? kSeen : kTaken, value_, key_ttl_);
-  // A lock that is hardly longer than max_ttl is not worth a second round. That includes the common TTL of 30
-  // s.
-  if (value_.rest > core::refresh_due(nodes_.config().max_ttl))
-    attempt_->request.ttl -= std::exchange(attempt_->request.rest, {});
   attempt_->request.shortens = true;  // the key of a lock that was kept may last longer
   ask(attempt_, [this](const Round& round, bool last) { return on_take(round, last); },
       {nodes_.open_to_takes(), core::vote_end(first_sent_, key_ttl_)});
@@ -94,7 +90,11 @@ bool AcquireJob::on_take(const Round& round, bool last) {
   if (verdict == TakeVerdict::too_slow) obstructed_ = 0;
   Outcome refusal;
   refusal.contested = !round.counted.where([&](Node node) { return round.at(node).found.contested; }).empty();
-  const bool gives_up = verdict == TakeVerdict::held_by_another || obstructed_ >= kMaxObstructed;
+  const bool is_blocked = obstructed_ >= kMaxObstructed;
+  const bool may_be_held =
+      !round.blocks(round.counted - round.owned_by(round.commonest(round.request.token)));
+  const bool gives_up = verdict == TakeVerdict::held_by_another || (is_blocked && may_be_held);
+  if (is_blocked && !gives_up && blocked_) blocked_();
   // The keys of other takes may outnumber those of the lock that this agent has granted.
   const bool shows_known = lock_.known && !round.owned_by(lock_.known->token).empty();
   withdraw([this, gives_up, refusal, granted = shows_known ? lock_.known->token : Token{}] {
@@ -122,10 +122,9 @@ NodeSet AcquireJob::untouched(const Round& take) const {
 void AcquireJob::win() {
   const SharedRound take = std::exchange(attempt_, nullptr);
   Round& round = *take;
-  lock_.on_replaced();
+  lock_.forget();
   LastWrite& known = lock_.known.emplace(LastWrite{round.request.token, kSeen, std::move(value_)});
-  known.listed = known.value.is_long();
-  known.written = known.affirmed = round.t0;
+  known.affirmed = round.t0;
   known.key_end = round.t0 + key_ttl_;
   known.valid_until = round.valid_until(votes_for(round));
   known.confirmed = true;
@@ -135,19 +134,8 @@ void AcquireJob::win() {
   round.watch = [weak = lock_.weak_from_this()](const Round& answered, Node node) {
     if (const auto lock = weak.lock()) lock->on_written(answered, node);
   };
-  const Outcome taken{true, known.token, known.valid_until, known.value.is_long(), false, known.value.id()};
-  if (taken.is_long && round.request.rest == Millis{0}) return extend_to_full_ttl(taken);
-  finish(taken);
-}
-
-// If the lock turns out to have ended while the lease of the take was valid, another client's command has
-// ended it.
-void AcquireJob::extend_to_full_ttl(const Outcome& taken) {
-  const auto done = [this, taken](const expected<Outcome, std::string>& written) {
-    if (written && (written->made || !core::passed(taken.valid_until, nodes_.now()))) return finish(taken);
-    fail(kMayBeTaken);
-  };
-  include(std::make_shared<RepairJob>(lock_, RepairJob::Aim::lengthen, taken.token, done));
+  finish(Outcome{
+      .made = true, .token = known.token, .valid_until = known.valid_until, .change = known.value.id()});
 }
 
 // Removes the keys of a failed take. If the take may have a majority, a read may have reported the lock to a
@@ -155,7 +143,7 @@ void AcquireJob::extend_to_full_ttl(const Outcome& taken) {
 // that is ruled out.
 void AcquireJob::withdraw(std::function<void()> withdrawn) {
   const SharedRound take = std::exchange(attempt_, nullptr);
-  const SharedRound release = release_of(lock_, take->request.token, kWithdrawn, value_, value_.is_long());
+  const SharedRound release = release_of(lock_, take->request.token, kWithdrawn, value_);
   const bool is_lost = take->blocks(untouched(*take));
   // Do not hand the keys to a waiting client. Another client may hold the lock, perhaps on nodes that do not
   // answer us, and will set its key on the nodes that become free.
@@ -194,7 +182,7 @@ void AcquireJob::send_withdrawal() {
 void AcquireJob::complete(const Round& withdrawal) {
   const Token token = withdrawal.request.token;
   const bool was_seen = !(withdrawal.owned_by(token) & withdrawal.with(kSeen)).empty();
-  if (!was_seen && (value_.is_long() || withdrawal.highest_promised_round() > 0)) return reclaim(token);
+  if (!was_seen && withdrawal.highest_promised_round() > 0) return reclaim(token);
   if (!was_seen || core::passed(core::vote_end(first_sent_, key_ttl_), nodes_.now()))
     return fail(kMayBeTaken);
   std::exchange(withdrawal_, nullptr)->stop();
@@ -202,7 +190,7 @@ void AcquireJob::complete(const Round& withdrawal) {
   send(token);
 }
 
-// Another agent may have lengthened or changed the take under an epoch of its own. Then the lock is our
+// Another agent may have written or changed the take under an epoch of its own. Then the lock is our
 // client's, and an error would leave it held by nobody for its whole TTL.
 void AcquireJob::reclaim(Token token) {
   withdrawal_.reset();
@@ -211,7 +199,7 @@ void AcquireJob::reclaim(Token token) {
     written->change = value_.id();
     finish(*written);
   };
-  include(std::make_shared<RepairJob>(lock_, RepairJob::Aim::lengthen, token, done));
+  include(std::make_shared<RepairJob>(lock_, RepairJob::Aim::reclaim, token, done));
 }
 
 void AcquireJob::fail(std::string error) {

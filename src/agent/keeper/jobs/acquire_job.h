@@ -1,10 +1,6 @@
 // Acquires a lock for a client. Each attempt, called a *take* in the code, is one write to every node that
 // sets the key and stores the record. If agents split the votes, each withdraws its attempt, and tries again
 // after a random pause.
-//
-// The attempt for a long lock sets keys that last for max_ttl, so agents that die with split votes do not
-// block the name for long. A second write extends the keys to their full TTL, and only then is the client
-// answered.
 #pragma once
 
 #include <functional>
@@ -19,9 +15,12 @@ namespace redlock::keeper {
 class AcquireJob final : public JobFor<Outcome> {
  public:
   // If the agent already keeps this lock for a client that polls (polling.h), `kept` is its token. Otherwise
-  // it is {}.
-  AcquireJob(Lock& lock, Change change, Token kept, Made done)
-      : JobFor(lock, std::move(done)), change_(std::move(change)), kept_(kept) {}
+  // it is {}. `blocked`, which may be empty, is called whenever the job goes on waiting for keys in its way.
+  AcquireJob(Lock& lock, Change change, Token kept, Made done, std::function<void()> blocked = {})
+      : JobFor(lock, std::move(done)),
+        change_(std::move(change)),
+        kept_(kept),
+        blocked_(std::move(blocked)) {}
   void begin() override;
 
  private:
@@ -30,7 +29,6 @@ class AcquireJob final : public JobFor<Outcome> {
   [[nodiscard]] NodeSet untouched(const Round& take) const;
   void repair_obstacle(Token granted, const Outcome& refusal);
   void win();
-  void extend_to_full_ttl(const Outcome& taken);
   void withdraw(std::function<void()> withdrawn);
   void send_withdrawal();
   void complete(const Round& withdrawal);
@@ -41,6 +39,7 @@ class AcquireJob final : public JobFor<Outcome> {
 
   Change change_;
   Token kept_;
+  std::function<void()> blocked_;
   Value value_;
   SharedRound attempt_;       // null once it is withdrawn
   bool is_repeated_ = false;  // the take was sent again, so an earlier copy may have set keys unnoticed

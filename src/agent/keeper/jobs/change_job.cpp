@@ -77,7 +77,7 @@ bool ChangeJob::ask_again() {
 // write could then arrive after the key has expired on most nodes. It would extend the key on the others, and
 // block the next holder.
 bool UpdateJob::is_about_to_end() const {
-  if (is_lease_ || pending_.id != 0 || lock_.known->value.is_long()) return false;
+  if (is_lease_ || pending_.id != 0) return false;
   const Micros write = std::min(4 * nodes_.round_trip() + Micros{1'000}, kHalfAMargin);
   return core::passed(lock_.known->valid_until - write, nodes_.now());
 }
@@ -94,7 +94,7 @@ void UpdateJob::send_change() {
   Millis key_ttl = change_.ttl;
   if (!is_lease_)
     key_ttl =
-        change_.keeps_ttl ? value.refresh(left, max_ttl) : value.plan(change_.ttl, nodes_.margin(), max_ttl);
+        change_.keeps_ttl ? value.rebase(left, max_ttl) : value.plan(change_.ttl, nodes_.margin(), max_ttl);
   known.key_end = now + key_ttl;
   known.shortens = !change_.keeps_ttl && !is_lease_;
   pending_.shortens = pending_.shortens || value.full_ttl(key_ttl) < ttl_before - Millis{1};
@@ -115,12 +115,11 @@ void ReleaseJob::release(LastWrite ended) {
   lock_.forget();
   affirmed_ = ended.affirmed;
   valid_until_ = ended.valid_until;
-  const SharedRound release =
-      release_of(lock_, token_, next_version(ended.version), std::move(ended.value), ended.listed);
+  const SharedRound release = release_of(lock_, token_, next_version(ended.version), std::move(ended.value));
   // A tombstone makes the nodes refuse later writes that would set the key again. It is needed if such a
   // write of ours may still be under way, or if an agent with an earlier epoch may still believe that the
-  // lock is held. For a long lock, it also tells an audit why keys are missing.
-  release->request.tombstone = ended.stray || ended.version.epoch != core::Epoch{} || ended.listed;
+  // lock is held. That includes the agent that granted a stored long lock, whose release needs a new epoch.
+  release->request.tombstone = ended.stray || ended.version.epoch != core::Epoch{};
   // The successor's attempt follows only a release that has needed no promise.
   if (change_.has_successor && ended.version.write != 0) release->request.hand_over = core::HandOver::nobody;
   releases_.push_back(std::make_shared<Removal>(nodes_, *release, ended.touched)->send(nodes_.all()));
@@ -177,7 +176,6 @@ void ReleaseJob::on_few_keys(const Round& round) {
   release({.token = token_,
            .version = round.request.version,
            .value = std::move(tombstone),
-           .listed = true,
            .affirmed = round.t0,
            .touched = round.all()});
 }

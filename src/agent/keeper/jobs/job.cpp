@@ -9,9 +9,7 @@
 namespace redlock::keeper {
 namespace {
 
-// How long a round waits for a majority, unless the nodes' own timeouts are longer. A job also stops retrying
-// after this time, once it has made kMinRetries retries.
-constexpr Micros kRoundTimeout{1'000'000};
+// A job retries this often even if that takes longer than Job::kRoundTimeout.
 constexpr int kMinRetries = 8;
 // If the answers of a majority do not decide the round, the job waits for the other nodes as long as the
 // majority took, and at least this long.

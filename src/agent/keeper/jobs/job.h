@@ -19,6 +19,9 @@ class Job : public std::enable_shared_from_this<Job> {
   // A read that is faster than this counts as a snapshot of all nodes. Lock::healing() ensures that it cannot
   // miss a held lock.
   static constexpr Micros kQuickRead{10'000};
+  // How long a round waits for a majority, unless the nodes' own timeouts are longer. A job also stops
+  // retrying after this time, once it has retried a few times.
+  static constexpr Micros kRoundTimeout{1'000'000};
 
   explicit Job(Lock& lock)
       : lock_(lock), nodes_(lock.nodes()), alarm_(lock.nodes()), began_(lock.nodes().now()) {}

@@ -16,11 +16,6 @@ constexpr std::size_t kMaxKnownBytes = 96U << 20U;
 constexpr std::size_t kBytesOfALock = 1536;
 constexpr Micros kFirstRepair{5'000};
 constexpr Micros kSeldomRepair{1'000'000};
-constexpr Micros kRepairWhileStopping{40'000};
-// After so many tries, a long lock that is not refreshed is left to the audit, whose rate is limited. A node
-// that answers gets more tries, over about 2 s, so that a rival has time to withdraw its key.
-constexpr int kMaxUnrefreshedRepairs = 3;
-constexpr int kMaxUnrefreshedRepairsOfLiveNodes = 9;
 
 }  // namespace
 
@@ -48,19 +43,6 @@ void Lock::on_job_ended() {
   nodes().later([self = shared_from_this()] { self->begin_next(); });
 }
 
-void Lock::stop() {
-  if (known) known->repairs = 0;
-  next_repair_.reset();
-  if (!is_busy()) return plan();
-  jobs_.resize(1);
-}
-
-bool Lock::is_at_rest() const {
-  if (is_busy()) return false;
-  if (!next_repair_ || !known->value.is_long()) return true;
-  return known->repairs > 0 && !known->is_repairable();
-}
-
 bool Lock::leads(Token token) const {
   return knows(token) && !core::passed(known->valid_until, nodes().now());
 }
@@ -68,19 +50,6 @@ bool Lock::leads(Token token) const {
 void Lock::forget() {
   known.reset();
   next_repair_.reset();
-}
-
-// Whether this is a long lock on which its client may still rely.
-bool Lock::has_time_left() const {
-  const auto key_ttl = std::chrono::floor<Millis>(core::remaining(known->key_end, nodes().now()));
-  return known->value.is_long() && known->value.left(key_ttl) > Millis{1};
-}
-
-void Lock::on_ended(Token token, bool by_client) {
-  if (!knows(token)) return;
-  const bool is_lost = !by_client && has_time_left();
-  forget();
-  if (is_lost && context_.lost) context_.lost(name_, token, "its keys disappeared from the nodes");
 }
 
 // ---- requests
@@ -96,11 +65,7 @@ SharedRound Lock::write(Token token, core::Version version, const Value& value, 
   SharedRound round = request(core::ValueRequest::Step::write, token, version);
   key_ttl = std::min(key_ttl, nodes().config().max_ttl);
   round->request.ttl = value.full_ttl(key_ttl);
-  if (value.is_long()) {
-    using Listing = core::ValueRequest::Listing;
-    round->request.rest = round->request.ttl - key_ttl;
-    round->request.listing = context_.refreshes() ? Listing::add : Listing::remove;
-  }
+  if (value.rest != Millis{0}) round->request.rest = round->request.ttl - key_ttl;
   round->texts.body = body_of(value);
   const std::string& holder = value.holder.empty() ? nodes().config().holder : value.holder;
   if (value.kind == Value::Kind::lease)
@@ -117,7 +82,6 @@ SharedRound Lock::write_known() {
   SharedRound round = write(known->token, known->version, known->value, ttl);
   round->request.shortens = known->shortens;
   round->request.unconfirmed = !known->confirmed && nodes().config().guard.on;
-  if (known->listed && !known->value.is_long()) round->request.listing = core::ValueRequest::Listing::remove;
   round->watch = [weak = weak_from_this()](const Round& answered, Node node) {
     if (const auto self = weak.lock()) self->on_written(answered, node);
   };
@@ -138,17 +102,12 @@ void Lock::on_written(const Round& round, Node node) {
   if (known->version != std::max(round.request.version, kSeen)) return;
   known->free.remove(node);
   if (!round.owned_by({}).has(node)) known->blocked.remove(node);
-  // A long lock outlasts a node's settling, so the node should have it before it votes again.
-  const bool settles = known->value.is_long() && answer.reply.cause == Cause::settling;
-  if (answer.reply.kind == core::ReplyKind::granted && (settles || round.counted.has(node)))
-    return known->lacking.remove(node);
+  if (round.granted().has(node)) return known->lacking.remove(node);
   known->lacking.add(node);
-  const bool is_missing =
-      round.owned_by({}).has(node) || (settles && answer.reply.kind == core::ReplyKind::missing);
   const auto& record = answer.found.record;
   const bool was_deleted = record && record->outlasts_key(std::chrono::floor<Millis>(answer.reply.node_time));
   const bool is_outdated = round.version_at(node) > known->version;
-  if (is_missing && !is_outdated && !was_deleted) known->free.add(node);
+  if (round.owned_by({}).has(node) && !is_outdated && !was_deleted) known->free.add(node);
   if (known->free.has(node) && std::exchange(is_probing_, false)) next_repair_ = nodes().now();
   if ((round.counted - round.owned_by({}) - round.owned_by(known->token)).has(node)) known->blocked.add(node);
   if (jobs_.empty()) plan();
@@ -156,35 +115,10 @@ void Lock::on_written(const Round& round, Node node) {
 
 // ---- between the jobs
 
-std::optional<Instant> Lock::next_refresh() const {
-  if (!has_time_left() || !context_.refreshes() || is_stopping()) return std::nullopt;
-  const Millis due = core::refresh_due(nodes().config().max_ttl);
-  // A repair writes without moving `key_end`.
-  const Instant refreshed =
-      core::sooner(known->written, known->key_end - nodes().config().max_ttl, known->written);
-  // A lock that is only a little longer than max_ttl is refreshed as soon as that makes it an ordinary one.
-  const Instant at = refreshed + (known->value.rest < due ? known->value.rest + Millis{2} : due);
-  return core::later(known->confirmed ? at : known->written, not_before_, at);
-}
-
-// Returns nothing if this agent will not ask the nodes that lack its write again.
-std::optional<Micros> Lock::pause_before_repair() const {
-  if (known->lacking.empty() || !leads(known->token)) return std::nullopt;
-  const Micros pause = std::min(kFirstRepair * (1 << std::min(known->repairs, 8)), kSeldomRepair);
-  if (!known->value.is_long()) return pause;
-  if (is_stopping() && known->is_repairable()) return std::min(pause, kRepairWhileStopping);
-  const int tries = known->is_repairable() ? kMaxUnrefreshedRepairsOfLiveNodes : kMaxUnrefreshedRepairs;
-  const bool is_left_to_audit = !context_.refreshes() && known->repairs >= tries;
-  return is_left_to_audit ? std::nullopt : std::optional(pause);
-}
-
 void Lock::count() {
   context_.known_bytes -= bytes_;
   bytes_ = known ? kBytesOfALock + name_.size() + known->value.text.size() : 0;
   context_.known_bytes += bytes_;
-  context_.long_locks -= is_refreshed_ ? 1 : 0;
-  is_refreshed_ = known && known->value.is_long();
-  context_.long_locks += is_refreshed_ ? 1 : 0;
 }
 
 void Lock::plan() {
@@ -196,13 +130,12 @@ void Lock::plan() {
     return;
   }
   const Instant now = nodes().now();
-  const auto pause = pause_before_repair();
-  if (!pause) {
+  if (known->lacking.empty() || !leads(known->token)) {
     next_repair_.reset();
   } else if (!next_repair_) {
-    next_repair_ = now + *pause;
+    next_repair_ = now + std::min(kFirstRepair * (1 << std::min(known->repairs, 8)), kSeldomRepair);
   }
-  Instant next = next_refresh().value_or(known->valid_until);
+  Instant next = known->valid_until;
   if (next_repair_) next = core::sooner(next, *next_repair_, now);
   alarm_.set(next, [this] { care(); });
 }
@@ -210,16 +143,8 @@ void Lock::plan() {
 void Lock::care() {
   if (!jobs_.empty()) return;  // plan() runs when the last job ends
   const auto self = shared_from_this();
-  const Instant now = nodes().now();
-  // A refresh that comes after the lease has ended gets a new epoch, and so finds out whether the lock is
-  // still held.
-  if (known && !leads(known->token) && !next_refresh()) forget();
-  if (!known) return plan();
-  if (const auto due = next_refresh(); due && core::passed(*due, now)) {
-    not_before_ = now + std::min(Micros{nodes().config().max_ttl} / 30, kSeldomRepair);
-    return add(std::make_shared<RepairJob>(*this, RepairJob::Aim::refresh, known->token));
-  }
-  if (next_repair_ && core::passed(*next_repair_, now) && leads(known->token)) {
+  if (known && !leads(known->token)) forget();
+  if (next_repair_ && core::passed(*next_repair_, nodes().now())) {
     next_repair_.reset();
     ++known->repairs;
     is_probing_ = known->free.empty() && known->confirmed;

@@ -1,21 +1,16 @@
 // The agent's state for one lock: the jobs that wait for their turn, and the agent's latest write if no other
-// agent is known to have written since. Between jobs, this class sets the key again on nodes that lack it,
-// and refreshes a *long lock*, which is one that lasts longer than max_ttl. Its keys do not depend on that: a
-// refresh keeps the agent's lease, which allows quick repairs, and the lock in the agent's replay log.
+// agent is known to have written since. Between jobs, this class sets the key again on nodes that lack it.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 
 #include "agent/keeper/nodes/nodes.h"
 #include "agent/keeper/state/value.h"
-#include "storage/core/long_quota.h"
 
 namespace redlock::keeper {
 
@@ -26,21 +21,9 @@ struct LockContext {
   Nodes& nodes;
   // Converts a value to its form in the holder note: a digest if it is long.
   std::function<std::string(const std::string& value)> noted_value;
-  // Called if a long lock has lost its keys without a release.
-  std::function<void(const std::string& name, Token token, std::string_view why)> lost{};
   std::function<void(const std::string& name)> idle{};  // called when a Lock has no job and no `known`
   std::size_t known_bytes = 0;
-  std::size_t long_locks = 0;         // of how many long locks this agent remembers its write
-  std::size_t stored_long_locks = 0;  // how many the nodes have, as the audit estimates
-  core::LongLockQuota quota{};
   bool is_stopping = false;  // see Locks::stop()
-
-  // A refresh costs a node about twenty times as much as the audit of a lock. So with more locks, there are
-  // none.
-  static constexpr std::size_t kMaxRefreshedLocks = 1000;
-  [[nodiscard]] bool refreshes() const {
-    return std::max(long_locks, stored_long_locks) <= kMaxRefreshedLocks;
-  }
 };
 
 // The agent's latest write. Its epoch lets the agent write again in one round, until another agent has a
@@ -52,10 +35,8 @@ struct LastWrite {
   // True only while the client's command runs: the write may then shorten the key's TTL. Later repetitions of
   // the write must not, because a client that does not use records may have extended the key meanwhile.
   bool shortens = false;
-  bool listed = false;  // nodes may list it as a long lock
-  Instant written{};    // T0 of the write
-  Instant affirmed{};   // T0 of the latest round in which a majority knew of no later epoch
-  Instant key_end{};    // the write keeps the key until then, and for `value.rest` longer
+  Instant affirmed{};  // T0 of the latest round in which a majority knew of no later epoch
+  Instant key_end{};   // the write keeps the key until then, and for `value.rest` longer
   // The agent's *lease*: until then the lock is held, unless another agent has ended it.
   Instant valid_until{};
   bool confirmed = false;  // a majority has the write
@@ -65,9 +46,6 @@ struct LastWrite {
   NodeSet free{};          // those of them where the key is missing, and may be set
   NodeSet blocked{};       // those of them where another token has the key, or had it last
   int repairs = 0;         // how often the nodes in `lacking` were asked again
-
-  // Whether a node that answers still lacks the write. That is usual after a contended take, and soon over.
-  [[nodiscard]] bool is_repairable() const { return !(free | blocked).empty(); }
 };
 
 class Lock : public std::enable_shared_from_this<Lock> {
@@ -87,22 +65,17 @@ class Lock : public std::enable_shared_from_this<Lock> {
 
   // ---- for Locks::stop()
   [[nodiscard]] bool is_stopping() const { return context_.is_stopping; }
-  // Drops the jobs that wait for their turn, and asks the nodes that lack the latest write again soon.
-  void stop();
-  // Whether no job runs, and no repair could give a long lock another copy.
-  [[nodiscard]] bool is_at_rest() const;
+  // Drops the jobs that wait for their turn.
+  void stop() { jobs_.resize(is_busy() ? 1 : 0); }
 
   std::optional<LastWrite> known;
   [[nodiscard]] bool knows(Token token) const { return known && known->token == token; }
   // Whether the agent may write this lock, and set missing keys, without asking first.
   [[nodiscard]] bool leads(Token token) const;
   void forget();
-  // The nodes have shown that this token holds the lock no more. Reports a long lock that has ended early.
-  void on_ended(Token token, bool by_client);
-  // The same if it is unknown why the lock is free or has another holder. Under a valid lease, only a client
-  // can have ended it.
-  void on_replaced() {
-    if (known) on_ended(known->token, leads(known->token));
+  // The nodes have shown that this token holds the lock no more.
+  void on_ended(Token token) {
+    if (knows(token)) forget();
   }
   // Call this after changing `known` outside a job.
   void plan();
@@ -124,19 +97,14 @@ class Lock : public std::enable_shared_from_this<Lock> {
   void begin_next();
   void care();
   void count();
-  [[nodiscard]] bool has_time_left() const;
-  [[nodiscard]] std::optional<Instant> next_refresh() const;
-  [[nodiscard]] std::optional<Micros> pause_before_repair() const;
 
   LockContext& context_;
   const std::string name_;
   std::deque<std::shared_ptr<Job>> jobs_;  // the first one runs
   Nodes::Alarm alarm_;
   std::optional<Instant> next_repair_;
-  bool is_probing_ = false;    // the lacking nodes were asked; if one is free, the repair follows at once
-  Instant not_before_{};       // the earliest time to try a failed refresh again
-  std::size_t bytes_ = 0;      // its part of LockContext::known_bytes
-  bool is_refreshed_ = false;  // it is one of LockContext::long_locks
+  bool is_probing_ = false;  // the lacking nodes were asked; if one is free, the repair follows at once
+  std::size_t bytes_ = 0;    // its part of LockContext::known_bytes
 };
 
 }  // namespace redlock::keeper

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <chrono>
 
-#include "agent/keeper/jobs/removal.h"
 #include "redlock/name.h"
 
 namespace redlock::keeper {
@@ -62,13 +61,11 @@ void PaxosJob::lead(const Round& round, Instant valid_until) {
   if (!value) value = initial_value();
   if (!value) return answer(false);
   value->holder = round.holder_at(source);
-  const Millis key_ttl =
-      round.key_ttls(holders & round.with(round.version_at(source)), *value).front() + Millis{1};
+  const Millis max_ttl = nodes_.config().max_ttl;
+  const Millis longest = round.key_ttls(holders & round.with(round.version_at(source)), *value).front();
   lock_.forget();
   LastWrite& known = lock_.known.emplace(LastWrite{token_, round.request.version, std::move(*value)});
-  known.listed = known.value.is_long();
-  known.key_end =
-      nodes_.now() + (known.listed ? known.value.refresh(key_ttl, nodes_.config().max_ttl) : key_ttl);
+  known.key_end = nodes_.now() + known.value.rebase(std::min(longest + Millis{1}, max_ttl), max_ttl);
   known.valid_until = valid_until;
   known.affirmed = round.t0;
   known.touched = round.all();
@@ -78,11 +75,8 @@ void PaxosJob::lead(const Round& round, Instant valid_until) {
 void PaxosJob::on_few_keys(const Round& round) {
   const FewKeysVerdict verdict = judge_few_keys(round, pending());
   REDLOCK_ASSERT(verdict != FewKeysVerdict::finish_release);
-  const Value newest = newest_promised(round, pending());
-  const bool is_released = newest.kind == Value::Kind::released;
   if (verdict != FewKeysVerdict::undecided) {
-    const bool was_shortened = newest.changes > 0 && !newest.is_long();
-    lock_.on_ended(token_, was_shortened || (is_released && newest.text != kLeftoverMark));
+    lock_.on_ended(token_);
     if (verdict == FewKeysVerdict::ended_before) return answer(false);
     if (verdict == FewKeysVerdict::ended_after) return answer(true);
     // An agent with a later epoch is still at work, and its tombstone will tell.
@@ -91,6 +85,7 @@ void PaxosJob::on_few_keys(const Round& round) {
     return fail("ERR '" + printable(lock_.name()) +
                 "' expired or was released while the command was updating it");
   }
+  const bool is_released = newest_promised(round, pending()).kind == Value::Kind::released;
   // If nobody has written since this agent did, its lease still holds, and it may set missing keys.
   const bool is_unchanged =
       lock_.leads(token_) && round.version_at(round.newest(round.promised())) <= lock_.known->version;
@@ -101,17 +96,15 @@ void PaxosJob::on_few_keys(const Round& round) {
 
 // ---- writing
 
-void PaxosJob::write_next(const Nodes::Setting& setting) {
+void PaxosJob::write_next() {
   LastWrite& known = *lock_.known;
   known.version = next_version(known.version);
-  known.written = nodes_.now();
   known.confirmed = false;
   known.lacking = known.free = known.blocked = {};
   known.repairs = 0;
-  known.listed = known.listed || known.value.is_long();
-  const auto ttl = std::chrono::ceil<Millis>(core::remaining(known.key_end, known.written));
+  const auto ttl = std::chrono::ceil<Millis>(core::remaining(known.key_end, nodes_.now()));
   known.valid_until = core::within_both(known.valid_until, known.key_end - core::drift(ttl));
-  write_again(setting);
+  write_again();
 }
 
 void PaxosJob::write_again(const Nodes::Setting& setting) {
@@ -133,7 +126,7 @@ bool PaxosJob::on_write(const Round& round, bool last) {
       commit(round);
       break;
     case WriteVerdict::ended_before:
-      lock_.on_ended(token_, false);
+      lock_.on_ended(token_);
       answer(false);
       break;
     case WriteVerdict::lacks_keys:
@@ -177,7 +170,7 @@ void PaxosJob::commit(const Round& round) {
 
 void PaxosJob::answer(bool made) {
   const auto& known = lock_.known;
-  finish(Outcome{made, token_, known ? known->valid_until : Instant{}, known && known->value.is_long()});
+  finish(Outcome{made, token_, known ? known->valid_until : Instant{}});
 }
 
 void PaxosJob::fail(std::string error) {

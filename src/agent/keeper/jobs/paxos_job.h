@@ -30,7 +30,7 @@ class PaxosJob : public JobFor<Outcome> {
   void promise();
   void promise_after_a_pause();
   // Send `lock_.known` to the nodes, under the next version or under the same one.
-  void write_next(const Nodes::Setting& setting = {});
+  void write_next();
   void write_again(const Nodes::Setting& setting = {});
   void answer(bool made);
   void fail(std::string error) override;

@@ -14,8 +14,9 @@ namespace {
 // earlier, because that would interrupt the agent with the current epoch, which may be about to write.
 constexpr int kRetriesBeforeEpoch = 2;
 
-Seen no_holder(const Round& round) {
+Seen no_holder(const Round& round, bool is_reserved = false) {
   Seen seen;
+  seen.state.is_reserved = is_reserved;
   seen.state.is_counter = round.shows_counter();
   seen.state.kind = KeyState::Kind::missing;
   return seen;
@@ -38,17 +39,14 @@ Seen seen_in(const Round& round) {
   KeyState& state = seen.state;
   const auto value = round.value_at(source);
   // A lock that an agent only keeps for the next try of a polling client (polling.h) is reported as free.
-  if (!value && core::is_for_poller(state.token)) return no_holder(round);
+  if (!value && core::is_for_poller(state.token)) return no_holder(round, true);
   state.left = std::max(without_drift(seen.key_ttl), Millis{1});
   if (value) {
     const auto ttls = round.key_ttls(holders & round.with(round.version_at(source)), *value);
-    const Millis max_ttl = round.request.max_ttl;
     state.change = value->id();
-    seen.is_long = value->is_long();
     // A node that has missed an extension must not lower the TTL, since an overwrite keeps only that much
     // (A1).
     state.left = value->left(ttls.back());
-    seen.is_due = seen.is_long && ttls.front() <= max_ttl - core::refresh_due(max_ttl);
   }
   if (value && value->kind == Value::Kind::stored) state.value = value->text;
   // Without a record, the lock is foreign, even if its note has a value, such as a leader's address.
@@ -82,8 +80,8 @@ bool ReadJob::on_read(const Round& round, bool last) {
       spread(round);
       break;
     case ReadVerdict::cut_short:
-      // The agent of a take is about to lengthen it. Otherwise the lock was stored by version 0.3, and
-      // its record would expire before lengthened keys. So write it again, in a new epoch.
+      // Once it is reported, the lock must last for its full TTL (A2). The agent of a take is about to see to
+      // that. If it does not, write the lock again in a new epoch.
       if (!round.with(kTaken).empty() && retries() < kRetriesBeforeEpoch) {
         restart();
       } else {
@@ -142,9 +140,8 @@ void ReadJob::repair(RepairJob::Aim aim, Token token) {
 
 void ReadJob::answer(Seen seen) {
   if (const auto& known = lock_.known) {
-    const bool is_other = known->token != seen.state.token;
-    const bool is_outdated = is_other || (known->confirmed && known->value.id() != seen.state.change);
-    if (is_other) lock_.on_replaced();
+    const bool is_outdated =
+        known->token != seen.state.token || (known->confirmed && known->value.id() != seen.state.change);
     if (is_outdated) lock_.forget();
   }
   finish(std::move(seen));

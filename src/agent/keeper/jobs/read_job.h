@@ -11,9 +11,7 @@ namespace redlock::keeper {
 
 struct Seen {
   KeyState state;
-  Millis key_ttl{0};  // at most max_ttl
-  bool is_long = false;
-  bool is_due = false;        // the time for the refresh of this long lock has passed
+  Millis key_ttl{0};          // at most max_ttl
   std::uint32_t waiting = 0;  // clients in the queue
   std::string note;           // the holder note (lock/core/messages/holder_note.h)
 };

@@ -7,12 +7,11 @@
 
 namespace redlock::keeper {
 
-SharedRound release_of(const Lock& lock, Token token, core::Version version, Value value, bool listed) {
+SharedRound release_of(const Lock& lock, Token token, core::Version version, Value value) {
   SharedRound round = lock.request(core::ValueRequest::Step::release, token, version);
   if (std::exchange(value.kind, Value::Kind::released) != Value::Kind::released) value.text.clear();
   round->texts.body = body_of(value);
   round->request.proposal = core::proposal(lock.nodes().wall());
-  if (listed) round->request.listing = core::ValueRequest::Listing::remove;
   return round;
 }
 

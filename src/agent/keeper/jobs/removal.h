@@ -1,7 +1,6 @@
 // Deletes a lock's key on the nodes that may have it. It continues in the background until each node has
-// answered, or for max_ttl (rule L3 in docs/internals/protocol.md); the audit finds keys that last longer. If
-// a write of the token could still arrive after the release, the release leaves a *tombstone*: a record that
-// makes the node refuse that write.
+// answered, or for max_ttl (rule L3 in docs/internals/protocol.md). If a write of the token could still
+// arrive after the release, the release leaves a *tombstone*: a record that makes the node refuse that write.
 #pragma once
 
 #include <memory>
@@ -40,6 +39,6 @@ class Removal : public std::enable_shared_from_this<Removal> {
 };
 
 // Returns a release request, without sending it. `value` becomes the body of the tombstone, if one is left.
-SharedRound release_of(const Lock& lock, Token token, core::Version version, Value value, bool listed);
+SharedRound release_of(const Lock& lock, Token token, core::Version version, Value value);
 
 }  // namespace redlock::keeper

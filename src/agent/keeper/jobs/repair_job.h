@@ -1,4 +1,4 @@
-// Writes a lock without changing what clients see of it, so that more nodes have it, with its full TTL.
+// Writes a lock without changing what clients see of it, so that more nodes have it.
 #pragma once
 
 #include <cstdint>
@@ -11,13 +11,9 @@ namespace redlock::keeper {
 class RepairJob final : public PaxosJob {
  public:
   enum class Aim : std::uint8_t {
-    // ---- if this agent wrote last
-    lengthen,  // give the keys of a long lock that was just taken their full TTL; a client waits for that
-    repeat,    // repeat the latest write, and set missing keys
-    refresh,   // get a new lease for a long lock
-    // ---- under a new epoch
-    take_over,  // write the newest record
-    restore     // do so on all nodes, or remove the lock's keys if it has ended
+    repeat,     // repeat this agent's latest write, and set missing keys
+    take_over,  // write the newest record under a new epoch
+    reclaim     // do so for a take whose client waits for the result, and therefore never yield
   };
 
   RepairJob(Lock& lock, Aim aim, Token token, Made done = {})
@@ -25,14 +21,11 @@ class RepairJob final : public PaxosJob {
   void begin() override;
 
  private:
-  void on_lead() override;
+  void on_lead() override { write_next(); }
   void on_commit() override;
-  void on_few_keys(const Round& round) override;
   void on_undecided() override;
   void on_interrupted(const Round& round) override;
   bool ask_again() override;
-  [[nodiscard]] bool needs_slow_nodes(const Round& round) const override;
-  void remove_leftover(const Round& promise);
 
   const Aim aim_;
 };

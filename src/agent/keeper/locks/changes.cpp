@@ -1,6 +1,8 @@
-// Checks a client's change of a key, and starts the job that makes it.
+// Starts the job that makes a client's change of a key.
 #include <algorithm>
 #include <chrono>
+#include <memory>
+#include <utility>
 
 #include "agent/keeper/jobs/acquire_job.h"
 #include "agent/keeper/jobs/change_job.h"
@@ -15,14 +17,6 @@ constexpr Millis kMaxCounterTtl = std::chrono::years(100);
 
 }  // namespace
 
-// A new value on a short lock is typically the result for an idempotency key. A mere extension is never
-// refused, since its holder would lose the lock.
-bool Locks::adds_long_lock(const Change& change) const {
-  if (change.kind == Change::Kind::release || change.ttl <= nodes_.config().max_ttl) return false;
-  return change.kind == Change::Kind::take ||
-         (change.value != change.before && change.ttl_before <= nodes_.config().max_ttl);
-}
-
 void Locks::make(const Change& change, Made done) {
   if (context_.is_stopping) return;
   if (change.is_counter) return change_counter(change, std::move(done));
@@ -30,11 +24,6 @@ void Locks::make(const Change& change, Made done) {
     if (change.kind == Change::Kind::release) losses_.before(change);
     return tentative_.make(change, std::move(done));
   }
-  if (adds_long_lock(change) && !context_.quota.admits(change.name, change.ttl))
-    return nodes_.later([group = core::LongLockQuota::group_of(change.name), done = std::move(done)] {
-      done(unexpected<std::string>("ERR the nodes have no room for more keys like '" + group +
-                                   "*' that last longer than max_ttl; release some, or use a shorter TTL"));
-    });
   losses_.before(change);
   const auto sent = losses_.is_wanted() ? std::optional(nodes_.now()) : std::nullopt;
   const auto ended = [this, change, sent, done = std::move(done)](expected<Outcome, std::string> outcome) {
@@ -58,10 +47,16 @@ void Locks::take(const Change& change, Made done) {
 
   const auto begin = [this, change, kept, done = std::move(done)](const std::optional<std::string>& error) {
     if (error) return done(unexpected<std::string>(*error));
-    start<AcquireJob>(change.name, change, kept, [this, done](expected<Outcome, std::string> outcome) {
-      takes_.on_ended(outcome ? std::nullopt : std::optional(outcome.error()));
+    // A take that waits for other keys to go leaves the window early. Its delay and its error concern only
+    // its own lock, and must not throttle or fail the takes of others.
+    const auto leave = [this, has_left = std::make_shared<bool>()](const std::optional<std::string>& why) {
+      if (!std::exchange(*has_left, true)) takes_.on_ended(why);
+    };
+    const auto ended = [leave, done](expected<Outcome, std::string> outcome) {
+      leave(outcome ? std::nullopt : std::optional(outcome.error()));
       done(std::move(outcome));
-    });
+    };
+    start<AcquireJob>(change.name, change, kept, ended, [leave] { leave(std::nullopt); });
   };
   if (kept != Token{} || known != locks_.end()) {
     takes_.count();

@@ -11,9 +11,7 @@ Locks::Locks(LockContext context)
     : context_(std::move(context)),
       nodes_(context_.nodes),
       polling_(nodes_),
-      losses_(nodes_, [this](const std::string& name, ReadJob::Done done) { read(name, std::move(done)); }),
-      audit_(context_, std::bind_front(&Locks::repair, this, RepairJob::Aim::restore)),
-      overdue_(nodes_, std::bind_front(&Locks::take_over, this)) {
+      losses_(nodes_, [this](const std::string& name, ReadJob::Done done) { read(name, std::move(done)); }) {
   context_.idle = [this](const std::string& name) {
     if (const auto found = locks_.find(name); found != locks_.end()) locks_.erase(found);
   };

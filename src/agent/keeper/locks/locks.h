@@ -1,10 +1,9 @@
 // All locks of this agent's clients. The nodes store the whole state of a lock, so any agent can extend and
 // release any lock. What this class remembers (locks.cpp) only saves rounds. It starts the jobs for
-// changes (changes.cpp), fencing tokens (fencing.cpp) and repairs of long locks (repairs.cpp), and lets them
-// finish when the agent stops (stopping.cpp).
+// changes (changes.cpp) and fencing tokens (fencing.cpp), and lets them finish when the agent stops
+// (stopping.cpp).
 #pragma once
 
-#include <cstddef>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -18,9 +17,7 @@
 #include "agent/keeper/jobs/fence_job.h"
 #include "agent/keeper/jobs/lock.h"
 #include "agent/keeper/jobs/read_job.h"
-#include "agent/keeper/locks/audit.h"
 #include "agent/keeper/locks/losses.h"
-#include "agent/keeper/locks/overdue_search.h"
 #include "agent/keeper/locks/polling.h"
 #include "agent/keeper/locks/take_window.h"
 #include "agent/keeper/locks/tentative.h"
@@ -55,14 +52,13 @@ class Locks final : public Store {
   [[nodiscard]] bool writes_at_once(const std::string& name, Token token) const;
   // Forgets all that is known, since the machine's clock stood still.
   void distrust();
-  // Finishes the running jobs and the repairs of long locks, and then calls `done`, or gives up after
-  // kMaxStopTime. Call this when the agent closes its clients' connections. Waiting and later requests get no
-  // answer.
+  // Finishes the running jobs, and then calls `done`, or gives up after kMaxStopTime. Call this when the
+  // agent closes its clients' connections. Waiting and later requests get no answer.
   void stop(std::function<void()> done);
   static constexpr Millis kMaxStopTime{2000};
 
   [[nodiscard]] Losses& losses() { return losses_; }
-  [[nodiscard]] std::size_t long_locks() const { return context_.long_locks; }
+  [[nodiscard]] Polling& polling() { return polling_; }
 
  private:
   Lock& at(const std::string& name);
@@ -76,14 +72,10 @@ class Locks final : public Store {
     Lock& lock = at(name);
     lock.add(std::make_shared<SomeJob>(lock, std::forward<Parameters>(parameters)...));
   }
-  [[nodiscard]] bool adds_long_lock(const Change& change) const;
   void take(const Change& change, Made done);
   void change_counter(const Change& change, Made done);
   void add_change(const Change& change, bool is_lease, Made done);
-  void repair(RepairJob::Aim aim, const std::string& name, Token token, RepairBatch::Done done);
-  void take_over(const std::string& name, RepairBatch::Done done);
-  [[nodiscard]] bool is_awaited(const Round& round) const;
-  void await_rest(Instant deadline, const std::function<void()>& done);
+  void await_jobs(Instant deadline, const std::function<void()>& done);
 
   LockContext context_;
   Nodes& nodes_;
@@ -91,8 +83,6 @@ class Locks final : public Store {
   TakeWindow takes_{nodes_};
   Polling polling_;
   Losses losses_;
-  Audit audit_;
-  OverdueSearch overdue_;
   Nodes::Alarm stop_alarm_{nodes_};
   std::unordered_map<std::string, std::shared_ptr<Lock>> locks_;
 };

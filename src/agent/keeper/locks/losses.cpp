@@ -35,8 +35,7 @@ void Losses::before(const Change& change) {
   Watch& watch = found->second;
   watch.state = ++states_;
   const Instant now = nodes_.now();
-  if (!change.keeps_ttl && change.ttl < nodes_.config().max_ttl)
-    watch.end = core::sooner(watch.end, now + change.ttl, now);
+  if (!change.keeps_ttl) watch.end = core::sooner(watch.end, now + change.ttl, now);
   plan(change.name, watch);
 }
 

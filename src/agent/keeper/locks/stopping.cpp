@@ -1,8 +1,5 @@
-// Finishes the agent's work on the nodes before it exits. A contended long lock is granted by a bare
-// majority, and gets its other copies only after the client's reply. If one of those first nodes then loses
-// its data, as when it restarts along with the agent, only the last writer's lease could restore the lock.
-// For the same reason, the agent must withdraw its own failed takes, which keep other agents from making
-// their copies.
+// Finishes the agent's work on the nodes before it exits. A take that is under way is withdrawn, since its
+// keys would block the lock for their whole TTL, although nobody holds it.
 //
 // Meanwhile, the agent starts no further change for a client. That client has lost its connection, so it may
 // have repeated its command at another agent, and a late release would then end the next holder's lock.
@@ -16,32 +13,29 @@ namespace {
 
 constexpr Micros kCheckInterval{2'000};
 
+// The answer to a write may call for a withdrawal. A node that has timed out is not awaited.
+bool is_unanswered_write(const Round& round) {
+  return !round.plain_request && round.request.step == core::ValueRequest::Step::write &&
+         !round.silent.empty();
+}
+
 }  // namespace
 
 void Locks::stop(std::function<void()> done) {
   context_.is_stopping = true;
   nodes_.later([this, done = std::move(done)] {
     polling_.forget_all();
-    for (const auto& lock : snapshot()) lock->stop();
-    await_rest(nodes_.now() + kMaxStopTime, done);
+    for (const auto& [name, lock] : locks_) lock->stop();
+    await_jobs(nodes_.now() + kMaxStopTime, done);
   });
 }
 
-// The answer to a write may call for a repair or a withdrawal. A node that has timed out is awaited only for
-// a long lock that is still held.
-bool Locks::is_awaited(const Round& round) const {
-  if (round.plain_request || round.request.step != core::ValueRequest::Step::write) return false;
-  if (!round.silent.empty()) return true;
-  const auto lock = locks_.find(round.key.substr(nodes_.config().prefix.size()));
-  return round.request.rest > Millis{0} && lock != locks_.end() && lock->second->knows(round.request.token);
-}
-
-void Locks::await_rest(Instant deadline, const std::function<void()>& done) {
-  const auto is_at_rest = [](const auto& entry) { return entry.second->is_at_rest(); };
-  const bool has_finished = std::ranges::all_of(locks_, is_at_rest) &&
-                            !nodes_.has_open_round(std::bind_front(&Locks::is_awaited, this));
+void Locks::await_jobs(Instant deadline, const std::function<void()>& done) {
+  const auto is_busy = [](const auto& entry) { return entry.second->is_busy(); };
+  const bool has_finished =
+      std::ranges::none_of(locks_, is_busy) && !nodes_.has_open_round(is_unanswered_write);
   if (has_finished || core::passed(deadline, nodes_.now())) return done();
-  stop_alarm_.set(nodes_.now() + kCheckInterval, [this, deadline, done] { await_rest(deadline, done); });
+  stop_alarm_.set(nodes_.now() + kCheckInterval, [this, deadline, done] { await_jobs(deadline, done); });
 }
 
 }  // namespace redlock::keeper

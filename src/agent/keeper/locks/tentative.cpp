@@ -1,12 +1,9 @@
 #include "agent/keeper/locks/tentative.h"
 
 #include <algorithm>
-#include <chrono>
 #include <memory>
 #include <utility>
-#include <vector>
 
-#include "agent/keeper/state/drift.h"
 #include "lock/core/vote/fencing.h"
 
 namespace redlock::keeper {
@@ -14,20 +11,6 @@ namespace {
 
 constexpr Micros kMaxWaitForMajority{1'000'000};
 constexpr Micros kMinWaitForOthers{20'000};
-
-// A write of a long lock puts the record's `key_end` max_ttl ahead, and repairs keep that time. One node's
-// clock may have jumped, so this is the age that a majority shows.
-Millis age_of(const Round& round, NodeSet copies) {
-  if (!round.is_quorum(copies)) return Millis{0};
-  std::vector<Millis> ages;
-  copies.each([&](Node node) {
-    const NodeAnswer& answer = round.at(node);
-    const Millis written = answer.found.record->key_end - round.request.max_ttl;
-    ages.push_back(std::chrono::floor<Millis>(answer.reply.node_time) - written);
-  });
-  std::ranges::sort(ages, std::greater<>());
-  return without_drift(ages.at(static_cast<std::size_t>(core::quorum_of(round.all().count()) - 1)));
-}
 
 Peek peek_in(const Round& round, Token expected) {
   // A node that is not listed will never vote, so no key is kept alive in the hope that it has it too.
@@ -58,7 +41,6 @@ Peek peek_in(const Round& round, Token expected) {
   peek.has_first_value = value->has_first_value();
   peek.state.left =
       value->left(round.key_ttls(holders & round.with(round.version_at(source)), *value).front());
-  NodeSet same;
   NodeSet same_value;  // a failed extension may have reached only the nodes that vote
   peek.shortest_ttl = kEndless;
   holders.each([&](Node node) {
@@ -66,13 +48,9 @@ Peek peek_in(const Round& round, Token expected) {
     const auto copy = round.value_at(node);
     if (!copy) return;
     peek.sightings.push_back({token, copy->id(), copy->text});
-    same.set(node, copy->id() == value->id());
     same_value.set(node, copy->text == value->text);
   });
-  peek.is_on_majority = round.is_quorum(same);
   peek.is_likely = round.is_quorum(same_value) && !(same_value & round.settling).empty();
-  peek.unchanged_for =
-      age_of(round, same.where([&](Node node) { return round.at(node).found.record->is_long(); }));
   return peek;
 }
 
@@ -107,15 +85,7 @@ void Tentative::ask(const std::string& name, const core::ValueRequest& request, 
 
 void Tentative::peek(const std::string& name, Token expected, Peeked done) {
   ask(name, {.step = core::ValueRequest::Step::read}, nodes_.all(),
-      [this, expected, done = std::move(done)](const Round& round) {
-        Peek peek = peek_in(round, expected);
-        const NodeSet promoted = nodes_.failovers().failed_over_since(round.t0 - nodes_.config().max_ttl);
-        // A majority of voters has seen each acknowledged write, but may have too few of its keys.
-        const bool may_regain_majority =
-            peek.state.kind == KeyState::Kind::missing && round.commonest() != Token{};
-        peek.awaits_replays = (!peek.votes || may_regain_majority) && !(promoted & round.settling).empty();
-        done(std::move(peek));
-      });
+      [expected, done = std::move(done)](const Round& round) { done(peek_in(round, expected)); });
 }
 
 void Tentative::make(const Change& change, Made done) {
@@ -153,7 +123,6 @@ void Tentative::release(const Change& change, const Round& promise, const Made& 
   value->add(nodes_.next_change());
   const core::ValueRequest request{.token = change.token,
                                    .step = core::ValueRequest::Step::release,
-                                   .listing = core::ValueRequest::Listing::remove,
                                    .tombstone = true,
                                    .version = next_version(promise.request.version),
                                    .proposal = core::proposal(nodes_.wall())};

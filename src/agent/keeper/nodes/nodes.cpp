@@ -60,11 +60,13 @@ void Nodes::later(std::function<void()> work) {
 }
 
 // Returns a lower bound for what the node's clock shows at the time `at`, or 0 if that clock is not known.
+// Until the node has answered one of our requests, the guard's reading stands in for that answer.
 Millis Nodes::on_clock_of(Node node, Instant at) const {
-  const Link& known = links_[node];
-  if (known.clock == Micros{0}) return Millis{0};
+  const core::ClockSample& own = links_[node].clock;
+  const core::ClockSample& known = own.node_time != Micros{0} ? own : hosting_.states.clock(node);
+  if (known.node_time == Micros{0}) return Millis{0};
   const Micros ahead = core::remaining(at, known.received);
-  return std::max(std::chrono::floor<Millis>(known.clock + without_drift(ahead)), Millis{1});
+  return std::max(std::chrono::floor<Millis>(known.node_time + without_drift(ahead)), Millis{1});
 }
 
 NodeSet Nodes::open_to_takes() const {
@@ -75,8 +77,7 @@ NodeSet Nodes::open_to_takes() const {
 
 void Nodes::ask(const SharedRound& round, NodeSet nodes, const Setting& setting) {
   if (closed_ || nodes.empty()) return;
-  const bool votes = round->request.is_vote();
-  if (votes) client_.stay_in_use(config().max_ttl);
+  client_.stay_in_use(config().max_ttl);
   round->request.max_ttl = config().max_ttl;
   round->request.texts = &round->texts;
   round->answers.resize(config().node_labels.size());
@@ -84,15 +85,13 @@ void Nodes::ask(const SharedRound& round, NodeSet nodes, const Setting& setting)
   auto& entry = rounds_.add();
   entry.value = round;
   const core::Round kind = round->trusts_settling ? kPeek : kVote;
-  const client::RequestTag tag{entry.slot, entry.generation, votes ? kind : kNoVote, client::Machine::guest};
+  const client::RequestTag tag{entry.slot, entry.generation, kind, client::Machine::guest};
   core::ValueRequest request = round->request;
   nodes.each([&](Node node) {
     if ((link(node).bytes += size_of(*round)) > kMaxWaitingBytes)
       return later([=, this] { on_reply(node, tag, {ReplyKind::unknown, Cause::backlog}, {}); });
-    if (votes) {
-      request.sets_key = setting.nodes.has(node);
-      request.sets_until = request.sets_key ? on_clock_of(node, setting.until) : Millis{0};
-    }
+    request.sets_key = setting.nodes.has(node);
+    request.sets_until = request.sets_key ? on_clock_of(node, setting.until) : Millis{0};
     hosting_.host.link(node).send(tag, round->plain_request.value_or(request), round->key,
                                   core::longest_node_timeout(config().max_ttl));
   });
@@ -109,14 +108,10 @@ void Nodes::remove_key(const Round& release, Node node) {
 void Nodes::record(Round& round, Node node, const core::Reply& reply, std::string_view text) {
   NodeAnswer& answer = round.answers[core::position(node)];
   answer = {reply};
-  if (reply.node_time != Micros{0}) {
-    link(node).clock = reply.node_time;
-    link(node).received = now();
-  }
+  if (reply.node_time != Micros{0}) link(node).clock = {round.t0, now(), reply.node_time};
   round.settling.set(node, reply.cause == Cause::settling);
   const bool counts = reply.counted() || (round.trusts_settling && round.settling.has(node));
-  if (reply.kind == ReplyKind::unknown || reply.kind == ReplyKind::failed || !counts ||
-      !round.request.is_vote()) {
+  if (reply.kind == ReplyKind::unknown || reply.kind == ReplyKind::failed || !counts) {
     answer.text = text;
     return;
   }
@@ -128,8 +123,7 @@ void Nodes::record(Round& round, Node node, const core::Reply& reply, std::strin
   }
   answer.found = std::move(*found);
   round.counted.add(node);
-  // Nearly every key with such a TTL is a long lock, which the node will not trim. So do not ask it each
-  // time.
+  // Most keys with such a TTL have a Value::rest, which the node will not trim. So do not ask it each time.
   const bool may_need_trim =
       reply.kind == ReplyKind::held && reply.time_left > core::max_key_lifetime(config().max_ttl);
   if (may_need_trim && core::passed(link(node).next_trim, now())) {
@@ -146,7 +140,6 @@ void Nodes::on_reply(Node node, client::RequestTag tag, const core::Reply& reply
   record(*round, node, reply, text);
   if (written && !round->plain_request && round->request.step == core::ValueRequest::Step::write)
     written(*round, node);
-  if (granted && reply.kind == ReplyKind::granted && reply.counted()) granted(*round, node);
   round->silent.remove(node);
   if (reply.final()) {
     round->open.remove(node);
@@ -186,8 +179,7 @@ void Nodes::on_timer(std::uint32_t slot) {
 }
 
 void Nodes::on_clock_stopped() {
-  ++clock_stops_;
-  for (Link& one : links_) one.clock = Micros{0};
+  for (Link& one : links_) one.clock = {};
   if (clock_stopped && !closed_) clock_stopped();
 }
 

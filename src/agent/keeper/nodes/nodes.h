@@ -13,6 +13,7 @@
 #include "lock/client/client.h"
 #include "lock/client/loop/slots.h"
 #include "lock/client/nodes/node_states.h"
+#include "lock/core/guard/clock_watch.h"
 
 namespace redlock::keeper {
 
@@ -29,8 +30,6 @@ class Nodes final : public client::Guest {
   [[nodiscard]] client::Client& client() { return client_; }
   [[nodiscard]] client::Host& host() const { return hosting_.host; }
   [[nodiscard]] const client::ClientConfig& config() const { return hosting_.config; }
-  [[nodiscard]] const client::NodeStates& states() const { return hosting_.states; }
-  [[nodiscard]] const client::FailoverHistory& failovers() const { return states().failovers(); }
   [[nodiscard]] NodeSet all() const { return NodeSet::first(static_cast<int>(config().node_labels.size())); }
   [[nodiscard]] Instant now() const { return hosting_.host.now(); }
   [[nodiscard]] Micros wall() const { return hosting_.host.wall(); }
@@ -55,10 +54,6 @@ class Nodes final : public client::Guest {
     NodeSet nodes;
     Instant until;
   };
-  // The nodes whose clocks are known. Only these can enforce Setting::until.
-  [[nodiscard]] NodeSet with_known_clock() const {
-    return all().where([this](Node node) { return on_clock_of(node, now()) != Millis{0}; });
-  }
   // Where a take may set its key. If it cannot win because too many nodes settle, its keys on those would
   // only keep a holder from restoring its own (rule L7). A take that can win stores as many copies as
   // possible.
@@ -73,11 +68,8 @@ class Nodes final : public client::Guest {
   // Returns the text of an error reply that says why too few answers of this round count.
   [[nodiscard]] std::string failure(const Round& round) const;
 
-  // How often this machine's clock has stood still so far.
-  [[nodiscard]] std::uint32_t clock_stops() const { return clock_stops_; }
   std::function<void()> clock_stopped;              // called if this machine's clock stood still
   std::function<void(const Round&, Node)> written;  // called for each reply to a write
-  std::function<void(const Round&, Node)> granted;  // called if a voting node grants a write or a release
 
   // Calls a function at a time. Destroy it before the Nodes.
   class Alarm {
@@ -100,8 +92,7 @@ class Nodes final : public client::Guest {
 
  private:
   struct Link {
-    Micros clock{0};  // what the node's clock showed before `received`; 0: not known
-    Instant received{};
+    core::ClockSample clock{};  // from its latest answer; `node_time` is 0 if there is none
     Instant next_trim{};
     std::size_t bytes = 0;  // of requests without a final reply
   };
@@ -122,7 +113,6 @@ class Nodes final : public client::Guest {
   NodeSet overdue_;
   Micros round_trip_{0};
   std::uint64_t change_ = 0;
-  std::uint32_t clock_stops_ = 0;
 };
 
 }  // namespace redlock::keeper

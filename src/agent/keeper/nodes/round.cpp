@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include "lock/core/guard/guard_facts.h"
 #include "lock/core/messages/holder_note.h"
 #include "lock/core/vote/validity.h"
-#include "storage/core/long_index.h"
 
 namespace redlock::keeper {
 
@@ -92,14 +92,14 @@ std::uint32_t Round::highest_promised_round() const {
   return highest;
 }
 
-// A long lock ends when its record says so, or with its key if that is later. Other locks end with their key.
+// A lock ends with its key. If it has a `rest`, it also lasts until its record says so; see cut_short().
 // More than max_ttl is left only on a node whose clock was set back.
 std::vector<Millis> Round::key_ttls(NodeSet nodes, const Value& value) const {
   std::vector<Millis> ttls;
   nodes.each([&](Node node) {
     const NodeAnswer& answer = at(node);
     Millis ttl = std::max(answer.reply.time_left, Millis{0}) - value.rest;
-    if (value.is_long() && answer.found.record)
+    if (value.rest != Millis{0} && answer.found.record)
       ttl = std::max(ttl, answer.found.record->key_end - std::chrono::floor<Millis>(answer.reply.node_time));
     ttls.push_back(std::min(ttl, request.max_ttl));
   });
@@ -108,10 +108,13 @@ std::vector<Millis> Round::key_ttls(NodeSet nodes, const Value& value) const {
 }
 
 NodeSet Round::cut_short(NodeSet nodes, const Value& value) const {
-  if (!value.is_long()) return {};
+  // A node reads its clock and a key's TTL at slightly different moments.
+  constexpr Millis kTtlTolerance{20};
+  if (value.rest == Millis{0}) return {};
   return nodes.where([&](Node node) {
     const Millis expected = value.full_ttl(key_ttls(NodeSet::of(node), value).front());
-    return core::is_cut_short(at(node).reply.time_left, expected, request.max_ttl);
+    const Millis ttl = at(node).reply.time_left;
+    return ttl <= core::max_key_lifetime(request.max_ttl) && ttl + kTtlTolerance < expected;
   });
 }
 

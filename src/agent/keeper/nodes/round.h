@@ -29,7 +29,7 @@ constexpr core::Version next_version(const core::Version& version) {
 struct NodeAnswer {
   core::Reply reply{};
   core::Found found{};
-  std::string text{};  // why the answer does not count; if the request is no vote, the node's own text
+  std::string text{};  // why the answer does not count
 };
 
 struct Round {
@@ -87,7 +87,8 @@ struct Round {
   [[nodiscard]] Millis ttl_on_quorum(NodeSet nodes) const;
   // The `key_ttl` (state/value.h) on these nodes, which have the key and this value; the longest first.
   [[nodiscard]] std::vector<Millis> key_ttls(NodeSet nodes, const Value& value) const;
-  // Those of these nodes whose key ends before the long lock does.
+  // Those of these nodes whose key ends before its record says. An agent of version 0.8 acquires a long lock
+  // in two writes, and only the second one gives the keys their full TTL.
   [[nodiscard]] NodeSet cut_short(NodeSet nodes, const Value& value) const;
   // Until when a majority of these nodes certainly keeps the key (rule S2 in docs/internals/protocol.md).
   [[nodiscard]] Instant valid_until(NodeSet nodes) const;

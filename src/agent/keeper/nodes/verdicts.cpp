@@ -125,10 +125,6 @@ FewKeysVerdict judge_few_keys(const Round& round, const PendingChange& change) {
                                                                 : FewKeysVerdict::ended_before;
 }
 
-bool is_leftover(const Round& round) {
-  return round.blocks(round.promised() - round.owned_by(round.request.token));
-}
-
 WriteVerdict judge_write(const Round& round, const PendingChange& change, Instant now, bool last) {
   if (round.is_quorum(round.granted())) return WriteVerdict::committed;
   if (had_ended(round, change, now)) return WriteVerdict::ended_before;

@@ -66,7 +66,8 @@ PromiseVerdict judge_promise(const Round& round, bool last);
 
 // ---- after PromiseVerdict::few_keys
 
-// The text of a tombstone that no client's release has left: the audit has found the lock's majority gone.
+// The text of a tombstone that no client's release has left. An agent of version 0.8 writes it when it finds
+// that a long lock has lost its majority.
 inline constexpr std::string_view kLeftoverMark = "leftover";
 
 // Whether `newest` is such a tombstone, and this change may be the reason why the majority was gone.
@@ -83,10 +84,6 @@ enum class FewKeysVerdict : std::uint8_t {
   undecided        // the nodes that have not answered may complete a majority
 };
 FewKeysVerdict judge_few_keys(const Round& round, const PendingChange& change);
-
-// Whether the token's remaining keys may be released: no majority has the key, and no smaller epoch can
-// restore one.
-bool is_leftover(const Round& round);
 
 // ---- writes
 

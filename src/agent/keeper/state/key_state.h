@@ -21,7 +21,7 @@ using core::Instant;
 using core::Micros;
 using core::Millis;
 
-// The TTL of a lock that lasts until it is released.
+// The TTL of a key without expiry.
 inline constexpr Millis kEndless = Millis::max();
 
 struct KeyState {
@@ -41,6 +41,7 @@ struct KeyState {
   bool noted = false;        // the record is of Value::Kind::noted, so the value cannot change
   bool remembered = false;   // the nodes were not asked, so another agent may have changed the lock since
   bool is_counter = false;   // a client has used the key with INCR
+  bool is_reserved = false;  // of a missing key: an agent keeps it for a client that polls (locks/polling.h)
 
   friend bool operator==(const KeyState&, const KeyState&) = default;
 };
@@ -52,7 +53,7 @@ struct Change {
   std::string name{};
   // ---- take and extend
   std::string value{};
-  Millis ttl{0};           // from now on
+  Millis ttl{0};           // from now on; commands/limits.h keeps a new TTL within max_ttl
   bool keeps_ttl = false;  // the command sets no new TTL; `ttl` is what the lock had left
   // ---- extend and release: what the client saw. The change is refused if the lock differs by now
   Token token{};
@@ -77,7 +78,6 @@ struct Outcome {
   bool made = false;         // otherwise the lock has another holder or value than the client believed
   Token token{};             // of a lock that was taken
   Instant valid_until{};     // of a lock that was taken or extended: the end of the agent's lease
-  bool is_long = false;      // the lock lasts longer than max_ttl
   bool contested = false;    // of a refused take: a client of the library has the lock or waits for it
   std::uint64_t change = 0;  // of a take: its id, as in KeyState::change
   // Of a release that seems to concern an outdated lock, but that some node may have executed: the error for
@@ -107,17 +107,11 @@ struct Peek {
   bool votes = false;         // a majority has answered and does not settle
   bool is_on_voters = false;  // a majority has the key and does not settle
   bool is_complete = false;   // all nodes have answered
-  // A node has just failed over, so an agent may still replay a later state (nodes/replay_log.h).
-  bool awaits_replays = false;
   // ---- if `state` has a value
-  bool is_on_majority = false;        // a majority has this very change
   bool is_likely = false;             // a majority, of which some nodes settle, has this value
   bool has_first_value = false;       // no command has changed the value, as far as is known
   std::vector<Sighting> sightings{};  // of each node with the key
   Millis shortest_ttl{0};             // of these keys
-  Millis unchanged_for{0};            // no client has changed the lock for at least so long
-
-  [[nodiscard]] bool is_final() const { return is_decided && !awaits_replays; }
 };
 
 // For errors, which are logged. A very long key probably contains an access token.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/keeper/state/drift.h"
+#include "lock/core/base/assert.h"
 #include "lock/core/base/fields.h"
 
 namespace redlock::keeper {
@@ -30,12 +31,13 @@ Millis Value::full_ttl(Millis key_ttl) const {
 // The slack allows for a node's clock that runs faster than the client's (rule A1 in
 // docs/internals/agent-protocol.md).
 Millis Value::plan(Millis ttl, Millis margin, Millis max_ttl) {
-  slack = ttl == kEndless ? Millis{0} : drift_allowance(ttl) + margin;
-  rest = ttl == kEndless ? kEndless : ttl + slack;
-  return refresh(Millis{0}, max_ttl);
+  REDLOCK_ASSERT(ttl <= max_ttl);
+  slack = drift_allowance(ttl) + margin;
+  rest = ttl + slack;
+  return rebase(Millis{0}, max_ttl);
 }
 
-Millis Value::refresh(Millis key_ttl, Millis max_ttl) {
+Millis Value::rebase(Millis key_ttl, Millis max_ttl) {
   if (rest == kEndless) return max_ttl;
   const Millis whole = key_ttl + rest;
   rest = std::max(whole - max_ttl, Millis{0});

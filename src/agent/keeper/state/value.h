@@ -29,9 +29,9 @@ struct Value {
   static constexpr std::uint64_t kFirstValueMark = 0xFF00'0000;
 
   Kind kind = Kind::stored;
-  // How long the lock lasts after the record's `key_end`, or kEndless; 0 unless it is a long lock. Below,
-  // `key_ttl` is the time until that `key_end`. It is at most max_ttl, and negative if a long lock was not
-  // written for longer.
+  // How long the lock lasts after the record's `key_end`. Below, `key_ttl` is the time until that `key_end`,
+  // which is at most max_ttl, and negative once it has passed. So `rest` is 0 unless `slack` pushes a TTL
+  // beyond max_ttl, or this is a *stored long lock*: agents up to version 0.8 grant any TTL, even kEndless.
   Millis rest{0};
   Millis slack{0};  // how much longer the lock lasts than its client may rely on it
   Millis since{0};  // when it was taken, as the time since 1970
@@ -43,7 +43,6 @@ struct Value {
   std::string text{};
   std::string holder{};  // as in Change. It is stored in the holder note, not in the body
 
-  [[nodiscard]] bool is_long() const { return rest != Millis{0}; }
   [[nodiscard]] std::uint64_t id() const { return ids.empty() ? 0 : ids.front(); }
   [[nodiscard]] bool has_first_value() const {
     return changes == 1 || (id() & kFirstValueMark) == kFirstValueMark;
@@ -55,10 +54,13 @@ struct Value {
   // The TTL that makes the key last as long as the lock.
   [[nodiscard]] Millis full_ttl(Millis key_ttl) const;
 
-  // Sets `rest` and `slack` for a lock that a client relies on for `ttl`. Returns `key_ttl`.
+  // Sets `rest` and `slack` for a lock that a client relies on for `ttl`, which must not exceed `max_ttl`.
+  // Returns `key_ttl`.
   Millis plan(Millis ttl, Millis margin, Millis max_ttl);
-  // Moves as much time from `rest` to `key_ttl` as max_ttl allows, and returns the new `key_ttl`.
-  Millis refresh(Millis key_ttl, Millis max_ttl);
+  // Moves as much time from `rest` to `key_ttl` as max_ttl allows, and returns the new `key_ttl`. The lock's
+  // end stays the same. Each change needs this or plan(), because agents of version 0.8 take the `key_end` of
+  // a record with a `rest` to be max_ttl after its latest change.
+  Millis rebase(Millis key_ttl, Millis max_ttl);
 
   friend bool operator==(const Value&, const Value&) = default;
 };

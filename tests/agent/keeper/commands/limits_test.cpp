@@ -27,17 +27,33 @@ TEST(CommandLimits, WithoutAPrefixNoLockMayHaveTheNameOfTheGuardsKeys) {
 
 TEST(CommandLimits, AProgramChangesAtMost1000Locks) {
   const Change take{Change::Kind::take, "n"};
-  EXPECT_FALSE(refusal_of({}, std::vector(1000, take), false));
-  EXPECT_TRUE(refusal_of({}, std::vector(1001, take), false));
+  EXPECT_FALSE(refusal_of({}, std::vector(1000, take)));
+  EXPECT_TRUE(refusal_of({}, std::vector(1001, take)));
 }
 
-TEST(CommandLimits, StrictTtlRefusesOnlyANewTtlThatMakesALockLong) {
-  const auto refusal = [](const Change& change) { return refusal_of({}, {change}, true); };
-  EXPECT_FALSE(refusal({.name = "n", .ttl = 29'648ms}));
-  EXPECT_TRUE(test::mentions(refusal({.name = "n", .ttl = 29'649ms}).value(), {"'n'", "max_ttl"}));
-  EXPECT_TRUE(test::mentions(refusal({.name = "n", .ttl = kEndless}).value(), {"PX"}));
-  EXPECT_FALSE(refusal({.name = "n", .ttl = 1h, .keeps_ttl = true}));
-  EXPECT_FALSE(refusal({.name = "n", .ttl = 1h, .is_counter = true}));
+TEST(CommandLimits, OnlyANewTtlOfALockIsLimitedToMaxTtl) {  // A1
+  using enum Change::Kind;
+  const auto refusal = [](const Change& change) { return refusal_of({}, std::vector{change}); };
+  for (const auto kind : {take, extend}) {
+    EXPECT_FALSE(refusal({.kind = kind, .name = "n", .ttl = 30'000ms}));
+    EXPECT_TRUE(refusal({.kind = kind, .name = "n", .ttl = 30'001ms}));
+    EXPECT_TRUE(refusal({.kind = kind, .name = "n", .ttl = kEndless}));
+  }
+  EXPECT_FALSE(refusal({.kind = extend, .name = "n", .ttl = kEndless, .keeps_ttl = true}));
+  EXPECT_TRUE(refusal({.kind = take, .name = "n", .ttl = 1h, .keeps_ttl = true}));
+  EXPECT_FALSE(refusal({.kind = extend, .name = "n", .ttl = 1h, .is_counter = true}));
+}
+
+TEST(CommandLimits, TheRefusalOfATtlHasItsOwnCodeAndNamesBothCures) {
+  client::ClientConfig config;
+  config.max_ttl = 45s;
+  EXPECT_FALSE(refusal_of_ttl(config, "n", 45s));
+  for (const Millis ttl : {Millis{50s}, kEndless}) {
+    const std::string refusal = refusal_of_ttl(config, "n", ttl).value();
+    EXPECT_EQ(code_of(refusal), WireError::max_ttl);
+    EXPECT_TRUE(test::mentions(refusal, {"'n'", "45s", "TTL", "max_ttl", "--reconfigure", "quarantine"}));
+    EXPECT_EQ(test::mentions_fact(refusal, "50s"), ttl != kEndless);
+  }
 }
 
 TEST(CommandLimits, AKeyHasOneTo32768Bytes) {

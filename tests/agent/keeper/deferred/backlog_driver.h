@@ -30,7 +30,7 @@ class BacklogPasses : public ProgramDriver {
     return stored_text({Contents::Type::hash, "", {{"me", count}}});
   }
   FailedProgram failed(const Program& program) {
-    FailedProgram result = FailedProgram::of(program, first.keeper->nodes, claims, false).value();
+    FailedProgram result = FailedProgram::of(program, first.keeper->nodes, claims).value();
     result.program.run = [this, program](Transaction& keys) {
       ++runs;
       return program.run(keys);

@@ -178,7 +178,7 @@ TEST_F(BacklogPasses, AChangeThatWasSentAppliesToItsOwnVersion) {
       << "a later command may have restored the value";
   EXPECT_EQ(add(sent(Change::Kind::release, "me")), "release v2; ");
   shown = voting("me", 30s, 2);
-  EXPECT_EQ(add(sent(Change::Kind::extend, "me", "me", 1h)), "write 3600000 v2; ");
+  EXPECT_EQ(add(sent(Change::Kind::extend, "me", "me")), "write 10000 v2; ");
 }
 
 TEST_F(BacklogPasses, ANewCountOnlyLengthensTheKeys) {
@@ -188,7 +188,7 @@ TEST_F(BacklogPasses, ANewCountOnlyLengthensTheKeys) {
   EXPECT_EQ(add(reentry), "lengthen 10000; ");
   shown = voting(hash("1"), 1h);
   EXPECT_EQ(add(reentry), "");
-  EXPECT_EQ(fail({"EXPIRE", "n", "7200"}), "write 7200000 v1; ");
+  EXPECT_EQ(fail({"EXPIRE", "n", "20"}), "write 20000 v1; ");
   FailedProgram with_latch = sent(Change::Kind::extend, "1", "2");
   with_latch.sent.changes.push_back({Change::Kind::take, "latch"});
   shown = voting("1", 30s);
@@ -297,7 +297,7 @@ TEST_F(BacklogPasses, ThePauseStartsWhenAPassEnds) {
 TEST_F(BacklogPasses, TheEndOfAnExtensionLeavesTheReleaseThatHasReplacedIt) {
   shown = voting("me", 30s);
   store.outcome = Outcome{};
-  fail({"EXPIRE", "n", "3600"});
+  fail({"EXPIRE", "n", "10"});
   store.outcome = Outcome{true};
   store.hangs = "changes";
   add(slowly(script({{"DEL", "n"}})));

@@ -6,7 +6,6 @@
 #include <string>
 
 #include "agent/keeper/commands/deferred_change.h"
-#include "agent/keeper/state/contents.h"
 #include "tests/agent/keeper/deferred/scripted_store.h"
 #include "tests/agent/keeper/keeper_driver.h"
 
@@ -18,9 +17,9 @@ class DeferredStep : public KeeperDriver {
  protected:
   void defer(Change::Kind kind, Millis ttl, Millis left, const std::string& value, bool keeps_ttl = false) {
     pending = std::make_shared<DeferredChange>(
-        Change{kind, "n", value, ttl, keeps_ttl, ScriptedStore::kToken, 1, before}, first.host.now());
+        Change{kind, "n", value, ttl, keeps_ttl, ScriptedStore::kToken, 1, "me"}, first.host.now());
     pending->bases = {1};
-    peek = ScriptedStore::held(before, left);
+    peek = ScriptedStore::held("me", left);
   }
   void defer_release(Millis left = 2s) { defer(Change::Kind::release, 0s, left, ""); }
   void defer_extension(Millis ttl, Millis left, const std::string& value = "me") {
@@ -42,7 +41,6 @@ class DeferredStep : public KeeperDriver {
     return steps;
   }
 
-  std::string before = "me";
   ScriptedStore store{first.keeper->nodes};
   std::shared_ptr<DeferredChange> pending;
   Peek peek;
@@ -78,21 +76,6 @@ TEST_F(DeferredStep, AReleaseInDoubtIsReportedIfTheLockIsLong) {
   EXPECT_EQ(step_without(peek.has_first_value), "dropped");
 }
 
-TEST_F(DeferredStep, AVersionWithTheSameValueCountsIfItIsOlderThanTheCommand) {
-  const auto step_on = [this](const std::string& value, Millis age, std::uint32_t clock_stops) {
-    defer_release();
-    pending->clock_stops = clock_stops;
-    first.host.advance(1s);
-    peek = ScriptedStore::held(value, 1h, 2);
-    peek.unchanged_for = age;
-    return step();
-  };
-  EXPECT_EQ(step_on("me", 1001ms, 0), "release v2; released");
-  EXPECT_EQ(step_on("me", 1000ms, 0), "closed");
-  EXPECT_EQ(step_on("you", 1001ms, 0), "closed");
-  EXPECT_EQ(step_on("me", 1001ms, 1), "closed");
-}
-
 TEST_F(DeferredStep, KeysAreLengthenedUntilAllLastLongEnough) {
   defer_extension(30s, 2s);
   EXPECT_EQ(step(), "lengthen 30000; open");
@@ -123,84 +106,20 @@ TEST_F(DeferredStep, AnotherVersionIsLengthenedOnlyWhileItIsInDoubtAndHasTheSame
   }
 }
 
-TEST_F(DeferredStep, ALongTtlIsWrittenOnAVersionFromBeforeTheCommand) {
-  defer_extension(kEndless, 30s);
+TEST_F(DeferredStep, ANewValueIsWrittenOnAVersionFromBeforeTheCommand) {
+  defer_extension(30s, 30s, "new");
   first.host.advance(1s);
   EXPECT_EQ(step_without(peek.is_on_voters), "open");
   pending->bases = {2};
   EXPECT_EQ(step(), "closed");
   peek.state.change = 2;
-  EXPECT_EQ(step(), "write endless v2; closed");
+  EXPECT_EQ(step(), "write 30000 v2; closed");
   store.outcome = Outcome{};
-  EXPECT_EQ(step(), "write endless v2; open");
+  EXPECT_EQ(step(), "write 30000 v2; open");
   store.outcome = unexpected<std::string>("NOQUORUM x");
-  EXPECT_EQ(step(), "write endless v2; open");
+  EXPECT_EQ(step(), "write 30000 v2; open");
   store.outcome = unexpected<std::string>("ERR x");
-  EXPECT_EQ(step(), "write endless v2; closed");
-}
-
-// The agent has seen no version before its error, and first sees the lock while the nodes settle.
-class DeferredAfterRestart : public DeferredStep {
- protected:
-  void defer_unseen(Millis ttl, const std::string& value = "me") {
-    defer_extension(ttl, 30s, value);
-    pending->bases.clear();
-    pending->clock_stops = 0;
-    first.host.advance(1s);
-    peek.votes = peek.is_on_voters = false;
-    peek.is_likely = true;
-  }
-  std::string step_once_settled(std::uint64_t version = 1) {
-    EXPECT_EQ(step(), "open");
-    peek = ScriptedStore::held(before, 30s, version);
-    return step();
-  }
-};
-
-TEST_F(DeferredAfterRestart, AShortLockGetsALongTtl) {
-  defer_unseen(kEndless);
-  EXPECT_EQ(step_once_settled(), "write endless v1; closed");
-}
-
-TEST_F(DeferredAfterRestart, ItGetsNeitherAShorterTtlNorANewValue) {
-  defer_unseen(10s);
-  EXPECT_EQ(step_once_settled(), "closed");
-  defer_unseen(kEndless, "new");
-  EXPECT_EQ(step_once_settled(), "closed");
-}
-
-TEST_F(DeferredAfterRestart, ASortedSetGetsNewScoresButNoNewMembers) {
-  const auto set_of = [](const std::string& member, const std::string& score) {
-    return stored_text({Contents::Type::sorted_set, "", {{member, score}}});
-  };
-  before = set_of("me", "1");
-  defer_unseen(kEndless, set_of("me", "2"));
-  EXPECT_EQ(step_once_settled(), "write endless v1; closed");
-  defer_unseen(kEndless, set_of("you", "2"));
-  EXPECT_EQ(step_once_settled(), "closed");
-}
-
-TEST_F(DeferredAfterRestart, ALockThatMayBeNewerKeepsItsTtl) {
-  defer_unseen(kEndless);
-  EXPECT_EQ(step_once_settled(2), "closed");
-  defer_unseen(kEndless);
-  peek.unchanged_for = 500ms;
-  EXPECT_EQ(step_once_settled(), "closed");
-  defer_unseen(kEndless);
-  peek.votes = true;
-  EXPECT_EQ(step_once_settled(), "closed");
-  defer_unseen(kEndless);
-  peek.is_likely = false;
-  EXPECT_EQ(step_once_settled(), "closed");
-}
-
-TEST_F(DeferredStep, ALongTtlThatAVotingMajorityHasIsNotWrittenAgain) {
-  defer_extension(1h, 1h);
-  pending->may_shorten = false;
-  peek.shortest_ttl = 30s;
-  EXPECT_EQ(step(), "closed");
-  EXPECT_EQ(step_without(peek.votes), "open");
-  EXPECT_EQ(step_without(peek.is_on_majority), "open");
+  EXPECT_EQ(step(), "write 30000 v2; closed");
 }
 
 TEST_F(DeferredStep, AShorterTtlStartsAnew) {

@@ -23,7 +23,6 @@ struct ScriptedStore final : Store {
             .votes = true,
             .is_on_voters = true,
             .is_complete = true,
-            .is_on_majority = true,
             .has_first_value = true,
             .sightings = {{token, change, value}},
             .shortest_ttl = left};

@@ -26,7 +26,7 @@ class TentativeTest : public KeeperDriver {
     const Peek found = peek();
     return std::string(found.is_decided ? "decided " : "") + (found.votes ? "votes " : "") +
            (found.is_on_voters ? "on_voters " : "") + (found.is_complete ? "complete " : "") +
-           (found.is_on_majority ? "on_majority " : "") + (found.is_likely ? "likely " : "");
+           (found.is_likely ? "likely " : "");
   }
   bool make_tentatively(Change::Kind kind, const Outcome& lock) {
     return make(second, {.kind = kind,
@@ -47,12 +47,11 @@ TEST_F(TentativeTest, APeekSaysWhoVotesAndWhoHasTheLock) {
   EXPECT_EQ(facts(), "decided votes complete ");
   EXPECT_EQ(peek().state.kind, KeyState::Kind::missing);
   const Outcome taken = take(first, "a");
-  EXPECT_EQ(facts(), "decided votes on_voters complete on_majority ");
+  EXPECT_EQ(facts(), "decided votes on_voters complete ");
   EXPECT_EQ(peek().state, (KeyState{KeyState::Kind::held, taken.token, "a", 10s, taken.change}));
-  EXPECT_EQ(peek().unchanged_for, 0s);
   EXPECT_TRUE(peek().has_first_value);
   settling = NodeSet::first(2);
-  EXPECT_EQ(facts(), "decided complete on_majority likely ");
+  EXPECT_EQ(facts(), "decided complete likely ");
   second.unreachable = NodeSet::first(2);
   EXPECT_EQ(facts(), "");
   EXPECT_EQ(peek().state.token, taken.token);
@@ -91,16 +90,6 @@ TEST_F(TentativeTest, TheNewestWriteIsShownEvenOnAMinority) {
   EXPECT_EQ(peek().shortest_ttl, 10'154ms);
   record_on(2).body.front() = static_cast<char>(Value::Kind::lease);
   EXPECT_EQ(peek().state.value, std::nullopt);
-}
-
-TEST_F(TentativeTest, TheAgeOfALongLockIsWhatAMajorityShows) {
-  take(first, "a", 1h);
-  clock_ahead = {2s, 9s, 1s};
-  EXPECT_EQ(peek().unchanged_for, 1980ms);
-  second.unreachable = NodeSet::first(1);
-  EXPECT_EQ(peek().unchanged_for, 990ms);
-  second.unreachable = NodeSet::first(2);
-  EXPECT_EQ(peek().unchanged_for, 0s);
 }
 
 TEST_F(TentativeTest, AHungMinorityIsAwaitedFor20Milliseconds) {

@@ -47,7 +47,6 @@ TEST_F(AcquireJobTest, AFreeLockIsTakenInOneRoundAndItsLeaseCountsFromTheRequest
   EXPECT_EQ(value_on(0), (Value{Value::Kind::stored, 0ms, 153ms, 5s, 1, {outcome.change}, "a"}));
   EXPECT_EQ(outcome.valid_until, sent + 9'950'470us);
   const LastWrite& known = lock->known.value();
-  EXPECT_EQ(known.written, sent);
   EXPECT_EQ(known.affirmed, sent);
   EXPECT_EQ(known.key_end, sent + 10'053ms);
   EXPECT_TRUE(known.confirmed);
@@ -65,29 +64,6 @@ TEST_F(AcquireJobTest, NodesThatRefusedAWinningTakeAreRememberedAsLacking) {
   down("0");
   acquire();
   EXPECT_EQ(lock->known.value().touched, of("12"));
-}
-
-TEST_F(AcquireJobTest, ALongLockGetsItsFullTtlInASecondRoundUnlessItIsHardlyLong) {
-  EXPECT_EQ(acquire(35'588ms), "take: made");
-  EXPECT_EQ(ttl_on(0), 36'000);
-  EXPECT_TRUE(outcome.is_long);
-  reset();
-  EXPECT_EQ(acquire(35'589ms), "take write: made");
-  EXPECT_EQ(asked[0].request.ttl, 30s);
-  EXPECT_EQ(ttl_on(0), 36'001);
-}
-
-TEST_F(AcquireJobTest, ALongLockIsGrantedOnlyIfItWasLengthenedOrEndedUnderItsLease) {
-  const std::pair<Event, const char*> rows[] = {
-      {[this] { wipe("012"); }, "take write: made"},
-      {[this] { stall(29'800ms); }, "take write: made"},
-      {[this] { stall(29'800ms), wipe("012"); }, "take write: NOQUORUM"},
-      {[this] { down("01"); }, "take write: NOQUORUM"}};
-  for (const auto& [event, expected] : rows) {
-    reset();
-    before(2, event);
-    EXPECT_EQ(acquire(1h), expected);
-  }
 }
 
 TEST_F(AcquireJobTest, ARefusedTakeIsWithdrawnOnlyWhereItSetAKeyAndHandsOverNothing) {
@@ -129,17 +105,30 @@ TEST_F(AcquireJobTest, ATakeWithoutAQuorumIsWithdrawn) {
 }
 
 TEST_F(AcquireJobTest, OnlyATokenThatBlocksFourAttemptsInARowCountsAsAHolder) {
-  split();
+  set_keys("0", kRival);
+  down("1");
   EXPECT_TRUE(acquire().ends_with(": refused"));
   EXPECT_EQ(takes(), 4);
   before(5, [this] { set_keys("0", {9, 9}); });
   EXPECT_TRUE(acquire().ends_with(": refused"));
   EXPECT_EQ(takes(), 6);
   split();
+  down("");
   before(3, [this] { set_keys("0", {9, 9}), set_keys("1", kRival); });
   before(5, [this] { set_keys("0", kThird); });
-  acquire();
+  before(7, [this] { down("0"); });
+  EXPECT_TRUE(acquire().ends_with(": refused"));
   EXPECT_EQ(takes(), 4);
+}
+
+TEST_F(AcquireJobTest, KeysThatCannotHaveAMajorityAreAwaitedForASecondAndThenAnError) {  // A3
+  split();
+  const Micros began = now();
+  EXPECT_TRUE(acquire().ends_with(": NOQUORUM"));
+  EXPECT_GE(now() - began, 1s);
+  EXPECT_EQ(keys_of(token), 0);
+  set_keys("1", kThird, 900ms);
+  EXPECT_TRUE(acquire().ends_with(": made"));
 }
 
 // Further takes would keep the holder's release waiting.
@@ -200,7 +189,7 @@ TEST_F(AcquireJobTest, ATakeThatAReadHasReportedIsCompleted) {  // A2
   EXPECT_TRUE(lock->known.value().stray);
   split_in_doubt();
   before(2, [this] { raise_version(); });
-  EXPECT_EQ(acquire(1h), "take withdraw+tombstone write+keys write: made");
+  EXPECT_EQ(acquire(30s), "take withdraw+tombstone write+keys: made");
 }
 
 TEST_F(AcquireJobTest, NoWithdrawalFollowsACompletedTake) {
@@ -246,7 +235,7 @@ TEST_F(AcquireJobTest, ARefusedWithdrawalIsAnErrorIfNoReadHasRaisedTheVersionOrI
   EXPECT_EQ(acquire(), "take withdraw+tombstone: NOQUORUM");
 }
 
-TEST_F(AcquireJobTest, ALongTakeThatAnotherAgentHasLengthenedIsGrantedIfItIsStillHeld) {
+TEST_F(AcquireJobTest, ATakeThatAnotherAgentHasWrittenIsGrantedIfItIsStillHeld) {
   const std::pair<Event, const char*> rows[] = {
       {[] {}, "take withdraw+tombstone promise promise write: made"},
       {[this] { delete_keys("02"); }, "take withdraw+tombstone promise promise: NOQUORUM"},
@@ -255,7 +244,7 @@ TEST_F(AcquireJobTest, ALongTakeThatAnotherAgentHasLengthenedIsGrantedIfItIsStil
     split_in_doubt();
     before(2, [this] { down(""), store("02", kRivalsWrite, value_on(0), 30s); });
     before(3, event);
-    EXPECT_EQ(acquire(1h), expected);
+    EXPECT_EQ(acquire(30s), expected);
     EXPECT_TRUE(result != "made" || outcome.change == value_on(0).id());
   }
 }
@@ -295,22 +284,6 @@ TEST_F(AcquireJobTest, AKeptLockThatIsLostIsHandedOverOnAllNodes) {
   set_keys("01", kRival);
   EXPECT_EQ(acquire(10s, core::for_poller(kThird)), "take withdraw+tombstone: refused");
   EXPECT_EQ(asked[1].request.hand_over, core::HandOver::ours);
-}
-
-TEST_F(AcquireJobTest, ALongLockThatIsFreeAfterItsLeaseIsReportedAsLost) {
-  for (const bool under_lease : {true, false}) {
-    hold(1h);
-    wipe("012");
-    if (!under_lease) lock->known->valid_until = first.host.now();
-    EXPECT_EQ(acquire(), "take: made");
-    EXPECT_EQ(lost, under_lease ? 0 : 1);
-  }
-}
-
-TEST_F(AcquireJobTest, ALongTakeWithALaterVersionIsReclaimedEvenWithoutAPromise) {
-  split_in_doubt();
-  before(2, [this] { down(""), store("02", next_version(kSeen), value_on(0), 30s); });
-  EXPECT_EQ(acquire(1h), "take withdraw+tombstone promise write: made");
 }
 
 }  // namespace

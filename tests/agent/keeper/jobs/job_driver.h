@@ -1,4 +1,4 @@
-// Runs jobs on one Lock of the first agent of keeper_driver.h, and lists their rounds. No audit interferes.
+// Runs jobs on one Lock of the first agent of keeper_driver.h, and lists their rounds.
 // Sets of nodes are written as digits, such as "01".
 #pragma once
 
@@ -31,10 +31,9 @@ class JobDriver : public KeeperDriver {
     first.host.wall_time = 5s;
     before_request = [this](const auto& /*sent*/) { list_new_rounds(); };
     before_reply = [this](const client::test::Sent& sent, record::ValueResult& reply) {
-      if (sent.key != kKey) return reply.text.clear();
       if (const auto edit = on_reply) edit(core::index(sent.node), reply);
     };
-    pass(1ms);  // the agent learns the nodes' clocks
+    run(first, [this] { first.locks().look("other", [](const auto&) {}); });  // it learns the nodes' clocks
   }
 
   // ---- jobs
@@ -81,7 +80,6 @@ class JobDriver : public KeeperDriver {
     pass(20ms);  // for removals in the background
     wipe("012");
     rounds();
-    lost = 0;
   }
 
   // ---- the rounds
@@ -165,10 +163,9 @@ class JobDriver : public KeeperDriver {
   Millis clock() { return std::chrono::floor<Millis>(nodes[0].clock.read(now())); }
   std::int64_t millis_until(Instant end) { return core::remaining(end, first.host.now()) / 1ms; }
 
-  int lost = 0;
   int idle = 0;
   LockContext context{first.keeper->nodes, [](const std::string& value) { return "noted " + value; },
-                      [this](auto&&...) { ++lost; }, [this](const auto& /*name*/) { ++idle; }};
+                      [this](const auto& /*name*/) { ++idle; }};
   std::shared_ptr<Lock> lock = std::make_shared<Lock>(context, "n");
   Token token{6, 6};  // of the latest take
   Outcome taken;      // of hold()

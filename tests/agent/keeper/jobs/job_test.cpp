@@ -116,12 +116,12 @@ TEST_F(AnyJob, ItFailsAtOnceIfAMajorityIsDown) {
 TEST_F(AnyJob, JobsOfOneLockRunOneAfterTheOther) {
   wipe("0");
   hung = of("12");
-  start<AcquireJob>(Change{Change::Kind::take, "n", "a", 1h}, Token{});
+  start<AcquireJob>(Change{Change::Kind::take, "n", "a", 10s}, Token{});
   start<ReadJob>();
   run(first, [this] { lock->add(std::make_shared<ReadJob>(*lock, nullptr)); });
   EXPECT_EQ(rounds(), "take");
   hung = {};
-  EXPECT_EQ(finish(), "write read read: held");
+  EXPECT_EQ(finish(), "read read: held");
   EXPECT_FALSE(lock->is_busy());
 }
 

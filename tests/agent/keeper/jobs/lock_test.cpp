@@ -1,4 +1,4 @@
-// Tests what the agent remembers of its latest write, and how it repairs and refreshes the lock between jobs.
+// Tests what the agent remembers of its latest write, and how it repairs the lock between jobs.
 #include <gtest/gtest.h>
 
 #include <cstddef>
@@ -14,7 +14,6 @@ namespace {
 class BetweenJobs : public JobDriver {
  protected:
   using JobDriver::JobDriver;
-  using Listing = core::ValueRequest::Listing;
 
   // What the agent believes about node 2.
   std::string belief() {
@@ -33,31 +32,29 @@ class BetweenJobs : public JobDriver {
 
 TEST_F(BetweenJobs, ANodesAnswerShowsWhetherItsKeyMayBeSet) {
   const struct {
-    Millis ttl;
     Event event;
     const char* expected;
   } rows[] = {
-      {10s, [] {}, ""},
-      {10s, [this] { down("2"); }, "lacking"},
-      {10s, [this] { down("2", Cause::disconnected); }, "stray lacking"},
-      {10s, [this] { wipe("2"); }, "lacking free"},
-      {10s, [this] { delete_keys("2"), record_on(2).key_end = clock() + 2ms; }, "lacking free"},
-      {10s, [this] { delete_keys("2"), record_on(2).key_end = clock() + 3ms; }, "lacking"},
-      {10s, [this] { store("2", kSeen, {Value::Kind::released}); }, "lacking free"},
-      {10s, [this] { store("2", kRivalsWrite, {Value::Kind::released}); }, "lacking"},
-      {10s, [this] { promise("2"); }, "lacking"},
-      {10s, [this] { set_keys("2", kRival); }, "lacking blocked"},
-      {10s, [this] { settling = of("2"); }, "lacking"},
-      {10s, [this] { settling = of("2"), wipe("2"); }, "lacking"},
-      {1h, [this] { settling = of("2"); }, ""},
-      {1h, [this] { settling = of("2"), wipe("2"); }, "lacking free"},
-      {1h, [this] { settling = of("2"), set_keys("2", kRival); }, "lacking"},
-      {1h, [this] { on_reply = [](int, auto& reply) { reply.reply.reject(Cause::mismatch); }; }, "lacking"}};
-  for (const auto& row : rows) {
-    hold(row.ttl);
-    row.event();
-    EXPECT_EQ(belief_after_a_write(), row.expected) << &row - rows;
-  }
+      {[] {}, ""},
+      {[this] { down("2"); }, "lacking"},
+      {[this] { down("2", Cause::disconnected); }, "stray lacking"},
+      {[this] { wipe("2"); }, "lacking free"},
+      {[this] { delete_keys("2"), record_on(2).key_end = clock() + 2ms; }, "lacking free"},
+      {[this] { delete_keys("2"), record_on(2).key_end = clock() + 3ms; }, "lacking"},
+      {[this] { store("2", kSeen, {Value::Kind::released}); }, "lacking free"},
+      {[this] { store("2", kRivalsWrite, {Value::Kind::released}); }, "lacking"},
+      {[this] { promise("2"); }, "lacking"},
+      {[this] { set_keys("2", kRival); }, "lacking blocked"},
+      {[this] { settling = of("2"); }, "lacking"},
+      {[this] { settling = of("2"), wipe("2"); }, "lacking"},
+      {[this] { settling = of("2"), set_keys("2", kRival); }, "lacking"},
+      {[this] { on_reply = [](int, auto& reply) { reply.reply.reject(Cause::mismatch); }; }, "lacking"}};
+  for (const Millis ttl : {10s, 30s})
+    for (const auto& row : rows) {
+      hold(ttl);
+      row.event();
+      EXPECT_EQ(belief_after_a_write(), row.expected) << &row - rows;
+    }
 }
 
 TEST_F(BetweenJobs, TheLatestAnswerCountsButANodeWhoseRivalHasLeftStaysMarked) {
@@ -128,10 +125,6 @@ TEST_F(BetweenJobs, AnUnconfirmedWriteIsRepeatedToAllNodes) {
   down("");
   EXPECT_EQ(rounds_in(20ms), "write");
   EXPECT_EQ(ttl_on(0), 20'018);
-  hold(1h);
-  down("01");
-  make(extension(1h));
-  EXPECT_EQ(rounds_in(1ms), "write") << "the refresh of a long lock is due at once";
 }
 
 TEST_F(BetweenJobs, NoRepairRunsAlongsideAJobOrAfterTheLease) {
@@ -181,71 +174,6 @@ TEST_F(BetweenJobs, NoFurtherLockIsRememberedBeyond96Megabytes) {
   }
 }
 
-TEST_F(BetweenJobs, ALongLockIsRefreshedFiveTimesInMaxTtl) {
-  context.stored_long_locks = 1000;
-  hold(1h);
-  EXPECT_EQ(context.long_locks, 1U);
-  EXPECT_EQ(rounds_in(5999ms), "");
-  EXPECT_EQ(rounds_in(6001ms), "write ... write");
-  EXPECT_EQ(asked[1].request.listing, Listing::add);
-  make(extension());
-  make(removal());
-  reset();
-  EXPECT_EQ(context.long_locks, 0U);
-}
-
-TEST_F(BetweenJobs, ALockThatIsHardlyLongIsRefreshedAsSoonAsThatMakesItOrdinary) {
-  hold(30s);
-  EXPECT_EQ(rounds_in(357ms), "");
-  EXPECT_EQ(rounds_in(1ms), "write");
-  EXPECT_EQ(asked[0].request.listing, Listing::remove);
-  EXPECT_EQ(context.long_locks, 0U);
-  EXPECT_EQ(rounds_in(7s), "");
-  hold(35'588ms);
-  EXPECT_EQ(rounds_in(6s), "write");
-}
-
-TEST_F(BetweenJobs, ALockThatBecomesLongIsUnlistedWhenItIsShortAgain) {
-  hold();
-  Change change = extension(1h);
-  change.change.reset();
-  make(change);
-  change.ttl = 1s;
-  make(change);
-  EXPECT_TRUE(nodes[0].data.index.empty());
-}
-
-TEST_F(BetweenJobs, WithOverAThousandLongLocksTheAuditTakesOverAfterThreeRepairs) {
-  for (const auto& [stored, ttl] : {std::pair{1001U, 3600s}, {1001U, 10s}, {1000U, 3600s}}) {
-    context.stored_long_locks = stored;
-    reset();
-    down("2");
-    acquire(ttl);
-    const bool is_left = stored > 1000 && ttl == 1h;
-    EXPECT_EQ(asked.back().request.listing, is_left     ? Listing::remove
-                                            : ttl == 1h ? Listing::add
-                                                        : Listing::none);
-    rounds_in(is_left ? 31s : 100ms);
-    EXPECT_EQ(asked.size(), is_left ? 3U : 4U);
-    EXPECT_EQ(lock->known.has_value(), !is_left);
-  }
-}
-
-TEST_F(BetweenJobs, OnlyALongLockWithTimeLeftCanBeLost) {
-  for (const auto& [left, expected] : {std::pair{2ms, 1}, {1ms, 0}}) {
-    hold(1h);
-    lock->on_ended(kRival, false);
-    lock->known.value().value.rest = lock->known->value.slack + left;
-    lock->known->key_end = first.host.now();
-    lock->on_ended(token, false);
-    EXPECT_EQ(lost, expected);
-  }
-  hold(1h);
-  context.lost = nullptr;
-  lock->on_ended(token, false);
-  EXPECT_FALSE(lock->known);
-}
-
 TEST_F(BetweenJobs, AWriteDescribesItsHolderAndIsLimitedToMaxTtl) {
   const auto note = [this](const Value& value) { return lock->write(token, kSeen, value, 1s)->texts.note; };
   EXPECT_EQ(note({.since = 1s, .text = "a"}), core::holder_text("", 1s, "", "noted a"));
@@ -270,40 +198,11 @@ TEST_F(BetweenJobs, TheFirstRepairComes5MsAfterTheLatestJobAndOnlyIfANodeLacksTh
   EXPECT_EQ(rounds_in(1ms), "write@0");
 }
 
-TEST_F(BetweenJobs, ALongLockIsNotRepairedAfterItsLease) {
+TEST_F(BetweenJobs, ALockIsNotRepairedAfterItsLease) {
   down("2");
-  acquire(1h);
+  acquire(30s);
   lock->known.value().valid_until = first.host.now();
   EXPECT_EQ(rounds_in(20ms), "");
-}
-
-TEST_F(BetweenJobs, ARefreshThatIsNoLongerWantedIsSkipped) {
-  for (const char* unreachable : {"", "2"}) {
-    context.stored_long_locks = 0;
-    reset();
-    down(unreachable);
-    acquire(1h);
-    rounds_in(5999ms);
-    context.stored_long_locks = 1001;
-    EXPECT_EQ(rounds_in(30s), "");
-    EXPECT_FALSE(lock->known);
-  }
-}
-
-class BetweenJobsWithShortMaxTtl : public BetweenJobs {
- protected:
-  BetweenJobsWithShortMaxTtl() : BetweenJobs([](client::ClientConfig& config) { config.max_ttl = 3s; }) {}
-};
-
-TEST_F(BetweenJobsWithShortMaxTtl, AFailedRefreshIsRepeatedAndGetsANewEpochAfterTheLease) {
-  hold(1h);
-  down("012");
-  pass(3s);
-  rounds();
-  EXPECT_EQ(rounds_in(300ms), "promise ... promise ... promise");
-  EXPECT_EQ(pauses(), (Pauses{100, 100}));
-  down("");
-  EXPECT_EQ(rounds_in(100ms), "promise write");
 }
 
 class BetweenJobsWithGuard : public BetweenJobs {

@@ -69,12 +69,10 @@ TEST_F(NodeAccess, ADeadlineIsALowerBoundOnTheNodesClockWhileThatIsKnown) {
   host.advance(1s);
   EXPECT_EQ(deadline_on_node(1s), 6980ms);
   EXPECT_EQ(deadline_on_node(-1h), 1ms);
-  EXPECT_EQ(nodes.with_known_clock(), NodeSet::first(1));
   ask();
   EXPECT_EQ(last_request().sets_until, 0ms);
   run([this] { static_cast<client::Guest&>(nodes).on_clock_stopped(); });
-  EXPECT_TRUE(nodes.with_known_clock().empty());
-  EXPECT_EQ(nodes.clock_stops(), 1U);
+  EXPECT_EQ(deadline_on_node(1s), 0ms);
 }
 
 TEST_F(NodeAccess, OnlyAnExecutedRequestOfAVotingNodeWithAReadableRecordCounts) {
@@ -100,11 +98,7 @@ TEST_F(NodeAccess, OnlyAnExecutedRequestOfAVotingNodeWithAReadableRecordCounts) 
   }
 }
 
-TEST_F(NodeAccess, AListAndTheAnswerToARequestOfTheLibraryHaveNoRecord) {
-  const SharedRound listing = ask({"n", {.step = Step::overdue}});
-  EXPECT_EQ(host.sent.back().tag.round, client::Guest::kNoVote);
-  answer(0, core::test::judged({ReplyKind::granted}), "list");
-  EXPECT_EQ(listing->at(core::node_at(0)).text, "list");
+TEST_F(NodeAccess, TheAnswerToARequestOfTheLibraryHasNoRecord) {
   const SharedRound plain = ask({.key = "n", .request = {}, .plain_request = core::LookRequest{}});
   answer(0, {ReplyKind::held});
   EXPECT_EQ(plain->counted.count(), 1);
@@ -216,12 +210,21 @@ TEST_F(NodeAccessWithGuard, AnotherKeyThatOutlivesMaxTtlIsTrimmedAtMostEvery20Ms
   }
 }
 
-TEST_F(NodeAccessWithGuard, OnlyVotesKeepTheGuardVerifyingTheNodes) {
-  for (const Step step : {Step::index, Step::read}) {
-    ask_and_answer(step, ReplyKind::granted, 1s);
-    host.advance(2s);
-    EXPECT_EQ(host.verifications.empty(), step == Step::index);
-  }
+TEST_F(NodeAccessWithGuard, ARequestKeepsTheGuardVerifyingTheNodes) {
+  host.advance(2s);
+  EXPECT_TRUE(host.verifications.empty());
+  ask_and_answer(Step::read, ReplyKind::granted, 1s);
+  host.advance(2s);
+  EXPECT_FALSE(host.verifications.empty());
+}
+
+TEST_F(NodeAccessWithGuard, TheFirstWriteTakesItsDeadlineFromTheGuardsReadingOfTheClock) {
+  nodes.later([&] {
+    nodes.ask(std::make_shared<Round>(Round{"n", {.step = Step::write}}), NodeSet::first(1),
+              {NodeSet::first(1), host.now() + 1s});
+  });
+  host.finish_iteration();
+  EXPECT_EQ(core::value_request(host.sent.back().request).value().sets_until, reading(0).node_time + 990ms);
 }
 
 }  // namespace

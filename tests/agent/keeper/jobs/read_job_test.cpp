@@ -48,18 +48,13 @@ TEST_F(ReadJobTest, ItReportsTheRecordAndTheTtlOfAMajority) {
   EXPECT_EQ(seen.state, (KeyState{KeyState::Kind::held, token, "a", 4900ms, 3}));
   EXPECT_EQ(seen.key_ttl, 5s);
   EXPECT_EQ(seen.waiting, 4U);
-  EXPECT_FALSE(seen.is_long || seen.is_due);
 }
 
-TEST_F(ReadJobTest, ALongLockHasItsShortestTtlAndIsDueIfNoNodeHasARecentRefresh) {
-  for (const Millis newest : {24'001ms, 24'000ms}) {
-    store("0", kSeen, long_lock, newest);
-    store("12", kSeen, long_lock, -5s);
-    EXPECT_EQ(read(), "read: held");
-    EXPECT_EQ(seen.state.left, 1h - 5s);
-    EXPECT_TRUE(seen.is_long);
-    EXPECT_EQ(seen.is_due, newest == 24s);
-  }
+TEST_F(ReadJobTest, AStoredLongLockHasItsShortestTtl) {
+  store("0", kSeen, long_lock, 24s);
+  store("12", kSeen, long_lock, -5s);
+  EXPECT_EQ(read(), "read: held");
+  EXPECT_EQ(seen.state.left, 1h - 5s);
 }
 
 TEST_F(ReadJobTest, ALockWithoutARecordHasNoValueAndLosesOnlyTheDrift) {
@@ -110,6 +105,7 @@ TEST_F(ReadJobTest, ALockThatIsOnlyKeptForAPollerIsFree) {
   token = core::for_poller(token);
   set_keys("012", token);
   EXPECT_EQ(read(), "read: free");
+  EXPECT_TRUE(seen.state.is_reserved);
   store("012", kSeen, short_lock);
   EXPECT_EQ(read(), "read: held");
 }
@@ -165,7 +161,7 @@ TEST_F(ReadJobTest, ItTakesNoEpochIfKeysMerelyDisappear) {
   EXPECT_EQ(read(), "read write ... read write ... read write ... read: free");
 }
 
-TEST_F(ReadJobTest, ALongLockGetsItsFullTtlFirstButItsTakerHasTimeForThat) {
+TEST_F(ReadJobTest, AStoredLongLockGetsItsFullTtlFirstButItsTakerHasTimeForThat) {
   for (const core::Version version : {kSeen, kTaken}) {
     store("012", version, long_lock, 30s);
     set_keys("012", token, 30s);
@@ -202,14 +198,11 @@ TEST_F(ReadJobTest, TheAgentForgetsItsWriteOnlyIfTheNodesShowALaterOne) {
   EXPECT_FALSE(lock->known);
 }
 
-TEST_F(ReadJobTest, ALongLockThatIsGoneAfterItsLeaseIsLost) {
-  hold(1h);
-  lock->known->valid_until = first.host.now();
-  read();
-  EXPECT_EQ(lost, 0);
+TEST_F(ReadJobTest, TheAgentForgetsALockThatIsGone) {
+  hold();
   wipe("012");
   EXPECT_EQ(read(), "read: free");
-  EXPECT_EQ(lost, 1);
+  EXPECT_FALSE(lock->known);
 }
 
 TEST_F(ReadJobTest, SpreadingARecordKeepsTheNameOfItsHolder) {

@@ -21,12 +21,12 @@ class ReleaseJobTest : public JobDriver {
     lock->known->touched = of("01");
     down("2");
   }
-  // The tombstone that an audit leaves.
+  // The tombstone with which an agent of version 0.8 removes leftover keys.
   Value leftover() {
     return {.kind = Kind::released, .changes = 1, .ids = {taken.change}, .text = "leftover"};
   }
   void release_in_background(NodeSet touched) {
-    const SharedRound release = release_of(*lock, token, {{}, 4}, value_on(0), false);
+    const SharedRound release = release_of(*lock, token, {{}, 4}, value_on(0));
     lock->forget();
     run(first,
         [&] { (removing = std::make_shared<Removal>(context.nodes, *release, touched))->send(of("012")); });
@@ -35,11 +35,10 @@ class ReleaseJobTest : public JobDriver {
   std::shared_ptr<Removal> removing;
 };
 
-TEST_F(ReleaseJobTest, ATombstoneIsLeftOnlyIfAWriteCouldReviveTheLockOrItIsLong) {
+TEST_F(ReleaseJobTest, ATombstoneIsLeftOnlyIfAWriteCouldReviveTheLock) {
   hold();
   EXPECT_EQ(make(removal()), "release: made");
   EXPECT_EQ(asked[0].request.proposal, 5'000'000);
-  EXPECT_EQ(asked[0].request.listing, core::ValueRequest::Listing::none);
   EXPECT_FALSE(lock->known);
   hold();
   lock->known->stray = true;
@@ -50,9 +49,8 @@ TEST_F(ReleaseJobTest, ATombstoneIsLeftOnlyIfAWriteCouldReviveTheLockOrItIsLong)
   hold();
   lock->forget();
   EXPECT_EQ(make(removal()), "promise release+tombstone: made");
-  hold(1h);
-  EXPECT_EQ(make(removal()), "release+tombstone: made");
-  EXPECT_TRUE(nodes[0].data.index.empty());
+  hold(30s);
+  EXPECT_EQ(make(removal()), "release: made");
 }
 
 TEST_F(ReleaseJobTest, OnlyTheFirstTryKeepsTheLockForASuccessor) {
@@ -77,8 +75,8 @@ TEST_F(ReleaseJobTest, AReleaseThatNeedsAPromiseKeepsTheLockForNobody) {  // L8
 
 TEST_F(ReleaseJobTest, AMajorityWithoutAllKeysCountsOnlyWhileItWouldRememberAnotherRelease) {
   for (const auto& [delay, expected] :
-       {std::pair{29'699ms, "release+tombstone: made"}, {29'700ms, "release+tombstone: NOQUORUM"}}) {
-    hold(1h);
+       {std::pair{29'699ms, "release: made"}, {29'700ms, "release: NOQUORUM"}}) {
+    hold(30s);
     wipe("1");
     down("2");
     before(1, [this, delay = delay] { stall(delay); });
@@ -100,13 +98,12 @@ TEST_F(ReleaseJobTest, AnInterruptedReleaseThatHasDeletedKeysIsFinished) {
   EXPECT_EQ(make(removal()), "release promise release+tombstone: made");
   EXPECT_EQ(keys_of(token), 1);
   EXPECT_EQ(value_on(1).changes, 2U);
-  EXPECT_EQ(asked[2].request.listing, core::ValueRequest::Listing::remove);
   interrupt();
   before(2, [this] { stall(29'700ms); });
   EXPECT_EQ(make(removal()), "release promise: NOQUORUM");
 }
 
-TEST_F(ReleaseJobTest, OfTwoReleasesOnlyOneIsReportedButAnAuditIsNone) {
+TEST_F(ReleaseJobTest, OfTwoReleasesOnlyOneIsReportedButTheRemovalOfLeftoversIsNone) {
   for (const std::string text : {"", "leftover"}) {
     interrupt();
     store("1", kRivalsWrite, text.empty() ? changed(value_on(1), Kind::released, "") : leftover());

@@ -33,10 +33,7 @@ TEST_F(UpdateJobTest, TheLastWriterSetsTheTtlAndItsLeaseInOneRound) {
     EXPECT_EQ(value_on(0).text, "b");
     EXPECT_EQ(value_on(0).changes, 2U);
     EXPECT_EQ(millis_until(outcome.valid_until), lease);
-    EXPECT_FALSE(outcome.is_long);
-    EXPECT_EQ(asked[0].request.listing, core::ValueRequest::Listing::none);
     const LastWrite& known = lock->known.value();
-    EXPECT_EQ(known.written, first.host.now());
     EXPECT_EQ(known.affirmed, first.host.now());
     EXPECT_TRUE(known.confirmed);
     EXPECT_FALSE(known.shortens);
@@ -53,7 +50,7 @@ TEST_F(UpdateJobTest, AFailedShorteningStillShortensTheLeaseAndIsNotRepeatedAsOn
 }
 
 TEST_F(UpdateJobTest, ANewValueMayKeepTheTtl) {
-  for (const Millis ttl : {Millis{10s}, Millis{1h}}) {
+  for (const Millis ttl : {10s, 30s}) {
     hold(ttl);
     pass(1s);
     const auto left = ttl_on(0);
@@ -62,7 +59,6 @@ TEST_F(UpdateJobTest, ANewValueMayKeepTheTtl) {
     EXPECT_EQ(make(change), "write: made");
     EXPECT_FALSE(asked[0].request.shortens);
     EXPECT_EQ(ttl_on(0), left);
-    EXPECT_EQ(outcome.is_long, ttl == 1h);
   }
 }
 
@@ -205,12 +201,12 @@ TEST_F(UpdateJobTest, AChangeIsInDoubtIfTheRecordMayHaveForgottenIt) {  // A3
 }
 
 TEST_F(UpdateJobTest, AChangeIsInDoubtOnceItsRecordsMayHaveExpired) {  // A3
-  hold(1h);
+  hold(30s);
   promise("012");
   first.host.jitter = 0;
   before(2, [this] { stall(20s); });
   before(3, [this] { promise("012", 9), stall(9700ms); });
-  EXPECT_EQ(make(extension(1h)), "write promise ... write ... promise: ERR");
+  EXPECT_EQ(make(extension(30s)), "write promise ... write ... promise: ERR");
 }
 
 TEST_F(UpdateJobTest, ALockThatIsAboutToExpireIsLeftToExpire) {
@@ -236,13 +232,10 @@ TEST_F(UpdateJobTest, ALockThatIsAboutToExpireIsLeftToExpire) {
   EXPECT_EQ(make(extension()), "promise ... promise: refused");
 }
 
-TEST_F(UpdateJobTest, LeasesLongLocksAndChangesUnderWayAreWrittenUntilTheEnd) {
+TEST_F(UpdateJobTest, LeasesAndChangesUnderWayAreWrittenUntilTheEnd) {
   hold();
   near_the_end_of_the_lease(1ms);
   EXPECT_EQ(make(extension(), true), "write: made");
-  hold(1h);
-  near_the_end_of_the_lease(1ms);
-  EXPECT_EQ(make(extension()), "write: made");
   hold();
   promise("012");
   set_keys("012", token, 3ms);
@@ -263,12 +256,12 @@ TEST_F(UpdateJobTest, TheLastWriterSetsTheKeysThatItsMajorityLacks) {
 }
 
 TEST_F(UpdateJobTest, WithoutALeaseNoKeyIsSet) {
-  hold(1h);
+  hold(30s);
   wipe("1");
   down("2");
   before(1, [this] { stall(29'699ms); });
   before(2, [this] { down(""); });
-  EXPECT_EQ(make(extension(1h)), "write ... promise write: made");
+  EXPECT_EQ(make(extension(30s)), "write ... promise write: made");
   EXPECT_EQ(keys_of(token), 2);
 }
 
@@ -286,14 +279,9 @@ TEST_F(UpdateJobTest, AfterAPauseOfTheClockTheLastWriteIsNotTrusted) {
 }
 
 TEST_F(UpdateJobTest, ALockThatHadEndedRefusesTheChange) {
-  hold(1h);
+  hold();
   wipe("012");
   EXPECT_EQ(make(extension()), "write: refused");
-  EXPECT_EQ(lost, 0) << "the client has asked for a short lock";
-  hold(1h);
-  wipe("012");
-  EXPECT_EQ(make(extension(1h)), "write: refused");
-  EXPECT_EQ(lost, 1);
   EXPECT_FALSE(lock->known);
   EXPECT_EQ(make(extension()), "promise: refused");
 }

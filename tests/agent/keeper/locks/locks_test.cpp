@@ -1,7 +1,6 @@
-// Tests what the agent remembers of its locks, its limit for long locks, counters, and fencing tokens.
+// Tests what the agent remembers of its locks, counters, and fencing tokens.
 #include <gtest/gtest.h>
 
-#include <algorithm>
 #include <cstddef>
 #include <functional>
 #include <optional>
@@ -115,49 +114,6 @@ TEST_F(KeeperLocks, ALeaseIsNotAdoptedDuringAJobAndIsForgottenAtItsEnd) {
   EXPECT_FALSE(first.locks().last_write("n"));
 }
 
-TEST_F(KeeperLocks, AfterAPauseOfTheClockNoLongLockIsCounted) {
-  take(first, "a", 1h);
-  run(first, [&] { first.locks().distrust(); });
-  EXPECT_EQ(first.locks().long_locks(), 0U);
-}
-
-TEST_F(KeeperLocks, AtTheLimitOnlyChangesThatAddALongLockAreRefused) {
-  before_reply = [](const auto& sent, auto& reply) {
-    if (sent.key != kKey) reply.text.clear();  // no audit corrects the number
-  };
-  core::LongLockQuota quota;
-  quota.sample({.entries = {{.key = "n"}}}, "", 100'000, 1);
-  Locks full({.nodes = first.keeper->nodes, .noted_value = std::identity(), .quota = quota});
-  Millis ttl_before{0};
-  Token token;
-  const auto change = [&](Change::Kind kind, const std::string& value, Millis ttl) {
-    std::string result;
-    run(first, [&] {
-      Change wanted{kind, "n", value, ttl, false, token, {}, "a"};
-      wanted.ttl_before = ttl_before;
-      full.make(wanted, [&](const auto& got) {
-        result = got ? "made" : code(got.error());
-        if (got) token = got->token;
-        if (got) ttl_before = ttl;
-      });
-    });
-    return result;
-  };
-  using enum Change::Kind;
-  EXPECT_EQ(change(take, "a", 30'001ms), "ERR");
-  EXPECT_EQ(change(take, "a", 30s), "made");
-  EXPECT_EQ(change(extend, "a", 30s), "made");
-  EXPECT_EQ(change(extend, "b", 1h), "ERR");
-  EXPECT_EQ(change(extend, "a", 1h), "made");
-  EXPECT_EQ(change(extend, "b", 1h), "made");
-  EXPECT_EQ(change(extend, "a", 1s), "made");
-  EXPECT_EQ(change(release, "", 1h), "made");
-  EXPECT_EQ(change(extend, "b", 1h), "made") << "nothing is known of it";
-  hung = NodeSet::first(kNodes);
-  run(first, [&] { full.look("n", [](const auto&) {}); });
-  EXPECT_EQ(change(extend, "b", 1h), "");
-}
-
 TEST_F(KeeperLocks, AChangeOfACounterSetsTheTtlOfItsMarker) {
   constexpr Millis kCentury = std::chrono::years(100);
   const std::pair<Millis, Millis> rows[] = {
@@ -209,66 +165,6 @@ TEST_F(KeeperLocks, AFencingTokenIsDrawnAgainIfItsOwnerHasRetakenTheLockMeanwhil
   });
   EXPECT_EQ(fence("a"), "token");
   EXPECT_EQ(counts, 2);
-}
-
-TEST_F(KeeperLocks, ALongLockIsTakenOverOnlyIfNobodyRefreshesIt) {
-  const Token token = take(first, "a", 1h).token;
-  const auto epoch = [&] { return nodes[1].data.values.at(token).record.version.epoch.round; };
-  nodes[0].data.long_locks.at(token).overdue = std::chrono::floor<Millis>(now());
-  requests_of(first);
-  pass(2s);
-  EXPECT_EQ(requests_of(first), 0);
-  EXPECT_EQ(requests_of(second), kNodes);
-  EXPECT_EQ(epoch(), 0U);
-  first.unreachable = NodeSet::first(kNodes);
-  pass(4s);
-  EXPECT_EQ(epoch(), 1U);
-}
-
-TEST_F(KeeperLocks, AnAgentThatRefreshesNoLockTakesOverItsOwn) {
-  first.unreachable = second.unreachable = NodeSet::first(kNodes);
-  pass(1ms);
-  first.unreachable = {};
-  before_reply = [](const auto& sent, auto& reply) {
-    if (core::value_request(sent.request)->step == core::ValueRequest::Step::index) reply.text.clear();
-  };
-  Locks busy({.nodes = first.keeper->nodes, .noted_value = std::identity(), .stored_long_locks = 1001});
-  Token token;
-  run(first, [&] {
-    busy.make({Change::Kind::take, "n", "a", 1h}, [&](const auto& got) { token = got->token; });
-  });
-  nodes[0].data.long_locks[token] = {kKey, std::chrono::floor<Millis>(now())};
-  requests_of(first);
-  pass(2s);
-  EXPECT_EQ(requests_of(first), 2 * kNodes) << "both objects read it";
-}
-
-TEST_F(KeeperLocks, TheAuditRestoresALongLockWhoseAgentIsGone) {
-  const Token token = take(first, "a", 1h).token;
-  first.keeper->nodes.close();
-  nodes[0].data = {};
-  pass(6100ms);
-  EXPECT_EQ(keys_of(token), kNodes);
-  second.host.sent.clear();
-  second.served = {};
-  pass(6100ms);
-  const auto reads_index = [](const auto& sent) { return core::value_request(sent.request)->announces; };
-  EXPECT_TRUE(std::ranges::any_of(second.host.sent, reads_index)) << "the audit goes on";
-}
-
-TEST_F(KeeperLocks, ALockThatIsListedAsOverdueIsReadUnlessTheAgentKnowsItAsLong) {
-  take(first, "a");
-  nodes[0].data.long_locks[kOfLibrary] = {kKey, std::chrono::floor<Millis>(now())};
-  requests_of(first);
-  pass(2s);
-  EXPECT_EQ(requests_of(first), kNodes);
-  run(first, [&] { first.locks().distrust(); });
-  hung = first.unreachable = NodeSet::first(kNodes) - NodeSet::first(1);
-  start_read();
-  pass(2s);
-  hung = {};
-  pass(1ms);
-  EXPECT_EQ(requests_of(first), 2 * kNodes) << "both reads fail, and nothing is taken over";
 }
 
 TEST_F(KeeperLocks, OnlyTakesShowWhetherAClientPolls) {

@@ -29,8 +29,7 @@ class KeeperLossWatch : public BareNodes {
   void take(Millis ttl, Millis lease = 1h) { made(change(Change::Kind::take, ttl), lease); }
   void see(Token token, Millis left, Millis key_ttl) {
     run([&] {
-      std::exchange(reads, {}).at(0)(
-          Seen{{KeyState::Kind::held, token, "a", left}, key_ttl, false, false, 0, ""});
+      std::exchange(reads, {}).at(0)(Seen{{KeyState::Kind::held, token, "a", left}, key_ttl, 0, ""});
     });
   }
   // Returns the milliseconds until a loss is reported, or -1.
@@ -52,7 +51,9 @@ TEST_F(KeeperLossWatch, ALockIsTrustedForItsTtlItsLeaseOrMaxTtl) {
   EXPECT_EQ(wait_for_loss(), 2000);
   take(2s, 1s);
   EXPECT_EQ(wait_for_loss(), 1000);
-  take(kEndless);
+  Change keeping = change(Change::Kind::extend, kEndless);
+  keeping.keeps_ttl = true;
+  made(keeping);
   EXPECT_EQ(wait_for_loss(), 30'000);
 }
 
@@ -72,7 +73,7 @@ TEST_F(KeeperLossWatch, OnlyANewTtlOfTheHolderShortensTheTrust) {
   Change keeping = change(Change::Kind::extend, 1s);
   keeping.keeps_ttl = true;
   const std::pair<Change, int> rows[] = {{keeping, 2000},
-                                         {change(Change::Kind::extend, kEndless), 2000},
+                                         {change(Change::Kind::extend, 30s), 2000},
                                          {change(Change::Kind::release, 0s, "a", {2, 2}), 2000},
                                          {change(Change::Kind::extend, 1s), 1000}};
   for (const auto& [sent, millis] : rows) {

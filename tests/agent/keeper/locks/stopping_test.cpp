@@ -1,5 +1,4 @@
-// Tests how long a stopping agent waits, and what it no longer does. tests/model/agents/stop_histories.cpp
-// tests that its long locks survive.
+// Tests how long a stopping agent waits, and that it starts no further change.
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -12,8 +11,6 @@ namespace {
 class Stopping : public KeeperDriver {
  protected:
   static constexpr Node kThird = core::node_at(2);
-
-  Stopping() { pass(1ms); }  // the agents learn the nodes' clocks
 
   void begin_to_stop() {
     run(first, [this] { first.locks().stop([this] { has_stopped_ = true; }); });
@@ -34,33 +31,41 @@ class Stopping : public KeeperDriver {
 };
 
 TEST_F(Stopping, ALockOnAllNodesCausesNoDelay) {
-  const Token token = take(first, "a", 1h).token;
+  const Token token = take(first, "a", 30s).token;
   EXPECT_EQ(time_to_stop(), 0ms);
   EXPECT_EQ(keys_of(token), 3);
 }
 
-TEST_F(Stopping, ANodeThatIsDownIsAskedOnce) {
+TEST_F(Stopping, ANodeThatIsDownCausesNoDelay) {
   first.unreachable = NodeSet::of(kThird);
-  take(first, "a", 1h);
-  pass(3s);
-  requests_of(first);
-  EXPECT_LT(time_to_stop(), 10ms);
-  EXPECT_EQ(requests_of(first), 1);
-}
-
-TEST_F(Stopping, AnOrdinaryLockNeedsNoFurtherCopy) {
-  occupy_third_node();
-  take(first, "a", 10s);
+  take(first, "a");
   EXPECT_EQ(time_to_stop(), 0ms);
 }
 
-TEST_F(Stopping, AKeyThatStaysInTheWayDelaysTheStopUntilItsLimit) {
+TEST_F(Stopping, ALockNeedsNoFurtherCopy) {
   occupy_third_node();
-  take(first, "a", 1h);
+  take(first, "a", 30s);
+  EXPECT_EQ(time_to_stop(), 0ms);
+}
+
+TEST_F(Stopping, ANodeThatStaysSilentDelaysTheStopUntilItsLimit) {
+  hung = NodeSet::of(kThird);
+  take(first, "a");
   EXPECT_EQ(time_to_stop(), Locks::kMaxStopTime);
 }
 
-TEST_F(Stopping, AnOrdinaryWriteIsAwaitedOnlyUntilItTimesOut) {
+TEST_F(Stopping, ATakeThatIsUnderWayIsWithdrawn) {
+  hung = NodeSet::first(kNodes);
+  run(first, [&] {
+    first.locks().make({Change::Kind::take, "n", "a", 30s}, [](const auto& got) { EXPECT_FALSE(got); });
+  });
+  begin_to_stop();
+  hung = {};
+  EXPECT_LT(time_until_stopped(), 10ms);
+  for (auto& node : nodes) EXPECT_FALSE(node.keys(now()).contains(kKey));
+}
+
+TEST_F(Stopping, AWriteIsAwaitedOnlyUntilItTimesOut) {
   pass(100ms);
   hung = NodeSet::of(kThird);
   take(first, "a", 10s);
@@ -71,17 +76,17 @@ TEST_F(Stopping, AnOrdinaryWriteIsAwaitedOnlyUntilItTimesOut) {
   EXPECT_TRUE(waited > 0ms && waited < 10ms) << waited.count();
 }
 
-TEST_F(Stopping, AHungNodeIsNotAwaitedForALongLockThatWasReleased) {
+TEST_F(Stopping, AHungNodeIsNotAwaitedForALockThatWasReleased) {
   pass(100ms);
   hung = NodeSet::of(kThird);
-  ASSERT_TRUE(release(first, take(first, "a", 1h).token).made);
+  ASSERT_TRUE(release(first, take(first, "a", 30s).token).made);
   for (int left = 10; left > 0; --left)
     first.host.answer(kThird, {core::ReplyKind::unknown, Cause::timed_out});
   EXPECT_EQ(time_to_stop(), 0ms);
 }
 
 TEST_F(Stopping, NoFurtherChangeIsSent) {
-  const Token token = take(first, "a", 1h).token;
+  const Token token = take(first, "a", 30s).token;
   begin_to_stop();
   requests_of(first);
   for (const bool is_tentative : {false, true}) {
@@ -96,7 +101,7 @@ TEST_F(Stopping, ATakeThatHasFailedIsNotTriedAgain) {
   first.host.jitter = 999;  // so that there is a pause before the next try
   nodes[1].execute(now(), core::AcquireRequest{{8, 8}, 20s}, kKey);
   occupy_third_node();
-  run(first, [&] { first.locks().make({Change::Kind::take, "n", "a", 1h}, [](const auto&) {}); });
+  run(first, [&] { first.locks().make({Change::Kind::take, "n", "a", 30s}, [](const auto&) {}); });
   ASSERT_GE(requests_of(first), kNodes);
   EXPECT_GT(time_to_stop(), 0ms);
   EXPECT_EQ(requests_of(first), 0);
@@ -141,7 +146,7 @@ TEST_F(Stopping, TheAgentLeavesTheQueueOfAClientThatPolled) {
 }
 
 TEST_F(Stopping, OnlyTheJobThatRunsIsFinished) {
-  const Token token = take(first, "a", 1h).token;
+  const Token token = take(first, "a", 30s).token;
   const auto answers = std::make_shared<int>(0);
   const auto look = [&] {
     run(first, [&] { first.locks().look("n", [answers](const auto&) { ++*answers; }); });
@@ -156,14 +161,6 @@ TEST_F(Stopping, OnlyTheJobThatRunsIsFinished) {
   pass(10ms);
   EXPECT_EQ(*answers, 1);
   EXPECT_EQ(keys_of(token), 3);
-}
-
-TEST_F(Stopping, NoLockIsRefreshed) {
-  take(first, "a", 1h);
-  begin_to_stop();
-  requests_of(first);
-  pass(10s);
-  EXPECT_EQ(requests_of(first), 0);
 }
 
 }  // namespace

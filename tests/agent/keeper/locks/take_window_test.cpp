@@ -12,7 +12,6 @@ class KeeperTakeWindow : public KeeperDriver {
  protected:
   // Returns how many requests each node gets before it answers any.
   std::size_t send(const std::function<void()>& work) {
-    if (first.host.sent.empty()) pass(1ms);  // a new agent first looks for long locks
     const std::size_t before = first.host.sent.size();
     first.keeper->nodes.later(work);
     first.host.finish_iteration();
@@ -55,6 +54,19 @@ TEST_F(KeeperTakeWindow, WaitingTakesFailDuringAnOutage) {
   first.unreachable = NodeSet::first(kNodes);
   flood();
   pass(5ms);
+  EXPECT_EQ(failed, 600);
+}
+
+TEST_F(KeeperTakeWindow, TakesThatOtherKeysBlockNeitherDelayNorFailTheRest) {
+  first.host.jitter = 1'599'999;  // each pause is as long as possible
+  for (int i = 0; i < 600; ++i)
+    for (const std::size_t node : {0U, 1U, 2U})
+      nodes[node].execute(now(), core::AcquireRequest{{9, node + 1}, 10s}, "lock:" + std::to_string(i));
+  flood();
+  send([this] { start_take("free"); });
+  pass(100ms);
+  EXPECT_EQ(answered, 1);
+  pass(2s);
   EXPECT_EQ(failed, 600);
 }
 
