@@ -44,7 +44,6 @@ bool Process::aim_at_master(int node) {
 void Process::watch_master(int node, core::Verification& found) {
   Link& link = links_[static_cast<std::size_t>(node)];
   found.naming = link.chosen.naming();
-  if (world_.swarm.sentinels > 0) found.named_address = std::to_string(list_[static_cast<std::size_t>(node)]);
   if (found.reading.failed != Cause::none || !found.reading.master) return;
   link.chosen.on_verified(found);
   link.needs_majority = found.reading.mark_state == core::MarkState::missing;

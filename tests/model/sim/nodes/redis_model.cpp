@@ -157,8 +157,9 @@ void RedisModel::trim(core::Micros truth, std::string_view key, const core::Depl
   const auto value = data.values.find(entry->second.owner);
   const bool has_record = value != data.values.end() && now(truth) <= value->second.expires;
   if (!entry->second.shared() && (has_record ? value->second.record.is_long() : !has_note)) return;
+  const Millis rest = has_record ? value->second.record.rest() : Millis{0};
   record::LockRecord record = take(key);
-  record::trim(record, clock.read(truth), core::max_key_lifetime(ours.max_ttl));
+  record::trim(record, clock.read(truth), core::max_key_lifetime(ours.max_ttl) + rest);
   put(key, std::move(record));
 }
 
