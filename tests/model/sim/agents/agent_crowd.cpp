@@ -93,8 +93,13 @@ void AgentCrowd::acquire(std::uint64_t connection, int turn) {
     history_.sections.push_back(
         {name.str(), process_.name(), asked, process_.truth(), until, (*lease)->fencing});
     process_.post(process_.truth() + dice_.skewed(30ms), [=, this, section = history_.sections.size() - 1] {
-      history_.sections[section].until = std::min(until, process_.truth());
-      release(connection, name, token);
+      // A client that loses its connection works on until its lease ends.
+      if (dice_.chance(30000)) {
+        keeper_.leases.end(connection);
+      } else {
+        history_.sections[section].until = std::min(until, process_.truth());
+        release(name, token);
+      }
       --busy_;
       think(connection, turn + 1);
     });
@@ -103,11 +108,11 @@ void AgentCrowd::acquire(std::uint64_t connection, int turn) {
 }
 
 // The agent has forgotten the lease when the release is repeated, so it acts as any other agent would.
-void AgentCrowd::release(std::uint64_t connection, const LockName& name, Token token) {
+void AgentCrowd::release(const LockName& name, Token token) {
   if (const auto holder = holders_.find(token); holder != holders_.end())
     holder->second.released = process_.now();
   const auto send = [=, this] { keeper_.leases.release(name, token, [](const auto&) {}); };
-  dice_.chance(200000) ? keeper_.leases.end(connection) : send();
+  send();
   if (dice_.chance(200000)) process_.post(process_.truth() + dice_.skewed(5ms), send);
 }
 

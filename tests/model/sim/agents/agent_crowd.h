@@ -31,7 +31,7 @@ class AgentCrowd {
   void count(std::uint64_t connection, int turn);
   void acquire(std::uint64_t connection, int turn);
   void join_cohort(std::uint64_t call, Token token);
-  void release(std::uint64_t connection, const LockName& name, Token token);
+  void release(const LockName& name, Token token);
   void on_send(const core::Request& request);
   void report(const std::string& violation);
 

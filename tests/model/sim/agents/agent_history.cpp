@@ -62,13 +62,28 @@ std::optional<Exemption> excuse_for(const AgentHistory& history, const Entry& en
   return std::nullopt;
 }
 
+bool is_max_ttl_error(const Entry& entry) {
+  return entry.error.starts_with("MAXTTL");
+}
+
+// A command may also fail for another reason, or find that it has nothing to change.
+void check_ttl_limit(const Entry& entry, core::Millis max_ttl, std::vector<std::string>& violations) {
+  const verify::Command& command = entry.command;
+  const bool is_permitted = command.ttl <= max_ttl;
+  if (is_permitted ? is_max_ttl_error(entry) : command.answer == verify::Command::Answer::yes)
+    violations.push_back("MAXTTL: " + command.who + " at " + verify::seconds(command.sent) + " asked for " +
+                         command.name + " for " + verify::seconds(command.ttl) + ", and got " +
+                         (is_permitted ? entry.error : "it"));
+}
+
 // Rule A4. Only a minority fails, and the network is fast. So every command is quick, and gets no error.
 void check_availability(AgentHistory& history, std::vector<std::string>& violations) {
   using enum Exemption;
   for (const Entry& entry : history.entries) {
     const verify::Command& command = entry.command;
     if (command.answered == command.sent) continue;  // no command of a client
-    const bool is_hurt = !entry.error.empty() || command.answered - command.sent > kUndelayed;
+    const bool has_failed = !entry.error.empty() && !is_max_ttl_error(entry);
+    const bool is_hurt = has_failed || command.answered - command.sent > kUndelayed;
     const auto excuse = is_hurt ? excuse_for(history, entry) : std::nullopt;
     for (const Exemption one : {bare_majority, majority_settles, concurrent_change, expiry_in_script})
       history.exemptions.count(one, excuse == one ? 1 : 0);
@@ -119,6 +134,7 @@ std::vector<std::string> AgentHistory::violations(const Swarm& swarm, const Grou
   for (std::string& violation : compare_with_durable_redis(*this, swarm, truth))
     found.push_back(std::move(violation));
   for (std::string& violation : of_libraries.violations()) found.push_back(std::move(violation));
+  for (const Entry& entry : entries) check_ttl_limit(entry, swarm.max_ttl, found);
   if (swarm.only_a_minority) check_availability(*this, found);
   return found;
 }

@@ -71,7 +71,7 @@ AgentWorkload::AgentWorkload(World& world, AgentHistory& history, GroundTruth& t
           process.client(), [](const std::string& value) { return value; },
           [this](const std::string& name, Token token, std::string_view why) {
             world_.trace(process_.truth(), process_.name(), "LOST", name, why);
-            ++world_.lost_leases;
+            if (!is_disconnecting_) ++world_.lost_leases;
             end_lease(token);
           }),
       operations_(keeper_.nodes, keeper_.locks),
@@ -98,7 +98,7 @@ void AgentWorkload::on_death() {
   history_.deaths[process_.name()] = process_.truth();
   keeper_.nodes.close();
   while (!open_.empty()) close_entry(*open_.begin());
-  while (!leases_.empty()) end_lease(leases_.begin()->first);
+  while (!leases_.empty()) outlast_connection(leases_.begin()->first);
 }
 
 void AgentWorkload::start() {
@@ -335,8 +335,12 @@ void AgentWorkload::acquire(std::size_t who) {
     leases_[token] = {name.str(), process_.truth(), process_.clocks().when((*lease)->valid_until),
                       process_.truth() - process_.own_time()};
     process_.post(process_.truth() + dice_.skewed(world_.swarm.hold_max), [this, who, name, token] {
-      end_lease(token);
-      dice_.coin() ? keeper_.leases.end(who) : keeper_.leases.release(name, token, [](const auto&) {});
+      if (dice_.chance(250000)) {
+        disconnect(who, token);
+      } else {
+        end_lease(token);
+        keeper_.leases.release(name, token, [](const auto&) {});
+      }
       think(who);
     });
   });
@@ -358,6 +362,26 @@ void AgentWorkload::end_lease(Token token) {
   if (end > granted)
     history_.entries.push_back(
         {{Act::hold, process_.name(), name, {}, {}, end - granted, granted, granted}, {}, false});
+}
+
+void AgentWorkload::disconnect(std::size_t who, Token token) {
+  outlast_connection(token);
+  is_disconnecting_ = true;
+  keeper_.leases.end(who);
+  is_disconnecting_ = false;
+}
+
+// The holder may not notice that its connection has ended, so it works on until its lease ends. A frozen
+// machine does not know when that is.
+void AgentWorkload::outlast_connection(Token token) {
+  if (!leases_.contains(token)) return;
+  const std::string name = leases_.at(token).name;
+  end_lease(token);
+  if (world_.swarm.freeze_every > 0us || !keeper_.leases.has(token)) return;
+  const Micros now = process_.truth();
+  const Micros end = process_.clocks().when(keeper_.leases.valid_until(token));
+  if (end > now)
+    history_.entries.push_back({{Act::hold, process_.name(), name, {}, {}, end - now, now, now}, {}, false});
 }
 
 void AgentWorkload::tidy_up() {

@@ -72,6 +72,8 @@ class AgentWorkload {
   void use_two(std::size_t who, verify::Command::Kind kind, const std::string& value);
   void acquire(std::size_t who);
   void end_lease(Token token);
+  void disconnect(std::size_t who, Token token);
+  void outlast_connection(Token token);
   void close_entry(std::size_t at);
   void on_death();
 
@@ -91,6 +93,7 @@ class AgentWorkload {
   std::map<Token, Lease> leases_;
   int waiting_ = 0;  // for leases
   std::uint64_t values_ = 0;
+  bool is_disconnecting_ = false;  // the loss of a lease is then expected
   bool is_stopped_ = false;
 };
 

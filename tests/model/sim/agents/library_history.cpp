@@ -8,7 +8,8 @@ namespace redlock::sim {
 
 std::vector<std::string> LibraryHistory::violations() const {
   std::vector<std::string> found;
-  found.reserve(missed_counts.size() + broken_bounds.size());
+  found.reserve(missed_counts.size() + refused_ttls.size() + broken_bounds.size());
+  for (const std::string& error : refused_ttls) found.push_back("MAXTTL: a permitted command got " + error);
   for (const std::string& who : missed_counts) found.push_back("A2: " + who + " finds its counter missing");
   for (const std::string& how : broken_bounds) found.push_back("L8: " + how);
   for (auto later = sections.begin(); later != sections.end(); ++later)

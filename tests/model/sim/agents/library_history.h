@@ -21,6 +21,7 @@ struct LibraryHistory {
   };
   std::vector<Section> sections;
   std::vector<std::string> missed_counts;  // the clients that found a key missing after their own INCR
+  std::vector<std::string> refused_ttls;   // the errors MAXTTL, although these clients keep to the limit
   std::vector<std::string> broken_bounds;  // how agents exceeded the bounds of a cohort
 
   [[nodiscard]] std::vector<std::string> violations() const;

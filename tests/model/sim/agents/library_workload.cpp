@@ -102,6 +102,7 @@ void LibraryWorkload::run(keeper::Arguments keys, Script script, Then then) {
   operations_.start({std::move(keys), 0, std::move(script)}, [this, then = std::move(then)](
                                                                  const Reply& reply, auto /*good_until*/) {
     world_.trace(process_.truth(), process_.name(), "RESULT", owner_, reply.number, reply.text);
+    if (reply.is_error(keeper::WireError::max_ttl)) history_.refused_ttls.push_back(reply.text);
     then(reply);
   });
 }
@@ -272,11 +273,17 @@ void LibraryWorkload::acquire() {
     const std::size_t first = enter("f", until);
     history_.sections[first].fencing = granted.fencing;
     if (wants_two) enter("g", until);
-    work(first, wants_two ? 2 : 1, [this, token = granted.token] {
-      dice_.coin() ? keeper_.leases.end(kConnection)
-                   : keeper_.leases.release(*LockName::make("f"), token, [](const auto&) {});
-      think();
-    });
+    // A client that loses its connection works on until its lease ends.
+    const bool disconnects = dice_.chance(250000);
+    work(first,
+         disconnects ? 0
+         : wants_two ? 2
+                     : 1,
+         [this, disconnects, token = granted.token] {
+           disconnects ? keeper_.leases.end(kConnection)
+                       : keeper_.leases.release(*LockName::make("f"), token, [](const auto&) {});
+           think();
+         });
   });
 }
 

@@ -66,7 +66,8 @@ void GroundTruth::on_request(std::size_t node, int process, const std::string& k
   }
   if (!servers_[node]->may_vote() || servers_[node]->may_be_distrusted())
     lock.met_settling[process] = world_.queue.now();
-  if (is_unchanged && copy.token != Token{}) lock.met_keys[process] = world_.queue.now();
+  if (copy.token == before.token && copy.token != Token{})
+    lock.met_keys[process][copy.token][node] = world_.queue.now();
   if (world_.swarm.only_a_minority) check_majority(lock);
 }
 
@@ -93,14 +94,21 @@ void GroundTruth::check_majority(LockFacts& lock) {
   if (is_unattended) lock.unattended = now;
 }
 
+bool GroundTruth::has_met_keys(const LockFacts& lock, int process, core::Micros since) const {
+  if (!lock.met_keys.contains(process)) return false;
+  return std::ranges::any_of(lock.met_keys.at(process), [&](const auto& of_token) {
+    const auto nodes =
+        std::ranges::count_if(of_token.second, [&](const auto& of_node) { return of_node.second >= since; });
+    return nodes >= (core::is_for_poller(of_token.first) ? 1 : core::quorum_of(world_.swarm.nodes));
+  });
+}
+
 GroundTruth::Circumstances GroundTruth::since(core::Micros sent, int process, const std::string& name) {
   const std::string key = std::string(kPrefix) + name;
   const LockFacts& lock = locks_[key];
-  const auto has_met = [&](const auto& times) {
-    return times.contains(process) && times.at(process) >= sent;
-  };
-  Circumstances met{has_met(lock.met_keys), lock.undecided >= sent, lock.unattended >= sent,
-                    lock.few_voters >= sent, has_met(lock.met_settling)};
+  const bool met_settling = lock.met_settling.contains(process) && lock.met_settling.at(process) >= sent;
+  Circumstances met{has_met_keys(lock, process, sent), lock.undecided >= sent, lock.unattended >= sent,
+                    lock.few_voters >= sent, met_settling};
   if (!world_.swarm.is_durable) return met;
   const int quorum = core::quorum_of(world_.swarm.nodes);
   int up = 0;

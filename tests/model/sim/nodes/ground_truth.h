@@ -26,7 +26,9 @@ class GroundTruth {
   };
   // What was true of a lock at some moment of a command.
   struct Circumstances {
-    bool met_keys = false;  // a node had a key of the lock when it executed a request of this agent
+    // The nodes that executed this agent's requests had the keys of one token on a majority, or a key that is
+    // kept for a polling client.
+    bool met_keys = false;
     bool undecided =
         false;  // a token had too few keys on the working nodes, but a majority if the others had it
     bool unattended =
@@ -73,8 +75,8 @@ class GroundTruth {
   // The times are the latest at which each of the circumstances was true.
   struct LockFacts {
     std::vector<Copy> copies;
-    std::map<int, core::Micros> met_keys;  // by process
-    std::map<int, core::Micros> met_settling;
+    std::map<int, std::map<Token, std::map<std::size_t, core::Micros>>> met_keys;  // by process and node
+    std::map<int, core::Micros> met_settling;                                      // by process
     std::map<Token, int> released_by;  // the process that last deleted a key of the token
     core::Micros undecided = core::Micros::min();
     core::Micros unattended = core::Micros::min();
@@ -83,6 +85,7 @@ class GroundTruth {
 
   [[nodiscard]] Copy stored(std::size_t node, const std::string& key) const;
   [[nodiscard]] int count_copies(const LockFacts& lock, Token token) const;
+  [[nodiscard]] bool has_met_keys(const LockFacts& lock, int process, core::Micros since) const;
   [[nodiscard]] std::optional<std::string> holder_of(const std::string& key) const;
   void take_sample();
   void note_split_votes(const std::string& key);

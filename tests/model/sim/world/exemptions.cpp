@@ -25,7 +25,8 @@ constexpr std::array kExemptionRules{
     // A released lock is held again, because most nodes came back with older data, and its former holder
     // extended it while they settled. That never happens before all later grants have ended.
     ExemptionRule{"A2 revived-lock", "releases", 0.1},
-    // A free lock is refused because a node still has a leftover key for it.
+    // A lock that no client was granted is refused, because one token has its keys on a majority, or because
+    // it is kept for a polling client. Keys on a minority excuse nothing.
     ExemptionRule{"A2 stray-keys", "refusals", 2.4, 10},
     // A transaction or two-lock script is refused for any reason, possibly after briefly holding one lock.
     ExemptionRule{"A2 refused-script", "commands", 1.7, 20},
