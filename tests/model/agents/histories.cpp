@@ -18,13 +18,6 @@ int holder_without_node_2(Script& s, core::Millis ttl) {
   return holder(s, ttl);
 }
 
-// Afterwards no agent knows of the lock, and only an audit finds it.
-int replace_agents(Script& s) {
-  s.stop_agents();
-  s.wait(2min);
-  return s.start_agent();
-}
-
 // ---- races
 
 // An agent that has seen slow nodes, and so does not take 150 ms for a timeout.
@@ -67,16 +60,28 @@ void partial_release(Script& s) {
   s.expect(s.ask(agent, {"DEL", "n"}) != "0");
 }
 
-// Another agent's repair makes nodes 1 and 2 refuse the release. An audit then removes the last key as a
-// leftover.
+// Another agent's write makes nodes 1 and 2 refuse the release. The audit of an agent of version 0.8 then
+// removes the last key as a leftover.
 void release_finished_by_audit(Script& s) {
-  const int agent = patient_holder_without_node_2(s, 1h);
-  for (const int node : {1, 2}) s.promise_to_another(node, s.owner(1));
-  auto& record = s.server(1).redis().data.values.at(s.owner(1)).record;
+  const int agent = patient_holder_without_node_2(s, 30s);
+  const Token token = s.owner(1);
+  for (const int node : {1, 2}) s.promise_to_another(node, token);
+  auto& record = s.server(1).redis().data.values.at(token).record;
   record.version = keeper::next_version({record.promised, 0});
+  keeper::Value value = keeper::read_body(record.body).value();
+  value.kind = keeper::Value::Kind::released;
+  value.text = keeper::kLeftoverMark;
   for (const int node : {0, 1, 2}) s.delay_replies(agent, node, 150ms);
   const auto release = s.send(agent, {"DEL", "n"});
-  s.start_agent();
+  s.wait(100ms);
+  const core::ValueTexts texts{keeper::body_of(value)};
+  const core::ValueRequest removal{.token = token,
+                                   .step = core::ValueRequest::Step::release,
+                                   .tombstone = true,
+                                   .version = {{2, 0, 0}, 1},
+                                   .max_ttl = 30s,
+                                   .texts = &texts};
+  for (const int node : {0, 1, 2}) s.server(node).redis().execute_value(s.now(), removal, Script::kKey);
   s.expect(s.ttl(1) == 0ms && release->empty());
   s.expect(s.await(release) == "1");
 }
@@ -148,8 +153,8 @@ void forgotten_release(Script& s) {
   s.expect(s.ask(other, {"DEL", "n"}) == "1");
   for (const int node : {0, 1}) s.server(node).crash(10ms, Memory::old);
   s.wait(15s);
-  s.expect(s.ask(agent, {"EXPIRE", "n", "3600"}) == "error");
-  s.expect(s.ttl(0) > 29s && s.ttl(0) < 31s && s.ttl(2) == 0ms);
+  s.expect(s.ask(agent, {"EXPIRE", "n", "30"}) == "error");
+  s.expect(s.ttl(0) > 29s && s.ttl(0) <= 30s && s.ttl(2) == 0ms);
   s.stop_agents();
   s.wait(31s);
   s.expect(s.ask(s.start_agent(), {"GET", "n"}) == "nil");
@@ -165,26 +170,7 @@ void promise_before_repair(Script& s) {
   s.expect(s.ask(other, {"GET", "n"}) == "a");
 }
 
-// ---- long locks
-
-void no_agent_runs(Script& s) {
-  holder(s, 10min);
-  s.stop_agents();
-  s.wait(9min);
-  const int agent = s.start_agent();
-  s.expect(s.ask(agent, set_nx("b", 1s)) == "nil");
-  s.expect(s.ask(agent, {"TTL", "n"}) == "60");
-  s.wait(70s);
-  s.expect(s.ask(agent, set_nx("b", 1s)) == "OK");
-}
-
-// As after a failover that loses no key.
-void all_nodes_settle(Script& s) {
-  const int agent = holder(s, 10min);
-  for (const int node : {0, 1, 2}) s.server(node).crash(1s, Memory::kept);
-  s.wait(1min);
-  s.expect(s.ask(agent, {"GET", "n"}) == "a" && s.reported_losses == 0);
-}
+// ---- restarts
 
 // The exception of rule A6. Only the agent that wrote the lock can tell it from a later one with that value.
 void release_without_proof(Script& s) {
@@ -193,24 +179,15 @@ void release_without_proof(Script& s) {
   for (const bool has_proof : {true, false}) {
     const int writer = holder(s, 20s);
     s.server(0).crash(8s, Memory::kept);
-    s.expect(s.ask(extender, {"EXPIRE", "n", "55"}) == "error");
+    s.expect(s.ask(extender, {"EXPIRE", "n", "30"}) == "error");
     s.expect(s.ask(has_proof ? writer : stranger, {"DEL", "n"}) == "error");
-    s.wait(45s);
+    s.wait(20s);
+    s.expect(s.ask(extender, {"EXPIRE", "n", "30"}) == "error");
+    s.wait(22s);
     s.expect(s.ask(writer, {"GET", "n"}) == (has_proof ? "nil" : "a"));
     s.wait(30s);
     s.expect(s.ask(writer, {"GET", "n"}) == "nil");
   }
-}
-
-void all_nodes_forget(Script& s) {
-  holder(s, 10min);
-  s.expect(s.ask(s.start_agent(), {"EXPIRE", "n", "1"}) == "1");
-  s.wait(10s);
-  s.expect(s.reported_losses == 0);  // this one has ended as its client asked
-  holder(s, 10min);
-  for (const int node : {0, 1, 2}) s.server(node).crash(1s, Memory::none);
-  s.wait(1min);
-  s.expect(s.reported_losses == 1);
 }
 
 // The misconfigured agent reaches the emptied nodes before the holder does.
@@ -229,118 +206,34 @@ void rejected_agent_after_restart(Script& s) {
   s.expect(*lease == "held");
 }
 
-void rolling_restart(Script& s) {
-  holder(s, 1h);
-  replace_agents(s);
-  for (const int node : {0, 1, 2}) {
-    s.stop_agents();
-    s.server(node).crash(1s, Memory::none);
-    s.wait(1min);
-    s.start_agent();
-    s.wait_until([&] { return s.ttl(node) > 30min; });
-    s.expect(!s.server(node).may_vote());
-    s.wait_until([&] { return s.server(node).may_vote(); });
-  }
-  s.expect(s.ask(s.start_agent(), {"GET", "n"}) == "a");
+// ---- true answers
+
+// The holder may have reconnected without noticing, and work on.
+void connection_ends(Script& s) {
+  const int agent = s.start_agent();
+  const int rival = s.start_agent();
+  s.expect(s.await(s.hold_lease(agent, 10s)) == "held");
+  s.wait(15s);
+  s.disconnect(agent);
+  const core::Micros ended = s.now();
+  const auto waiter = s.acquire(rival);
+  s.expect(s.await(waiter) == "held");
+  s.expect(s.now() > ended + 6s && s.now() < ended + 11s);
 }
 
-// The agent dies when one node has voted.
-void abandoned_take(Script& s) {
-  for (const int node : {1, 2}) s.reject_new_keys(node);
-  s.send(s.start_agent(), set_nx("a", 1h));
-  s.wait_until([&] { return s.ttl(0) > 0ms; });
-  s.stop_agents();
-  s.wait(31s);
-  s.expect(s.ttl(0) == 0ms);
+// Two attempts have each got one node, and failed. A caller that tries once would skip its work after nil.
+void obstruct(Script& s, core::Millis time) {
+  s.execute(1, core::AcquireRequest{kStranger, time});
+  s.execute(2, core::AcquireRequest{{8, 8}, time});
 }
 
-// The agent dies before its second write, and the client finds out with GET that it has the lock.
-void read_of_unfinished_take(Script& s) {
-  s.send(s.start_agent(), set_nx("a", 1h));
-  s.wait_until([&] { return s.ttl(2) > 0ms; });
-  s.stop_agents();
-  s.wait(1s);
-  s.expect(s.ask(s.start_agent(), {"GET", "n"}) == "a");
-  s.expect(s.ask(replace_agents(s), {"GET", "n"}) == "a");
-}
-
-// Node 2 is down during this command, and comes back with its data.
-void miss_on_node_2(Script& s, keeper::Arguments command) {
-  const int agent = holder(s, 1h);
-  s.server(2).crash(1min, Memory::kept);
-  s.expect(s.ask(agent, std::move(command)) != "error");
-  replace_agents(s);
-  s.wait(10s);
-}
-
-void missed_release(Script& s) {
-  miss_on_node_2(s, {"DEL", "n"});
-  s.expect(s.ttl(2) == 0ms && s.server(2).redis().data.index.empty());
-}
-
-void missed_change(Script& s) {
-  miss_on_node_2(s, {"SET", "n", "b", "XX", "KEEPTTL"});
-  s.expect(s.server(2).redis().data.values.at(s.owner(2)).record.body.ends_with("b"));
-}
-
-void missed_shortening(Script& s) {
-  miss_on_node_2(s, {"EXPIRE", "n", "600"});
-  s.expect(s.ttl(2) > 7min && s.ttl(2) < 10min);
-}
-
-// The indexes suggest a leftover on node 0. But node 1 has the key too, and gives no promise.
-void seeming_leftover(Script& s) {
-  holder_without_node_2(s, 1h);
-  s.server(1).redis().data.index.clear();
-  s.server(1).rejects = [](int /*process*/, const core::Request& request) { return core::is_vote(request); };
-  const int agent = replace_agents(s);
-  s.wait(1min);
-  s.server(1).rejects = nullptr;
-  s.expect(s.ask(agent, {"GET", "n"}) == "a");
-}
-
-void trim_as_version_0_3(Script& s, const std::vector<int>& nodes = {0, 1, 2}) {
-  for (const int node : nodes) s.server(node).redis().data.keys.at(Script::kKey).expires -= s.ttl(node) - 30s;
-}
-
-void trimmed_keys(Script& s) {
-  holder(s, 1h);
-  replace_agents(s);
-  trim_as_version_0_3(s);
-  s.wait(10s);
-  s.expect(s.ask(replace_agents(s), {"TTL", "n"}) == "3350");
-}
-
-void read_of_trimmed_keys(Script& s) {
-  const int agent = holder(s, 1h);
-  trim_as_version_0_3(s, {1, 2});
-  s.expect(s.ask(agent, {"GET", "n"}) == "a");
-  s.expect(s.ask(replace_agents(s), {"GET", "n"}) == "a");
-}
-
-void lock_of_version_0_3(Script& s) {
-  holder(s, 1h);
-  s.stop_agents();
-  trim_as_version_0_3(s);
-  for (const int node : {0, 1, 2}) s.server(node).redis().data.index.clear();
-  s.start_agent();
-  s.wait(12s);
-  s.expect(s.ask(replace_agents(s), {"GET", "n"}) == "a");
-}
-
-void too_many_long_locks(Script& s) {
-  const int agent = holder(s, 1h);
-  auto& data = s.server(0).redis().data;
-  for (std::uint64_t i = 0; i < 110'000; ++i) {
-    const std::string key = "lock:done:" + std::to_string(i);
-    data.keys[key] = {{99, i}, 48h};
-    data.index[{99, i}] = {key, {}, 48h};
-  }
-  s.wait(7s);
-  s.expect(s.ask(agent, {"SET", "done:a", "b", "NX", "EX", "7200"}) == "error");
-  s.expect(s.ask(agent, {"SET", "report", "b", "NX", "EX", "7200"}) == "OK");
-  s.expect(s.ask(agent, {"SET", "done:a", "b", "NX", "EX", "31"}) == "OK");
-  s.expect(s.ask(agent, {"EXPIRE", "n", "7200"}) == "1");
+void failed_attempts_in_the_way(Script& s) {
+  const int agent = s.start_agent();
+  obstruct(s, 300ms);
+  s.expect(s.ask(agent, set_nx("a", 1s)) == "OK");
+  s.wait(2s);
+  obstruct(s, 10s);
+  s.expect(s.ask(agent, set_nx("a", 1s)) == "error");
 }
 
 }  // namespace
@@ -357,25 +250,14 @@ std::vector<History> histories_named(std::string_view name) {
       {"stale-queue-entry", stale_queue_entry},
       {"forgotten-release", forgotten_release},
       {"promise-before-repair", promise_before_repair},
-      {"no-agent-runs", no_agent_runs},
-      {"all-nodes-settle", all_nodes_settle},
       {"release-without-proof", release_without_proof, 1},
-      {"all-nodes-forget", all_nodes_forget},
       {"rejected-agent-after-restart", rejected_agent_after_restart},
-      {"rolling-restart", rolling_restart},
-      {"abandoned-take", abandoned_take},
-      {"read-of-unfinished-take", read_of_unfinished_take},
-      {"missed-release", missed_release},
-      {"missed-change", missed_change},
-      {"missed-shortening", missed_shortening},
-      {"seeming-leftover", seeming_leftover},
-      {"trimmed-keys", trimmed_keys},
-      {"read-of-trimmed-keys", read_of_trimmed_keys},
-      {"lock-of-version-0-3", lock_of_version_0_3},
-      {"too-many-long-locks", too_many_long_locks, 1},
+      {"connection-ends", connection_ends},
+      {"failed-attempts-in-the-way", failed_attempts_in_the_way},
   };
   std::ranges::copy(queue_histories(), std::back_inserter(all));
   std::ranges::copy(stop_histories(), std::back_inserter(all));
+  std::ranges::copy(ttl_histories(), std::back_inserter(all));
   std::erase_if(all, [&](const History& history) { return name != "histories" && name != history.name; });
   return all;
 }

@@ -1,5 +1,5 @@
 // Scripted histories: sequences of events that random faults rarely produce. Unlike a seed, a script stays
-// the same history when the code changes. Each has a mutant in tests/model/mutants that makes it fail.
+// the same history when the code changes. Most have a mutant in tests/model/mutants that makes it fail.
 #pragma once
 
 #include <string_view>
@@ -17,6 +17,7 @@ struct History {
 
 std::vector<History> queue_histories();
 std::vector<History> stop_histories();
+std::vector<History> ttl_histories();
 // Returns all of them for the name "histories".
 std::vector<History> histories_named(std::string_view name);
 // Prints the expectations that fail. Returns true if there are none.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "tests/model/agents/stored_lock.h"
+
 namespace redlock::agents {
 namespace {
 
@@ -20,6 +22,7 @@ sim::Swarm faultless(int nodes) {
 }
 
 std::string text_of(const keeper::Reply& reply) {
+  if (reply.is_error(keeper::WireError::max_ttl)) return "MAXTTL";
   if (reply.is_error()) return "error";
   if (reply == keeper::Reply::nil()) return "nil";
   return reply.text.empty() ? std::to_string(reply.number) : reply.text;
@@ -43,9 +46,8 @@ int Script::start_agent(std::optional<core::Millis> wrong_max_ttl) {
   if (wrong_max_ttl) agent.process->settings.max_ttl = *wrong_max_ttl;
   agent.process->start(names);
   agent.keeper.emplace(
-      agent.process->client(), [](const std::string& value) { return value; },
-      [this](const auto&...) { ++reported_losses; });
-  agent.operations.emplace(agent.keeper->nodes, agent.keeper->locks, false);
+      agent.process->client(), [](const std::string& value) { return value; }, [](const auto&...) {});
+  agent.operations.emplace(agent.keeper->nodes, agent.keeper->locks);
   agent.process->before_death = [&agent] { agent.keeper->nodes.close(); };
   wait(100ms);
   return id;
@@ -107,20 +109,24 @@ void Script::release(int agent) {
                           [=, this] { at(agent).process->client().release(at(agent).call, nullptr); });
 }
 
-Script::Pending Script::try_lease(int agent, core::Millis ttl) {
+Script::Pending Script::ask_for_lease(int agent, core::Millis ttl, bool disconnects) {
   auto state = std::make_shared<std::string>();
   sim::Process& process = *at(agent).process;
   keeper::Leases& leases = at(agent).keeper->leases;
-  const auto done = [state, &process, &leases](const auto& lease) {
+  const auto done = [state, disconnects, &process, &leases](const auto& lease) {
     *state = "error";
     if (lease && *lease)
       *state = process.truth() <= process.clocks().when((*lease)->valid_until) ? "held" : "expired";
-    leases.end(0);
+    if (disconnects) leases.end(0);
   };
   process.post(world_.queue.now(), [&leases, ttl, done] {
     leases.acquire(0, {{*LockName::make("n")}, {.ttl = ttl, .wait = 0ms}}, done);
   });
   return state;
+}
+
+void Script::disconnect(int agent) {
+  at(agent).process->post(world_.queue.now(), [=, this] { at(agent).keeper->leases.end(0); });
 }
 
 void Script::preempt_agents(core::Micros longest) {
@@ -165,6 +171,10 @@ void Script::promise_to_another(int node, Token token) {
                                    .version = {{1, 0, 0}, 0},
                                    .max_ttl = world_.swarm.max_ttl};
   server(node).redis().execute_value(world_.queue.now(), promise, kKey);
+}
+
+void Script::store_long_lock(core::Millis ttl) {
+  for (const auto& one : servers_) agents::store_long_lock(one->redis(), world_.queue.now(), ttl);
 }
 
 void Script::wait_until(const std::function<bool()>& condition, int line) {

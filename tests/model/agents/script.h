@@ -18,7 +18,7 @@ namespace redlock::agents {
 
 class Script {
  public:
-  // A reply as text: OK, nil, a number, a value, or "error". Empty until it has come.
+  // A reply as text: OK, nil, a number, a value, "MAXTTL", or "error". Empty until it has come.
   using Pending = std::shared_ptr<std::string>;
   static constexpr const char* kKey = "lock:n";
 
@@ -29,6 +29,7 @@ class Script {
 
   // ---- agents, by their numbers
   int start_agent(std::optional<core::Millis> wrong_max_ttl = {});
+  void stop_agent(int agent) { at(agent).process->die(); }
   void stop_agents();
   // Stops the agent as SIGTERM does. Returns how long that took.
   core::Micros terminate(int agent);
@@ -44,7 +45,10 @@ class Script {
   void release(int agent);
   // Tries REDLOCK.ACQUIRE, and disconnects. The text is "held", "expired" for a grant that came too late, or
   // "error".
-  Pending try_lease(int agent, core::Millis ttl);
+  Pending try_lease(int agent, core::Millis ttl) { return ask_for_lease(agent, ttl, true); }
+  // The same with a connection that stays open until disconnect().
+  Pending hold_lease(int agent, core::Millis ttl) { return ask_for_lease(agent, ttl, false); }
+  void disconnect(int agent);
   // From now on, the agents often lose the processor in the middle of an event.
   void preempt_agents(core::Micros longest);
 
@@ -61,13 +65,14 @@ class Script {
   // Executes a request of some process that then dies.
   void execute(int node, const core::Request& request);
   void promise_to_another(int node, Token token);
+  void store_long_lock(core::Millis ttl);  // on all nodes; see stored_lock.h
 
+  [[nodiscard]] core::Micros now() const { return world_.queue.now(); }
   void wait(core::Micros time) { world_.queue.run_until(world_.queue.now() + time); }
   void wait_until(const std::function<bool()>& condition, int line = __builtin_LINE());
   void expect(bool condition, int line = __builtin_LINE());
 
   std::vector<int> failed_lines;
-  int reported_losses = 0;
 
  private:
   struct Agent {
@@ -76,6 +81,7 @@ class Script {
     std::optional<keeper::Operations> operations;
     client::CallId call{};
   };
+  Pending ask_for_lease(int agent, core::Millis ttl, bool disconnects);
   Agent& at(int agent) { return agents_.at(static_cast<std::size_t>(agent)); }
 
   sim::World world_;

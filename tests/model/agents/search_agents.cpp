@@ -36,17 +36,15 @@ std::vector<Play> plays() {
        {command(Kind::extend, "a", "b"), command(Kind::extend, "a", "a", 1ms), release})
     for (const Command& second : {other_take, get, release, command(Kind::extend, "a", "c")})
       all.push_back({{take}, {first, get}, {second, get}});
-  const Command long_take = command(Kind::take, "a", "", 1h);
-  const Command lengthen = command(Kind::extend, "a", "b", 1h);
+  // The margin of these locks lies beyond max_ttl.
+  const Command longest_take = command(Kind::take, "a", "", 30s);
+  const Command lengthen = command(Kind::extend, "a", "b", 30s);
   const Command shorten = command(Kind::extend, "a", "c", 1s);
-  for (const Command& second : {command(Kind::take, "c", "", 1h), get, release})
-    all.push_back({{}, {long_take}, {second}});
-  for (const Command& second : {get, release, shorten}) all.push_back({{take}, {lengthen}, {second}});
-  for (const Damage damage : {Damage::missing_key, Damage::seems_leftover, Damage::trimmed}) {
-    for (const Command& first : {release, lengthen, shorten})
-      all.push_back({{long_take}, {first}, {other_take}, damage});
-    all.push_back({{long_take}, {}, {release}, damage});
-  }
+  for (const Command& second : {command(Kind::take, "c", "", 30s), get, release})
+    all.push_back({{}, {longest_take, get}, {second, get}});
+  for (const Command& second : {get, release, shorten}) all.push_back({{take}, {lengthen, get}, {second}});
+  for (const Command& first : {get, release, lengthen})
+    for (const Command& second : {other_take, shorten}) all.push_back({{}, {first}, {second}, true});
   return all;
 }
 
@@ -64,10 +62,8 @@ struct Search {
       std::puts(done.violations.front().c_str());
       return false;
     }
-    // A play with an audit has twice as many steps, so its damage counts as one of the deviations.
-    const std::size_t used = deviations.size() + (play.damage == Damage::none ? 0 : 1);
     for (std::size_t step = deviations.empty() ? 0 : deviations.back().step + 1;
-         step < done.steps && used < max; ++step)
+         step < done.steps && deviations.size() < max; ++step)
       for (int kind = 0; kind < Deviation::kKinds; ++kind) {
         deviations.push_back({step, static_cast<Deviation::Kind>(kind)});
         if (!explore(play, deviations)) return false;

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <deque>
+#include <map>
 #include <memory>
 #include <utility>
 
 #include "tests/lock/client/node_host.h"
+#include "tests/model/agents/stored_lock.h"
 #include "tests/model/sim/agents/agent_workload.h"
 #include "tests/model/sim/nodes/redis_model.h"
 
@@ -17,7 +19,6 @@ using core::Micros;
 
 constexpr int kNodes = 3;
 constexpr int kLibrary = 2;  // the process that is no agent
-constexpr int kAuditor = 3;  // an agent that starts later
 constexpr Micros kQuiet = 20ms;
 constexpr Micros kMax = 5s;
 
@@ -48,7 +49,7 @@ class Player final : public test::NodeHost {
     if (id == kLibrary) return;
     keeper_.emplace(
         *client_, [](const std::string& value) { return value; }, nullptr);
-    operations.emplace(keeper_->nodes, keeper_->locks, false);
+    operations.emplace(keeper_->nodes, keeper_->locks);
   }
   Player(const Player&) = delete;
   Player& operator=(const Player&) = delete;
@@ -96,34 +97,29 @@ class Player final : public test::NodeHost {
 class Stage {
  public:
   Performance perform(const Play& play, const std::vector<Deviation>& deviations) {
-    for (int id = 0; id < kAuditor; ++id) players_.emplace_back(network_, id);
+    for (int id = 0; id <= kLibrary; ++id) players_.emplace_back(network_, id);
+    if (play.has_stored_lock) store_lock();
     send(0, play.before, 0);
     run({});
-    if (play.damage != Damage::none) begin_audit(play.damage);
     steps_ = 0;
     send(0, play.first, 0);
     send(1, play.second, 0);
     try_library();
     run(deviations);
     const std::size_t steps = steps_;
-    // Trimmed keys depend on an agent: if their repair was disturbed, the next pass of the audit must
-    // succeed.
-    for (int pass = 0; play.damage == Damage::trimmed && pass < 2; ++pass) run({}, true);
-    if (open_ == 0 &&
-        std::ranges::any_of(entries_, [](const auto& entry) { return entry.command.ttl > 1min; }))
-      come_back_later();
+    if (open_ == 0 && play.has_stored_lock) come_back_later();
     std::vector<verify::Command> commands;
     for (const auto& entry : entries_) commands.push_back(entry.command);
     Performance done{steps, verify::breaches(commands)};
     if (open_ > 0) done.violations.emplace_back("L2: a command has no answer");
     // One node whose connections break is a minority. It does not keep the only take of a lock from its
     // answer.
-    const bool is_only_take = play.before.empty() && play.second.front().kind == verify::Command::Kind::get;
+    const bool begins_free = play.before.empty() && !play.has_stored_lock;
+    const bool is_only_take = begins_free && play.second.front().kind == verify::Command::Kind::get;
     if (is_only_take && broken_.count() <= 1 && !entries_.front().error.empty())
       done.violations.push_back("A4: " + entries_.front().error);
     // Doubts pass, and so does a race with another take.
-    const bool has_only_takes =
-        play.before.empty() && play.second.front().kind == verify::Command::Kind::take;
+    const bool has_only_takes = begins_free && play.second.front().kind == verify::Command::Kind::take;
     for (const auto& entry : entries_)
       if (has_only_takes && broken_.empty() && !entry.error.empty())
         done.violations.push_back("A4: " + entry.error);
@@ -131,25 +127,19 @@ class Stage {
   }
 
  private:
-  // Returns when the audit has sent the first request of its repair.
-  void begin_audit(Damage damage) {
-    if (damage == Damage::trimmed) {
-      for (auto& node : nodes_) node.data.keys.begin()->second.expires = 31s;
-    } else {
-      nodes_[2].data = {};
-      if (damage == Damage::seems_leftover) nodes_[1].data.index.clear();
-    }
-    Player& auditor = players_.emplace_back(network_, kAuditor);
-    for (auditor.run_loop(); network_.sent.empty() || !core::is_vote(network_.sent.front().request);
-         auditor.run_loop()) {
-      REDLOCK_ASSERT(network_.now < kMax);
-      if (!network_.sent.empty()) {
-        take_turn(std::nullopt);
-        continue;
-      }
-      network_.now = auditor.wake;
-      auditor.client().on_wake();
-    }
+  void store_lock() {
+    using verify::Command;
+    for (sim::RedisModel& node : nodes_) store_long_lock(node, network_.now, 1h);
+    entries_.push_back({{Command::Kind::take,
+                         "version 0.8",
+                         "n",
+                         "a",
+                         {},
+                         1h,
+                         network_.now,
+                         network_.now + 1us,
+                         Command::Answer::yes}});
+    network_.now += 2us;
   }
 
   void come_back_later() {
@@ -171,7 +161,7 @@ class Stage {
     verify::Command& command = entries_.emplace_back(sim::AgentHistory::Entry{commands[next]}).command;
     command.who = "agent" + std::to_string(agent);
     command.sent = ++network_.now;
-    command.meets_keys = true;
+    met_keys_[static_cast<int>(agent)].clear();
     ++open_;
     players_.at(agent).operations->start(
         sim::program_for(command, std::chrono::floor<core::Millis>(command.ttl)),
@@ -179,6 +169,10 @@ class Stage {
           --open_;
           sim::note_answer(entries_[at], reply);
           entries_[at].command.answered = ++network_.now;
+          // Keys on a minority are no reason to refuse the lock.
+          entries_[at].command.meets_keys =
+              std::ranges::any_of(met_keys_[static_cast<int>(agent)],
+                                  [](const auto& of_token) { return of_token.second.count() > kNodes / 2; });
           send(agent, commands, next + 1);
         });
   }
@@ -202,7 +196,7 @@ class Stage {
                        .has_value());
   }
 
-  void run(const std::vector<Deviation>& deviations, bool also_when_idle = false) {
+  void run(const std::vector<Deviation>& deviations) {
     const Micros end = network_.now + kMax;
     Micros busy_at = network_.now;
     for (auto deviation = deviations.begin(); network_.now < end;) {
@@ -219,7 +213,7 @@ class Stage {
       if (!stalled_.empty() && next.wake > busy_at + kQuiet) {
         network_.now = busy_at + kQuiet;
         network_.sent = std::exchange(stalled_, {});
-      } else if (open_ == 0 && stalled_.empty() && !also_when_idle) {
+      } else if (open_ == 0 && stalled_.empty()) {
         return;
       } else {
         if (next.wake > end) return void(network_.now = end);
@@ -269,6 +263,8 @@ class Stage {
 
   record::ValueResult execute(const Sent& sent) {
     sim::RedisModel& node = nodes_.at(static_cast<std::size_t>(core::index(sent.node)));
+    for (const auto& [key, token] : node.live_tokens(network_.now))
+      met_keys_[sent.process][token].add(sent.node);
     const auto value = core::value_request(sent.request);
     if (value) return node.execute_value(network_.now, *value, sent.key);
     return {node.execute(network_.now, sent.request, sent.key)};
@@ -279,6 +275,7 @@ class Stage {
   std::vector<sim::RedisModel> nodes_{kNodes, sim::RedisModel({})};
   std::vector<sim::AgentHistory::Entry> entries_;
   std::deque<Player> players_;
+  std::map<int, std::map<Token, core::NodeSet>> met_keys_;  // by process, during its current command
   core::NodeSet broken_;
   int open_ = 0;
   std::size_t steps_ = 0;

@@ -25,22 +25,13 @@ struct Deviation {
   Kind kind = Kind::overtaken;
 };
 
-// What happens to a long lock before the commands begin. They then race with the repair by a new agent's
-// audit.
-enum class Damage : std::uint8_t {
-  none,
-  missing_key,     // one node lacks the lock
-  seems_leftover,  // and another one does not list it
-  trimmed          // all its keys last only for max_ttl, as version 0.3 stored them
-};
-
 // The commands of each agent's client, one after the other. `before` are sent through the first agent,
 // without faults.
 struct Play {
   std::vector<verify::Command> before;
   std::vector<verify::Command> first;
   std::vector<verify::Command> second;
-  Damage damage = Damage::none;
+  bool has_stored_lock = false;  // the nodes begin with a long lock (stored_lock.h)
 };
 
 struct Performance {
@@ -48,9 +39,9 @@ struct Performance {
   std::vector<std::string> violations;
 };
 
-// The client of the library tries once for the lock, at the same time as the agents' clients begin. If a
-// command has asked for a long lock, all agents are then stopped for ten minutes, and a new one reads and
-// takes the lock.
+// The client of the library tries once for the lock, at the same time as the agents' clients begin. If the
+// play has a stored long lock, all agents are then stopped for ten minutes, and a new one reads and takes the
+// lock.
 Performance perform(const Play& play, const std::vector<Deviation>& deviations);
 
 }  // namespace redlock::agents
