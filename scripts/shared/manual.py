@@ -93,7 +93,9 @@ PKG_CONFIG = Claim("docs/use/install.md", "pkg-config")
 CONAN = Claim("docs/use/install.md", "conan create")
 VCPKG = Claim("docs/use/install.md", "vcpkg install")
 DEBIAN_PACKAGES = Claim("docs/use/install.md", "cpack")
-AGENT = Claim("docs/use/agent.md", "redlock agent")
+AGENT = Claim("docs/use/agent.md", "/agent.sock")
+SECOND_DEPLOYMENT = Claim("docs/use/agent.md", "REDLOCK_MAX_TTL")
+MARKERS = Claim("docs/use/agent.md", "EX 86400")
 DOTNET_LOCK = Claim("docs/use/agent.md", "AgentLock.AcquireAsync", ("csharp",))
 DOTNET_SHOP = Claim("docs/use/agent.md", "order_service_dotnet")
 DOTNET_PACKAGE = Claim("docs/use/dotnet.md")
@@ -119,6 +121,14 @@ def with_nodes(code: str, urls: str) -> str:
     """Replaces the page's nodes, which are addresses of other hosts."""
     code, count = re.subn(r"(?<=REDLOCK_NODES=)\S+", urls, code)
     assert count == 1 and "://" not in code.replace(urls, ""), f"only REDLOCK_NODES may name servers: {code}"
+    return code
+
+
+def with_servers(code: str, urls: Sequence[str]) -> str:
+    """Replaces the address of each of the page's nodes, but keeps its database number."""
+    remaining = list(urls)
+    code = re.sub(r"\w+://[^/,\s]+", lambda _: remaining.pop(0), code)
+    assert not remaining, f"the page has fewer than {len(urls)} nodes: {code}"
     return code
 
 

@@ -1,4 +1,4 @@
-"""What applications do to reject duplicate requests: claims, markers, long keys, and locks built on GETSET."""
+"""What applications do to reject duplicate requests: claims, markers, long keys, and locks that read the value they replace."""
 
 import hashlib
 from collections import Counter
@@ -6,14 +6,41 @@ from concurrent.futures import ThreadPoolExecutor
 
 import support
 from agent_client import RELEASE, AgentTest, Client, Refusal, take
+from agent_page import PageTest
+from shared import manual
 
+DAY_MS = 86_400_000
 LONG_KEY = "Bearer " + "secret" * 3000
 
 
-class Markers(AgentTest):
+class Markers(support.OwnNodesTest, PageTest):
+    """On the second deployment that docs/use/agent.md describes."""
+
+    count = 3
+
+    def test_the_commands_of_the_manual_reject_a_duplicate(self) -> None:
+        client = self.connect(self.second_deployment())
+        block = manual.MARKERS.block()
+        # redis-cli prints nil as an empty line, unless it writes to a terminal.
+        self.assertEqual(self.shell(block.code), block.output.replace("(nil)", ""))
+        (key,) = client.ask("SCAN", "0")[1]
+        self.assertAlmostEqual(client.ask("TTL", key), 86400, delta=support.LIMIT)
+
+    def test_without_the_guard_a_restart_causes_no_pause_but_forgets_markers(self) -> None:
+        (parameter,) = manual.inline(manual.MARKERS.page, "?guard")
+        client = self.connect(self.second_deployment(parameter))
+        self.assertEqual([take(client, self.name, "done", DAY_MS), take(client, self.name)], ["OK", None])
+        for step in (support.Node.kill, support.Node.start):
+            for node in self.cluster.nodes:
+                step(node)
+        support.eventually(lambda: take(client, "new") == "OK", "locks are granted again")
+        self.assertEqual(take(client, self.name, "again"), "OK")
+
     def test_any_connection_may_mark_a_claim_as_done_but_not_shorten_it(self) -> None:
-        first, second = self.two_agents()
-        for number, ttl in enumerate(("EX 86400", "PX 25000", "KEEPTTL", "")):
+        first = self.connect(self.second_deployment())
+        nodes = ",".join(f"{node.url()}/1" for node in self.cluster.nodes)
+        second = self.connect(self.agent("--nodes", nodes, "--deployment", "daily", "--max-ttl", "25h")[1])
+        for number, ttl in enumerate(("EX 86400", "PX 25000", "KEEPTTL")):
             name = f"event:{number}"
             self.assertEqual(take(first, name, "working"), "OK")
             self.assertIsInstance(second.ask("SET", name, "done", "PX", "1"), Refusal)
@@ -67,9 +94,9 @@ class Contention(AgentTest):
             replies = []
             for turn in range(150):
                 value = f"{who}.{turn}"
-                replies.append(client.ask("SET", "job", value, "NX"))
+                replies.append(client.ask("SET", "job", value, "NX", "EX", "30"))
                 if replies[-1] != "OK":
-                    replies += [client.ask("GET", "job"), client.ask("GETSET", "job", value)]
+                    replies += [client.ask("GET", "job"), client.ask("SET", "job", value, "GET", "EX", "30")]
                 if replies[-1] in ("OK", None):
                     replies.append(client.ask("DEL", "job"))
             return Counter(str(reply) for reply in replies if isinstance(reply, Refusal))
