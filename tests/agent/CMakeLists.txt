@@ -24,11 +24,9 @@ if(redlock_with_agent AND TARGET redlock_program AND NOT REDLOCK_SANITIZE)
     redlock_python_test(${name} GROUP ${group} SECONDS 30 ${labels} FILE ${file} NEEDS redlock_program
       ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
   endforeach()
-  redlock_python_test(endurance_cluster GROUP endurance SECONDS 75 FILE commands/endurance_cluster.py NEEDS redlock_program
+  redlock_python_test(endurance_cluster GROUP endurance SECONDS 95 FILE commands/endurance_cluster.py NEEDS redlock_program
     ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
   redlock_python_test(endurance_holders GROUP endurance SECONDS 700 FILE commands/endurance_holders.py NEEDS redlock_program
-    ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
-  redlock_python_test(endurance_long_locks GROUP endurance SECONDS 400 FILE commands/endurance_long_locks.py NEEDS redlock_program
     ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
   redlock_python_test(endurance_credentials GROUP endurance SECONDS 125 FILE commands/endurance_credentials.py NEEDS redlock_program
     ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")

@@ -2,7 +2,9 @@
 
 import select
 import subprocess
+from collections.abc import Sequence
 from pathlib import Path
+from typing import Any
 
 import support
 from shared.relay import Relay
@@ -92,6 +94,27 @@ class AgentTest(support.ProgramTest):
             support.eventually(is_heard, "a message arrives at the other agent")
             listener.close()
         return ports
+
+
+class LargerMaxTtlTest(support.OwnNodesTest, AgentTest):
+    """Gives each test a deployment that permits TTLs up to `max_ttl`."""
+
+    max_ttl: str
+    are_new = True
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.expect(self.redlock(*support.PATIENT, "init"), 0)
+
+    def env(self, **changes: str) -> dict[str, str]:
+        return super().env(REDLOCK_MAX_TTL=self.max_ttl, **changes)
+
+
+def transaction(client: Client, *commands: Sequence[str]) -> Any:
+    """Sends the commands after MULTI; returns the reply to EXEC."""
+    for words in (["MULTI"], *commands):
+        client.ask(*words)
+    return client.ask("EXEC")
 
 
 def take(client: Client, name: str, value: str = "me", ttl: int = 25_000) -> object:

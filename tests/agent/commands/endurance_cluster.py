@@ -3,7 +3,7 @@
 import time
 
 import support
-from agent_client import HASH_RELEASE, HASH_TAKE, RELEASE, Client, take
+from agent_client import EXTEND, HASH_RELEASE, HASH_TAKE, RELEASE, Client, take
 from cluster_support import ClusterTest
 
 
@@ -21,19 +21,19 @@ class Agents(ClusterTest):
         self.addCleanup(client.close)
         return client
 
-    def test_long_lock_outlives_the_failover_of_each_slot(self) -> None:
-        env = self.new_deployment(*self.tags, REDLOCK_MAX_TTL="3s")
+    def test_extended_lock_outlives_the_failover_of_each_slot(self) -> None:
+        env = self.new_deployment(*self.tags, REDLOCK_MAX_TTL="10s")
         ports = [self.agent(env), self.agent(env)]
         near, far, listener = self.connect(ports[0]), self.connect(ports[1]), self.connect(ports[1])
-        self.assertEqual(take(near, self.name, ttl=600_000), "OK")
+        self.assertEqual(take(near, self.name, ttl=10_000), "OK")
         for tag in self.tags:
             owner = self.redis.owner(tag)
             support.eventually(lambda: owner.call("PUBSUB", "SHARDCHANNELS"), "the agents subscribe")
-        self.assertTrue(any(self.redis.owner(tag).call("KEYS", f"{{{tag}}}redlock:index1:*") for tag in self.tags))
         for tag in self.tags:
             self.redis.fail_over(self.redis.replica_of(self.redis.owner(tag)))
-            until = time.monotonic() + 20
+            until = time.monotonic() + 27  # the quarantine, and 5 s more
             while time.monotonic() < until:
+                self.assertEqual(near.ask("EVAL", EXTEND, "1", self.name, "me", "10000"), 1)
                 self.assertEqual([take(far, self.name), take(far, f"free-{time.monotonic()}", ttl=1000)], [None, "OK"])
                 time.sleep(0.2)
         self.assertEqual(far.ask("EVAL", RELEASE, "1", self.name, "me"), 1)

@@ -10,7 +10,7 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from agent_client import support
+from agent_client import CLIENT_PASSWORD, AgentTest, support
 
 ADMIN = ("--requirepass", "for-the-test-alone")
 LIFETIME = 5  # seconds
@@ -69,7 +69,7 @@ class TokenService:
         self.pool.shutdown()
 
 
-class UnderLoad(support.ProgramTest):
+class UnderLoad(AgentTest):
     options = ADMIN
     patient = True
 
@@ -78,6 +78,7 @@ class UnderLoad(support.ProgramTest):
         with socket.create_connection(("127.0.0.1", port), timeout=support.LIMIT) as connection, connection.makefile(
             "rwb"
         ) as stream:
+            self.assertEqual(support.Node.send(stream, "AUTH", CLIENT_PASSWORD), "+OK")
             count = 0
             while load.poll() is None:
                 count += 1
@@ -98,7 +99,7 @@ class UnderLoad(support.ProgramTest):
         support.eventually(
             lambda: all(" sub=1 " in node.command("CLIENT", "LIST") for node in self.cluster.nodes), "it has subscribed"
         )
-        agent = self.start("agent", "--listen", "127.0.0.1:0", env=env)
+        agent = self.start("agent", "--listen", "127.0.0.1:0", *self.password_options(), env=env)
         port = int(agent.stderr.readline().rsplit(":", 1)[1])
         bench = self.start("--json", "bench", "--in-use", "--for", f"{seconds * 1000 // 3}ms", env=env)
         through_agent = self.use_agent(port, "agent", bench)

@@ -5,7 +5,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import support
-from agent_client import EXTEND, RELEASE, AgentTest, Client, command, take
+from agent_client import EXTEND, RELEASE, AgentTest, Client, LargerMaxTtlTest, command, take
 
 
 class Holders(AgentTest):
@@ -32,15 +32,15 @@ class Holders(AgentTest):
         self.assertLess(time.monotonic() + self.key_ttl() / 1000, granted + 40)
 
     def test_pause_refuses_no_later_lock(self) -> None:
-        agent, port = self.agent("--strict-ttl")
+        agent, port = self.agent()
         client = self.connect(port)
-        self.assertEqual(take(client, self.name, ttl=29_000), "OK")
-        client.send("PEXPIRE", self.name, "29000")
+        self.assertEqual(take(client, self.name, ttl=30_000), "OK")
+        client.send("PEXPIRE", self.name, "30000")
         agent.send_signal(signal.SIGSTOP)
         time.sleep(1)  # the fault itself
         agent.send_signal(signal.SIGCONT)
         client.read()
-        self.assertEqual(take(client, self.name + "-later", ttl=29_000), "OK")
+        self.assertEqual(take(client, self.name + "-later", ttl=30_000), "OK")
 
     def test_paused_agent_knows_of_the_new_holder(self) -> None:
         (agent, port), other = self.agent(), self.connect(self.agent()[1])
@@ -91,17 +91,6 @@ class Holders(AgentTest):
         self.assertEqual(take(other, self.name, "you", 2000), "OK")
         self.assertLess(self.key_ttl(), 5000, "it lasts as long as the client wants")
 
-    def test_ten_thousand_tries_for_one_lock(self) -> None:
-        _, port = self.agent()
-        self.assertEqual(take(self.connect(port), self.name, ttl=600_000), "OK")
-
-        def ask(client: Client) -> set[object]:
-            client.socket.sendall(command("SET", self.name, "you", "NX", "PX", "1000") * 500)
-            return {client.read() for _ in range(500)}
-
-        with ThreadPoolExecutor(20) as pool:
-            self.assertEqual(list(pool.map(ask, [self.connect(port) for _ in range(20)])), [{None}] * 20)
-
     def test_script_survives_a_large_argument(self) -> None:
         _, port = self.agent()
         client = self.connect(port)
@@ -131,7 +120,8 @@ class Holders(AgentTest):
         one, other = (self.connect(self.agent()[1]) for _ in range(2))
         self.assertEqual(take(one, self.name), "OK")
         self.assertEqual(other.ask("DEL", self.name), 1)
-        script = "if redis.call('exists', KEYS[1]) == 1 then return redis.call('set', KEYS[1] .. ':job', 'me', 'NX') end return 0"
+        script = """if redis.call('exists', KEYS[1]) == 0 then return 0 end
+            return redis.call('set', KEYS[1] .. ':job', 'me', 'NX', 'PX', 25000)"""
         self.assertEqual(one.ask("EVAL", script, "1", self.name), 0)
 
     def test_transactions_that_take_one_lock_and_look_at_the_other(self) -> None:
@@ -147,7 +137,7 @@ class Holders(AgentTest):
 
     def test_scripts_that_change_nothing(self) -> None:
         client = self.connect(self.agent()[1])
-        script = "redis.call('set', KEYS[1], 'me', 'NX') "
+        script = "redis.call('set', KEYS[1], 'me', 'NX', 'PX', 25000) "
         self.assertIn("read-only", client.ask("EVAL_RO", script, "1", self.name).text)
         self.assertIn("too long", client.ask("EVAL", script + "while true do end", "1", self.name).text)
         self.assertEqual(client.ask("EXISTS", self.name), 0)
@@ -159,6 +149,21 @@ class Holders(AgentTest):
             client.send("EVAL", "local a = string.rep('\\0', 100000) local b = a .. 'x' while a < b do end", "0")
         answers = [client.read().text for _ in range(100)]
         self.assertGreater(sum(answer.startswith("ERR ") and "paused" in answer for answer in answers), 50)
+
+
+class Crowd(LargerMaxTtlTest):
+    max_ttl = "10m"  # an extension would wait behind all the tries, which take long on a slow machine
+
+    def test_ten_thousand_tries_for_one_lock(self) -> None:
+        _, port = self.agent()
+        self.assertEqual(take(self.connect(port), self.name, ttl=600_000), "OK")
+
+        def ask(client: Client) -> set[object]:
+            client.socket.sendall(command("SET", self.name, "you", "NX", "PX", "1000") * 500)
+            return {client.read() for _ in range(500)}
+
+        with ThreadPoolExecutor(20) as pool:
+            self.assertEqual(list(pool.map(ask, [self.connect(port) for _ in range(20)])), [{None}] * 20)
 
 
 if __name__ == "__main__":

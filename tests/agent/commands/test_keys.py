@@ -42,7 +42,7 @@ class Keys(AgentTest):
         client = self.connect(self.agent("--keys", "lock:*", "--keys", "job-[0-9]")[1])
         self.assertEqual([client.ask("SELECT", "1"), take(client, "lock:a"), take(client, "job-1")], ["OK"] * 3)
         for line in (
-            "SET job-10 me NX",
+            "SET job-10 me NX EX 25",
             "GET other",
             "DEL lock:a other",
             "MSETNX lock:b me other me",
@@ -59,9 +59,9 @@ class Keys(AgentTest):
 
     def test_script_or_transaction_with_another_key_changes_nothing(self) -> None:
         client = self.connect(self.agent("--keys", "mine")[1])
-        script = "redis.call('set', KEYS[1], 'me', 'NX') redis.pcall('get', 'undeclared') return 1"
+        script = "redis.call('set', KEYS[1], 'me', 'NX', 'EX', 25) redis.pcall('get', 'undeclared') return 1"
         self.assertIn("NOPERM", client.ask("EVAL", script, "1", "mine").text)
-        for lines in (["MULTI", "SETNX mine me", "GET other"], ["WATCH other", "MULTI", "SETNX mine me"]):
+        for lines in (["MULTI", "SET mine me NX EX 25", "GET other"], ["WATCH other", "MULTI", "SET mine me NX EX 25"]):
             self.assertIn("NOPERM", str([client.ask(*line.split()) for line in lines]))
             self.assertIn("EXECABORT", client.ask("EXEC").text)
         self.assertEqual(client.ask("EXISTS", "mine"), 0)

@@ -11,7 +11,7 @@ from collections import Counter
 from typing import Any
 
 import support
-from agent_client import EXTEND, HASH_TAKE, RELEASE, AgentTest, Client, Refusal
+from agent_client import EXTEND, HASH_TAKE, RELEASE, Client, LargerMaxTtlTest, Refusal
 
 COMMANDS = int(os.environ.get("REDLOCK_COMMANDS", "4000"))
 SEED = int(os.environ.get("REDLOCK_SEED", "1"))
@@ -30,10 +30,12 @@ return #KEYS"""
 TAKE_FIRST_FREE = """for i, holder in ipairs(redis.call('mget', unpack(KEYS))) do
   if not holder then redis.call('set', KEYS[i], ARGV[1], 'PX', ARGV[2]) return i end
 end"""
-# The agent shortens the time left that it tells a client that waits.
+# The time left is omitted, because is_same() tolerates no difference in a short one.
 TAKE_HASH = HASH_TAKE.replace("redis.call('pttl', KEYS[1])", "0")
 SCORES = ("1", "-2.5", "1700000000000", "inf")
 LIMITS = ("-inf", "1", "(1", "+inf")
+MAY_LEAVE_NO_TTL = {"SET", "SETNX", "GETSET", "MSET", "MSETNX", "PERSIST", "HSET", "HMSET", "HSETNX", "HINCRBY", "ZADD"}
+SCRATCH = "9"  # the database of Redis in which refused commands are tried
 WRONG = (("SET", "a", "me", "NX", "XX"), ("SET", "a", "me", "PX", "0"), ("PEXPIRE", "a", "soon"), ("GET",), ("EXEC",))
 
 # What the agent refuses on purpose. Such a command changes nothing.
@@ -45,7 +47,8 @@ REFUSALS = (
 )
 CAME_AND_WENT = "WATCH misses a lock that was taken and has ended since"
 SAME_SCORE = "WATCH also counts a ZADD that keeps the score"
-KNOWN = {*REFUSALS, CAME_AND_WENT, SAME_SCORE}
+NO_TTL = "a key would be left without a TTL"
+KNOWN = {*REFUSALS, NO_TTL, CAME_AND_WENT, SAME_SCORE}
 
 Words = tuple[str, ...]
 
@@ -96,18 +99,26 @@ class Commands:
         ]
         return pick(choices)
 
+    def with_ttl(self, words: Words) -> list[Words]:
+        """Usually adds the commands that give a TTL to any key that `words` leaves without one."""
+        if words[0] not in MAY_LEAVE_NO_TTL or {"PX", "EX"} & set(words) or self.chance.random() < 0.2:
+            return [words]
+        keys = words[1::2] if words[0].startswith("MSET") else words[1:2]
+        return [words, *(("PEXPIRE", key, self.chance.choice(TTLS), "NX") for key in keys)]
+
     def step(self) -> list[Words]:
         """One command, or a transaction."""
         pick, draw = self.chance.choice, self.chance.random()
         key = pick(KEYS)
         if draw < 0.12:
             inner = [self.on(key if self.chance.random() < 0.8 else pick(KEYS)) for _ in range(self.chance.randrange(4))]
-            return [("MULTI",), *inner, (pick(["EXEC"] * 9 + ["DISCARD"]),)]
+            return [("MULTI",), *(each for words in inner for each in self.with_ttl(words)), (pick(["EXEC"] * 9 + ["DISCARD"]),)]
         if draw < 0.18:
             return [pick([("WATCH", key)] * 5 + [("UNWATCH",)])]
         if draw < 0.20:
             return [("UNWATCH",), ("SELECT", pick("001"))]  # the agent watches in one database only
-        return [pick(WRONG) if draw < 0.21 else self.on(key)]
+        commands = [pick(WRONG)] if draw < 0.21 else self.with_ttl(self.on(key))
+        return commands if len(commands) == 1 else [("MULTI",), *commands, ("EXEC",)]
 
 
 def is_same(ours: Any, theirs: Any) -> bool:
@@ -125,10 +136,28 @@ class Pair:
 
     zadds = Counter[str]()  # of all pairs, by key
 
-    def __init__(self, agent: Client, redis: Client) -> None:
+    def __init__(self, agent: Client, redis: Client, scratch: Client) -> None:
         self._zadds: dict[str, int] = {}  # their number at the time of WATCH
         self.agent, self.redis = agent, redis
         self._watched: dict[str, int] = {}  # whether each key existed at that time
+        self._scratch = scratch
+
+    def leaves_no_ttl(self, step: list[Words]) -> bool:
+        """Runs the step on a copy of the keys of Redis."""
+        for arguments in (("SELECT", SCRATCH), ("FLUSHDB",)):
+            self._scratch.ask(*arguments)
+        for key in KEYS:
+            self.redis.ask("COPY", key, key, "DB", SCRATCH)
+        for arguments in step:
+            self._scratch.ask(*arguments)
+        return any(self._scratch.ask("PTTL", key) == -1 for key in KEYS)
+
+    def known_refusal(self, step: list[Words], reply: object) -> str | None:
+        if not isinstance(reply, Refusal):
+            return None
+        if reply.text.startswith("MAXTTL "):
+            return NO_TTL if self.leaves_no_ttl(step) else None
+        return next((text for text in REFUSALS if text in reply.text), None)
 
     def difference(self, step: list[Words]) -> str | None:
         watched, zadds = self._watched, self._zadds
@@ -139,7 +168,7 @@ class Pair:
             zadds.setdefault(step[0][1], self.zadds[step[0][1]])
             watched.setdefault(step[0][1], self.redis.ask("EXISTS", step[0][1]))
         ours = [self.agent.ask(*arguments) for arguments in step]
-        if refusal := next((text for text in REFUSALS if isinstance(ours[-1], Refusal) and text in ours[-1].text), None):
+        if refusal := self.known_refusal(step, ours[-1]):
             if step[0][0] == "MULTI":
                 self.redis.ask("UNWATCH")
             return refusal
@@ -156,7 +185,9 @@ class Pair:
         return f"{shown}, watching {watched}: {str(ours)[:200]}, but Redis says {str(theirs)[:200]}"
 
 
-class LikeRedis(AgentTest):
+class LikeRedis(LargerMaxTtlTest):
+    max_ttl = "3h"  # above every TTL of Commands
+
     def end_old_keys(self, pair: Pair) -> None:
         """No key may expire during the test, since the agent's keys do that a little later than those of Redis."""
         for database in "01":
@@ -188,7 +219,7 @@ class LikeRedis(AgentTest):
         if int(redis.versions()[0].split(".")[0]) < 7:
             self.skipTest("the options of PEXPIRE need Redis 7")
         ports = [self.agent()[1] for _ in range(2)]
-        *pairs, sweeper = [Pair(self.connect(port), self.connect(redis.port)) for port in ports * 2]
+        *pairs, sweeper = [Pair(self.connect(port), self.connect(redis.port), self.connect(redis.port)) for port in ports * 2]
         swept = time.monotonic()
         commands, seen, sent = Commands(), Counter[str](), 0
         while sent < COMMANDS:

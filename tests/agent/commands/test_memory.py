@@ -11,7 +11,7 @@ import socket
 import time
 
 import support
-from agent_client import EXTEND, RELEASE, AgentTest, Refusal, command
+from agent_client import EXTEND, RELEASE, LargerMaxTtlTest, Refusal, command
 
 GIGABYTE = 1 << 30
 CONNECTIONS = 10_000
@@ -20,7 +20,9 @@ LARGEST_VALUE = "v" * 65_536
 LARGEST_WORD = "w" * ((1 << 20) - 100)  # a command has 1 MiB at most
 
 
-class Memory(AgentTest):
+class Memory(LargerMaxTtlTest):
+    max_ttl = "10m"  # a lock must outlast each flood, behind which its extension would wait
+
     def setUp(self) -> None:
         super().setUp()
         soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
@@ -72,8 +74,8 @@ class Memory(AgentTest):
     def test_limits_of_one_request(self) -> None:
         client = self.connect(self.port)
         self.assertEqual(client.ask("ECHO", LARGEST_WORD), LARGEST_WORD)
-        self.assertIn("limited to 65536 bytes", client.ask("SET", "large", LARGEST_VALUE + "v", "NX").text)
-        self.assertEqual(client.ask("SET", "large", LARGEST_VALUE, "NX"), "OK")
+        self.assertIn("limited to 65536 bytes", client.ask("SET", "large", LARGEST_VALUE + "v", "NX", "EX", "25").text)
+        self.assertEqual(client.ask("SET", "large", LARGEST_VALUE, "NX", "EX", "25"), "OK")
         self.assertEqual(client.ask("GETDEL", "large"), LARGEST_VALUE)
 
     def test_client_that_is_cut_off_keeps_its_lease(self) -> None:

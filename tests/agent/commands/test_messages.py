@@ -126,7 +126,7 @@ class Losses(AgentTest):
         self.assertGreater(time.monotonic() - began, 0.8)
 
     def test_break(self) -> None:
-        self.assertEqual(take(self.holder, self.name, ttl=600_000), "OK")
+        self.assertEqual(take(self.holder, self.name, ttl=30_000), "OK")
         self.losses.socket.settimeout(15)  # the key would expire after 30 s
         self.start("break", "--yes", self.name)  # it waits for the end of the key
         self.assertEqual(self.losses.read(), ["message", LOST, f"{self.name} me"])

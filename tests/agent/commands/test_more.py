@@ -1,4 +1,4 @@
-"""What `redlock agent` has beyond the commands of Redis: its own commands, long locks, and locks without nodes."""
+"""What `redlock agent` has beyond the commands of Redis: its own commands, and locks without nodes."""
 
 import subprocess
 import sys
@@ -41,7 +41,7 @@ class MoreTest(AgentTest):
         self.assertEqual(one.ask("REDLOCK.RELEASE", "job", token), 1)
         self.assertNotEqual(other.read(), token)
         other.close()
-        self.assertIsInstance(one.ask("REDLOCK.ACQUIRE", "job", "2000", "WAIT", "60000"), str, "released with its connection")
+        self.assertIsInstance(one.ask("REDLOCK.ACQUIRE", "job", "2000", "WAIT", "60000"), str, "it expires")
         self.assertIn("syntax error", one.ask("REDLOCK.ACQUIRE", "job", "2000", "SOON").text)
         self.assertIn("the minimum is", one.ask("REDLOCK.ACQUIRE", "job", "1").text)
 
@@ -52,42 +52,6 @@ class MoreTest(AgentTest):
         token = one.ask("REDLOCK.ACQUIRE", "broken", "4000")
         self.expect(self.redlock("break", "--yes", "broken"), 0)
         self.assertEqual(other.read(), ["message", "redlock:lost", f"broken {token}"])
-
-    def test_long_locks(self) -> None:
-        strict = self.connect(self.agent("--strict-ttl")[1])
-        for ttl in (("EX", "60"), ()):
-            self.assertIn("--strict-ttl", strict.ask("SET", "long", "me", "NX", *ttl).text)
-        self.assertEqual(strict.ask("SET", "long", "me", "NX", "EX", "29"), "OK")
-        self.assertIn("--strict-ttl", strict.ask("PERSIST", "long").text)
-        self.assertEqual(strict.ask("DEL", "long"), 1)
-        client = self.connect(self.agent()[1])
-        self.assertEqual(client.ask("SET", "long", "me", "NX", "EX", "60"), "OK")
-        self.assertGreater(client.ask("PTTL", "long"), 50_000)
-        self.assertEqual(client.ask("DEL", "long"), 1)
-        self.assertEqual(client.ask("SET", "long", "me", "NX"), "OK")
-        self.assertEqual(client.ask("PTTL", "long"), -1)
-        self.assertEqual(client.ask("DEL", "long"), 1)
-
-    def test_long_locks_end(self) -> None:
-        """At their time, or when another agent releases or shortens them."""
-        few = ("--max-ttl", "6s", "--deployment", "short")
-        nodes = support.Cluster(3)
-        self.addCleanup(nodes.close)
-        where = ("--nodes", ",".join(f"redis://127.0.0.1:{node.port}" for node in nodes.nodes))
-        self.expect(self.redlock(*where, *few, "init"), 0)
-        (_, first), (_, second) = self.agent(*where, *few), self.agent(*where, *few)
-        one, other = self.connect(first), self.connect(second)
-        began = time.monotonic()
-        for name in ("ends", "freed", "short"):
-            self.assertEqual(one.ask("SET", name, "me", "NX", "PX", "12000"), "OK")
-        self.assertEqual(other.ask("DEL", "freed"), 1)
-        self.assertEqual(other.ask("PEXPIRE", "short", "1500"), 1)
-        time.sleep(5)
-        self.assertEqual([other.ask("EXISTS", name) for name in ("ends", "freed", "short")], [1, 0, 0])
-        support.eventually(lambda: other.ask("EXISTS", "ends") == 0, "the lock ends")
-        self.assertGreater(time.monotonic() - began, 11.9)
-        time.sleep(2)
-        self.assertEqual(other.ask("EXISTS", "ends"), 0, "it does not come back")
 
     def test_two_agents(self) -> None:
         """Each of them remembers locks, and the other one changes them."""
@@ -190,11 +154,11 @@ class MoreTest(AgentTest):
         other.ask("SELECT", "3")
         for _ in range(3):
             for key in ("job", "x" * 2000):
-                self.assertEqual(client.ask("SET", key, "me", "NX"), "OK")
+                self.assertEqual(client.ask("SET", key, "me", "NX", "EX", "30"), "OK")
             self.assertIsNone(client.ask("EVAL", HASH_TAKE, "1", "hash", "me", "25000"))
             self.assertIsNotNone(client.ask("REDLOCK.ACQUIRE", "lease", "20000"))
             self.assertIsNotNone(client.ask("REDLOCK.ACQUIRE", "pool", "20000", "PERMITS", "1"))
-            self.assertEqual(other.ask("SET", "job", "you", "NX", "EX", "60"), "OK")
+            self.assertEqual(other.ask("SET", "job", "you", "NX", "EX", "30"), "OK")
             self.assertEqual(client.ask("FLUSHDB"), "OK")
             self.assertEqual((client.ask("EXISTS", "job", "hash", "lease", "pool"), other.ask("EXISTS", "job")), (0, 1))
             self.assertEqual(client.ask("FLUSHALL", "ASYNC"), "OK")

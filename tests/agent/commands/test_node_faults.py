@@ -26,9 +26,9 @@ class Nodes(support.OwnNodesTest, AgentTest):
         self.assertEqual(second.ask("EVAL", EXTEND, "1", self.name, "me", "25000"), 1)
         self.assertEqual(first.ask("EVAL", RELEASE, "1", self.name, "me"), 1)
 
-    def test_a_long_lock_can_be_broken_on_full_nodes(self) -> None:
+    def test_a_lock_can_be_broken_on_full_nodes(self) -> None:
         client = self.connect(self.agent()[1])
-        self.assertEqual(client.ask("SET", self.name, "me", "NX"), "OK")
+        self.assertEqual(take(client, self.name, ttl=30_000), "OK")
         token = self.cluster.held_everywhere(self.name)
         for node in self.cluster.nodes:
             node.command("CONFIG", "SET", "maxmemory", "1")
@@ -37,7 +37,7 @@ class Nodes(support.OwnNodesTest, AgentTest):
 
     def test_holders_outlast_nodes_that_restart_with_full_memory(self) -> None:
         client = self.connect(self.agent()[1])
-        self.assertEqual(client.ask("SET", self.name, "me", "NX"), "OK")
+        self.assertEqual(take(client, self.name, ttl=30_000), "OK")
         job = self.start("run", "job", "--", "sleep", "600")
         for name in (self.name, "job"):
             self.cluster.held_everywhere(name)
@@ -48,9 +48,9 @@ class Nodes(support.OwnNodesTest, AgentTest):
             node.start()
         support.eventually(lambda: self.cluster.nodes[-1].command("EXISTS", "redlock:settling"), "settling begins")
         support.eventually(
-            lambda: not self.cluster.nodes[-1].command("EXISTS", "redlock:settling"), "settling ends", interval=0.5
+            lambda: client.ask("EVAL", EXTEND, "1", self.name, "me", "30000") == 1, "an extension succeeds again", interval=0.5
         )
-        support.eventually(lambda: client.ask("DEL", self.name) == 1, "the long lock is released", interval=0.5)
+        self.assertEqual(client.ask("DEL", self.name), 1)
         self.assertIsNone(job.poll())
 
     def test_without_the_guard_a_node_that_settles_extends_locks(self) -> None:
@@ -84,7 +84,7 @@ class Nodes(support.OwnNodesTest, AgentTest):
         self.assertEqual(other.ask("EVAL", RELEASE, "1", self.name, "me"), 1)
 
     def assert_only_errors(self, port: int) -> None:
-        questions = [("GET",), ("EXISTS",), ("PTTL",), ("DEL",), ("PEXPIRE", "9000"), ("SET", "you", "NX"), ("REDLOCK.INSPECT",)]
+        questions = map(str.split, ("GET", "EXISTS", "PTTL", "DEL", "PEXPIRE 9000", "SET you NX PX 9000", "REDLOCK.INSPECT"))
         asked = [(self.connect(port), (first, name, *rest)) for first, *rest in questions for name in (self.name, "free")]
         for client, arguments in asked:
             client.send(*arguments)
@@ -167,7 +167,7 @@ class Nodes(support.OwnNodesTest, AgentTest):
             before = scripts()
             for _ in range(400):
                 self.assertIn(client.ask(*arguments), (1, "me"))
-            self.assertLess(scripts() - before, 600, arguments[0])  # the rest is for the agents' search for overdue locks
+            self.assertLess(scripts() - before, 600, arguments[0])  # two round trips each would make 800
 
 
 if __name__ == "__main__":

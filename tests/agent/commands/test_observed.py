@@ -40,8 +40,12 @@ class Observed(AgentTest):
         self.with_metrics()  # skips the test in a build without metrics
         agent, port = self.agent("--metrics", address)
         client = self.connect(port)
-        self.cluster.nodes[0].command("SET", f"lock:{self.name}", "0123" * 8, "PX", "5000")  # delays the exit
-        self.assertEqual(client.ask("SET", self.name, "me", "NX", "EX", "600"), "OK")
+        self.assertEqual(client.ask("EXISTS", self.name), 0)
+        for node in self.cluster.nodes[1:]:
+            node.pause()
+            self.addCleanup(node.resume)
+        client.send("SET", self.name, "me", "NX", "EX", "25")  # the agent delays its exit to withdraw this acquisition
+        support.eventually(lambda: self.cluster.nodes[0].command("EXISTS", f"lock:{self.name}"), "the acquisition has begun")
         agent.terminate()
         self.assertEqual(client.socket.recv(1), b"")
         socket.create_server(("127.0.0.1", int(address.rsplit(":", 1)[1]))).close()
@@ -52,22 +56,22 @@ class Observed(AgentTest):
 
         def gauges() -> list[float | None]:
             seen = self.metrics(page)
-            return [seen.value("redlock_agent_" + name) for name in ("clients", "long_locks", "leases", "locks_lost_total")]
+            return [seen.value("redlock_agent_" + name) for name in ("clients", "leases", "locks_lost_total")]
 
-        self.assertEqual(one.ask("SET", "counted", "me", "NX", "EX", "600"), "OK")
-        self.assertIsNone(other.ask("SET", "counted", "you", "NX", "EX", "600"))
+        self.assertEqual(one.ask("SET", "counted", "me", "NX", "EX", "30"), "OK")
+        self.assertIsNone(other.ask("SET", "counted", "you", "NX", "EX", "30"))
         self.assertIsInstance(other.ask("SADD", "counted", "me"), Refusal)
         self.assertIsInstance(other.ask("EVAL", "return redis.error_reply('TAKEN')", "0"), Refusal)
         self.assertIsInstance(other.ask("EVAL", "return redis.pcall('GET')", "0"), Refusal)
         self.assertIsInstance(other.ask("REDLOCK.ACQUIRE", "leased", "25000"), str)
-        support.eventually(lambda: gauges() == [2, 1, 1, 0], "clients, long locks and leases are counted")
+        support.eventually(lambda: gauges() == [2, 1, 0], "clients and leases are counted")
         seen = self.metrics(page)
         for outcome, count in {"ok": 2, "nil": 2, "refused": 2, "no_quorum": 0}.items():
             self.assertEqual(seen.value("redlock_agent_commands_total", outcome=outcome), count, outcome)
         self.assertEqual(seen.value("redlock_agent_command_duration_seconds_count"), 6)
         self.assertEqual(one.ask("DEL", "counted"), 1)
         other.close()
-        support.eventually(lambda: gauges() == [1, 0, 0, 0], "they have gone")
+        support.eventually(lambda: gauges() == [1, 0, 1], "they have gone, and the abandoned lease counts as lost")
 
     def test_loss_is_counted(self) -> None:
         port, page = self.with_metrics()
@@ -75,20 +79,6 @@ class Observed(AgentTest):
         self.cluster.held_everywhere(self.name)
         self.expect(self.redlock("break", "--yes", "--now", self.name), 0)
         support.eventually(lambda: self.metrics(page).value("redlock_agent_locks_lost_total") == 1, "the loss is counted")
-
-    def test_doctor_names_an_old_lock_without_an_end(self) -> None:
-        agent, port = self.agent()
-        self.assertEqual(self.connect(port).ask("SET", self.name, "me", "NX"), "OK")
-        note = "redlock:holder:" + self.cluster.held_everywhere(self.name)
-        for node in self.cluster.nodes:  # or the agent of a later test would renew the lock, and count it
-            self.addCleanup(node.command, "DEL", "lock:" + self.name)
-        self.assertIn("has no end", self.redlock("list").stdout)
-        self.assertNotIn("old-locks", self.redlock("doctor", "--json").stdout)
-        self.log_of(agent)  # a renewal would write the note again
-        for node in self.cluster.nodes:
-            form, since, rest = node.command("GET", note).split("\n", 2)
-            node.command("SET", note, f"{form}\n{int(since) - 2 * 3_600_000}\n{rest}", "KEEPTTL")
-        self.assertIn("old-locks", self.redlock("doctor", "--json").stdout)
 
     def test_address_of_metrics_is_taken(self) -> None:
         taken = f"127.0.0.1:{self.cluster.nodes[0].port}"

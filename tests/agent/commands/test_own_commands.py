@@ -73,7 +73,7 @@ class Sharing(AgentTest):
     def test_release_through_another_agent_lasts_for_several_names(self) -> None:
         self.assert_release_lasts("AND", f"{self.name}-2")
 
-    def test_held_until_the_connection_ends(self) -> None:
+    def test_extended_until_the_connection_ends(self) -> None:
         one, other = self.two_agents()
         for kind, ttl in (("short", "3000"), ("long", "25000")):
             for name, *options in (("read", "SHARED"), ("permit", "PERMITS", "2"), ("first", "AND", f"{kind}-second")):
@@ -82,7 +82,9 @@ class Sharing(AgentTest):
         self.assertEqual([take(other, f"short-{name}") for name in ("permit", "first", "second")], [None] * 3)
         one.close()
         for name in ("read", "permit", "first", "second"):
-            self.assertIsInstance(acquire(other, f"long-{name}", "WAIT", "10000"), str, "long before it expires")
+            self.assertIsNone(take(other, f"long-{name}"), "its holder may still be at work")
+        for name in ("read", "permit", "first", "second"):
+            self.assertIsInstance(acquire(other, f"short-{name}", "WAIT", "20000"), str, "it expires")
 
     def test_no_lease_that_may_end_before_its_first_extension(self) -> None:
         agent, port = self.agent()
@@ -174,8 +176,8 @@ class Counters(AgentTest):
         self.assertEqual(reader.ask("EXPIRE", self.name, "3600"), 1)
         guarded = "if not redis.call('get', KEYS[1]) then return redis.call('set', KEYS[2], 'w', 'NX', 'PX', 25000) end"
         for arguments in (
-            ("SET", self.name, "0", "NX", "EX", "3600"),
-            ("SET", self.name, "0"),
+            ("SET", self.name, "0", "NX", "EX", "25"),
+            ("SET", self.name, "0", "EX", "25"),
             ("GET", self.name),
             ("MGET", "other", self.name),
             ("TTL", self.name),

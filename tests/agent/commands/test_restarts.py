@@ -30,15 +30,21 @@ class Restarts(support.OwnNodesTest, AgentTest):
     def assert_no_quorum(self, reply: object) -> None:
         self.assertTrue(isinstance(reply, Refusal) and reply.text.startswith("NOQUORUM"), reply)
 
+    def assert_released(self, name: str, before: float) -> None:
+        """`before` is the lock's expiry. While nodes settle, a release deletes the key only on the majority that answers first."""
+        is_gone = poll(lambda: not self.cluster.holder(name), limit=before - time.monotonic())
+        self.assertTrue(is_gone and time.monotonic() < before, (name, self.cluster.owners(name)))
+
     def test_locks_are_kept_and_freed_as_on_one_redis(self) -> None:
         web, rival = self.connect(self.agent()[1]), self.connect(self.agent()[1])
         worker_process, worker_port = self.agent()
         worker = self.connect(worker_port)
+        began = time.monotonic()
         for name in ("while-down", "deleted", "script", "watched"):
-            self.assertEqual(web.ask("SET", name, "me", "NX"), "OK")
-        self.assertIsNone(web.ask("EVAL", HASH_TAKE, "1", "hash", "me", "86400000"))
+            self.assertEqual(take(web, name, ttl=30_000), "OK")
+        self.assertIsNone(web.ask("EVAL", HASH_TAKE, "1", "hash", "me", "30000"))
         lease = web.ask("REDLOCK.ACQUIRE", "lease", "20000")
-        for name in ("extended", "or-taken", "transaction", "for-an-hour"):
+        for name in ("extended", "or-taken", "transaction"):
             self.assertEqual(take(web, name, ttl=8000), "OK")
             self.cluster.held_everywhere(name)
 
@@ -49,16 +55,15 @@ class Restarts(support.OwnNodesTest, AgentTest):
         self.assert_no_quorum(worker.ask("DEL", "while-down"))
         for node in restarting:
             node.start()
-        # Before the nodes have settled, a release deletes the key only on the majority that answers first.
-        is_released = poll(lambda: not self.cluster.holder("while-down"), limit=20)
-        self.assertTrue(is_released, self.cluster.owners("while-down"))
+        self.assert_released("while-down", before=began + 30)
         self.assert_no_quorum(worker.ask("DEL", "deleted"))
         self.assert_no_quorum(worker.ask("EVAL", RELEASE, "1", "script", "me"))
         self.assert_no_quorum(worker.ask("EVAL", HASH_RELEASE, "2", "hash", "latch", "me"))
         self.assert_no_quorum(if_mine(worker, "watched", "DEL", "watched"))
+        for name in ("deleted", "script", "hash", "watched"):
+            self.assert_released(name, before=began + 30)
         worker_process.kill()  # as a sidecar is when its job has ended
         self.assert_no_quorum(rival.ask("REDLOCK.RELEASE", "lease", lease))
-        self.assert_no_quorum(rival.ask("EVAL", EXTEND, "1", "for-an-hour", "me", "3600000"))
 
         # With max_ttl, this extension reaches only the node that votes.
         self.assert_no_quorum(if_mine(web, "transaction", "PEXPIRE", "transaction", "30000"))
@@ -73,10 +78,8 @@ class Restarts(support.OwnNodesTest, AgentTest):
         for reply in extend():
             self.assert_no_quorum(reply)
         support.eventually(lambda: extend() == [1, 1, [1]], "the extensions succeed again", interval=0.5)
-        for name in ("extended", "or-taken", "transaction", "for-an-hour"):
+        for name in ("extended", "or-taken", "transaction"):
             self.assertIsNone(take(rival, name, "rival"), name)
-        self.assertAlmostEqual(rival.ask("TTL", "for-an-hour"), 3570, delta=15)
-        support.eventually(lambda: not any(self.cluster.owners("while-down")), "no node keeps the released key")
         for name in ("while-down", "deleted", "script", "hash", "watched", "lease"):
             support.eventually(lambda: take(rival, name, "rival") == "OK", f"'{name}' is free")
 
@@ -86,8 +89,9 @@ class Restarts(support.OwnNodesTest, AgentTest):
         old = support.Node(directory)
         self.addCleanup(old.kill)
         giver, other = (self.connect(self.agent("--also", f"redis://127.0.0.1:{old.port}")[1]) for _ in range(2))
+        expiry = time.monotonic() + 30
         for name in ("here", "there"):
-            self.assertEqual(giver.ask("SET", name, "me", "NX"), "OK")
+            self.assertEqual(take(giver, name, ttl=30_000), "OK")
         self.assertEqual(take(giver, "extended", ttl=10_000), "OK")
         for node in self.cluster.nodes:
             node.command("SET", "redlock:settling", "1", "PX", "30000")
@@ -95,6 +99,7 @@ class Restarts(support.OwnNodesTest, AgentTest):
         self.assert_no_quorum(other.ask("DEL", "there"))
         self.assert_no_quorum(other.ask("EVAL", EXTEND, "1", "extended", "me", "25000"))
         support.eventually(lambda: old.command("EXISTS", "here", "there") == 0, "the old server has released both locks")
+        self.assertLess(time.monotonic(), expiry, "they have merely expired")
         support.eventually(lambda: old.command("PTTL", "extended") > 20_000, "the old server has extended the lock")
 
 

@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from typing import Any
 
 import support
-from agent_client import AgentTest, Client, command
+from agent_client import Client, LargerMaxTtlTest, command
 from shared import manual
 
 TRIALS = int(os.environ.get("REDLOCK_TRIALS", "32"))  # for each command and function
@@ -56,6 +56,8 @@ CHOICES = {
 }
 MISTAKES = ("", " 1", "1.5", "nan", "0x10", "1e400", "9223372036854775808", "NX", "XX", "GET", "KEEPTTL", "(")
 STATES = {"S": "SET KEY me NX", "H": "HSET KEY me 1", "Z": "ZADD KEY 1.5 me 2 writer", "free": "EXISTS KEY"}
+# The agent refuses a key without a TTL, so in transactions and scripts, these commands are followed by EXPIRE with NX.
+MAY_LEAVE_NO_TTL = {"SET", "SETNX", "GETSET", "MSET", "MSETNX", "PERSIST", "HSET", "HMSET", "HSETNX", "HINCRBY", "ZADD"}
 # Returns a key's contents and its TTL.
 INSPECT = """local read = {string = {'get'}, none = {'get'}, hash = {'hgetall'}, zset = {'zrange', 0, -1, 'withscores'}}
 local how = read[redis.call('type', KEYS[1]).ok]
@@ -64,7 +66,7 @@ SIGNAL = "redis.call('del', KEYS[2]) local n = redis.call(ARGV[1], KEYS[1], 'go'
 # Commands that depend on the connection's state or on each other.
 DIALOGUE = """PING; PING text; SELECT 1; SELECT -1; SELECT x; SELECT 0; CLIENT GETNAME; CLIENT SETNAME me; CLIENT GETNAME; HELLO 4
 CONFIG GET timeout; CONFIG GET unknown; AUTH secret; EXEC; DISCARD; WATCH; UNWATCH; MULTI; EXEC; MULTI; PING; DISCARD
-WATCH a; SET a me NX; MULTI; GET a; EXEC; SCAN x; MULTI; DEL a; GET; EXEC; DEL a
+WATCH a; SET a me NX EX 600; MULTI; GET a; EXEC; SCAN x; MULTI; DEL a; GET; EXEC; DEL a
 SCRIPT LOAD return{}; SCRIPT EXISTS SHA none; EVALSHA SHA 0; EVALSHA_RO SHA 0; EVALSHA SHA 1; SCRIPT FLUSH; EVALSHA SHA 0
 EVAL_RO return(redis.call('del','a')) 0; EVAL return#redis.call('TIME') 0; EVAL return(redis.call('SELECT',1)) 0
 EVAL return(type(select(2,pcall(redis.call,'get')))) 0; EVAL READONLY 0; BLPOP a 0.01; BRPOP a -1
@@ -148,14 +150,23 @@ def has_error(reply: Reply) -> bool:
     return reply[0] == "-" or (isinstance(reply[1], list) and any(map(has_error, reply[1])))
 
 
-def routes(words: list[str]) -> list[list[list[str]]]:
-    """Returns the ways to send a command: by itself, in a transaction, and from scripts."""
-    call = "redis.call(unpack(ARGV))"
-    scripts = [f"{SHOW} redis.setresp({version}) return {result}" for version in "23" for result in (call, f"show({call})")]
-    return [[words]] * 3 + [[["MULTI"], words, ["EXEC"]]] + [[["EVAL", script, "1", words[1], *words]] for script in scripts]
+def routes(words: list[str], expiring: Sequence[str]) -> list[list[list[str]]]:
+    """Returns the ways to send a command: by itself, in a transaction, and from scripts. `expiring` are keys that need a TTL."""
+    expire = "".join(f" redis.call('expire', '{key}', 5000, 'NX')" for key in expiring)
+    call = f"local reply = redis.call(unpack(ARGV)){expire}"
+    scripts = [f"{SHOW} redis.setresp({resp}) {call} return {result}" for resp in "23" for result in ("reply", "show(reply)")]
+    transaction = [["MULTI"], words, *(["EXPIRE", key, "5000", "NX"] for key in expiring), ["EXEC"]]
+    return [[words]] * 3 + [transaction] + [[["EVAL", script, "1", words[1], *words]] for script in scripts]
 
 
-class SameAnswers(AgentTest):
+def creation(state: str, key: str) -> list[list[str]]:
+    """Returns the transaction that puts a key into one of STATES."""
+    return [["MULTI"], state.replace("KEY", key).split(), ["EXPIRE", key, "3000"], ["EXEC"]]
+
+
+class SameAnswers(LargerMaxTtlTest):
+    max_ttl = "2500h"  # the longest TTL of CHOICES
+
     def setUp(self) -> None:
         super().setUp()
         redis = support.Node(self.directory)
@@ -193,13 +204,13 @@ class SameAnswers(AgentTest):
     def try_command(self, name: str, grammar: str, trial: int) -> bool:
         version, keys = "23"[trial % 2], {"KEY": f"{name}-{trial}", "OTHER": f"other-{name}-{trial}"}
         state = self.chance.choice([*STATES.values(), STATES["free"], *[STATES.get(name[0], STATES["S"])] * 4])
-        setup = [state.split(), ["EXPIRE", "KEY", "3000"]][: self.chance.randint(1, 2)]
-        *setup, words = ([keys.get(word, word) for word in each] for each in (*setup, [name, *self.arguments(grammar)]))
+        words = [keys.get(word, word) for word in (name, *self.arguments(grammar))]
         if "IFEQ" in words and has_error(self.redis.ask("SET", "absent", "", "IFEQ", "")):
             return False
-        route = trial // 2 % len(routes(words))
-        what = f"{words} by route {route} after {setup}"
-        answered = self.compare(version, setup + routes(words)[route], what, rounds_ttl=name.endswith("TTL"))
+        ways = routes(words, [key for key in keys.values() if key in words and name in MAY_LEAVE_NO_TTL])
+        route = trial // 2 % len(ways)
+        what = f"{words} by route {route} after {state}"
+        answered = self.compare(version, creation(state, keys["KEY"]) + ways[route], what, rounds_ttl=name.endswith("TTL"))
         if answered:
             inspected = self.compare(version, [["EVAL", INSPECT, "1", keys["KEY"]]], f"the key after {what}", True)
             self.assertTrue(inspected, f"the key after {what}: {self.latest}")
@@ -228,7 +239,7 @@ class SameAnswers(AgentTest):
             return sorted({*keys, *(scan(client, options, cursor) if cursor != "0" else [])})
 
         for name, state in STATES.items():
-            self.compare("2", [state.replace("KEY", f"scan-{name}").split()], state)
+            self.assertTrue(self.compare("2", creation(state, f"scan-{name}"), state))
         for pair, options in itertools.product(self.pairs.values(), ("?", "[H-S]", "[^S] COUNT 1", "* TYPE hash", r"\Z")):
             self.assertEqual(*(scan(client, f"MATCH scan-{options}") for client in pair))
 

@@ -6,7 +6,7 @@ import time
 from pathlib import Path
 
 import support
-from agent_client import HASH_TAKE, AgentTest, Client, Refusal, take
+from agent_client import CLIENT_PASSWORD, HASH_TAKE, AgentTest, Client, Refusal, take
 from shared.stores import STORES
 
 HOUR = 3_600_000
@@ -50,7 +50,7 @@ class Scan(support.OwnNodesTest, AgentTest):
         one, other = self.two_agents()
         binary = "\udcac\udced\0\5t"
         for name in ("task_1", "task_2", "db1:task_3", "a*", binary):
-            self.assertEqual(take(one, name, ttl=HOUR), "OK")
+            self.assertEqual(take(one, name, ttl=30_000), "OK")
         self.assertIsNone(one.ask("EVAL", HASH_TAKE, "1", "task_h", "me", "25000"))
         self.take("of the CLI")
         one.ask("SELECT", "1")
@@ -66,7 +66,7 @@ class Scan(support.OwnNodesTest, AgentTest):
 
     def test_internal_keys_and_leftovers_are_left_out(self) -> None:
         client = self.connect(self.agent("--prefix", "")[1])
-        self.assertEqual(take(client, "held", ttl=HOUR), "OK")
+        self.assertEqual(take(client, "held", ttl=30_000), "OK")
         for number, node in enumerate(self.cluster.nodes):
             node.command("SET", f"leftover{number}", "a" * 32, "PX", HOUR)
         self.assertEqual(scan(client), ["held"])
@@ -87,7 +87,7 @@ class Scan(support.OwnNodesTest, AgentTest):
 
     def test_a_pipelined_call_sees_earlier_commands(self) -> None:
         client = self.connect(self.agent()[1])
-        client.send("SET", "new", "me", "NX")
+        client.send("SET", "new", "me", "NX", "EX", "30")
         client.send("SCAN", "0")
         self.assertEqual([client.read(), client.read()], ["OK", ["0", ["new"]]])
 
@@ -160,6 +160,7 @@ class Scan(support.OwnNodesTest, AgentTest):
 
 class OtherStores(AgentTest):
     nodes: dict[str, str]
+    has_client_password = True
 
     @classmethod
     def setUpClass(cls) -> None:
@@ -170,7 +171,8 @@ class OtherStores(AgentTest):
         pass
 
     def env(self, **changes: str) -> dict[str, str]:
-        return support.environment(**self.nodes, **changes)
+        """A slow disk may need minutes for 600 locks."""
+        return support.environment(REDLOCK_MAX_TTL="10m", **self.nodes, **changes)
 
     def fill_and_scan(self, port: int) -> None:
         client = self.connect(port)
@@ -179,7 +181,8 @@ class OtherStores(AgentTest):
             self.assertEqual(take(client, name, ttl=500_000), "OK")
         self.assertEqual(client.ask("DEL", names.pop()), 1)
         self.assertEqual(scan(client, "MATCH", "task_*"), names)
-        listed = subprocess.run(["redis-cli", "-p", str(port), "--scan"], capture_output=True, text=True, check=True)
+        env = support.environment(REDISCLI_AUTH=CLIENT_PASSWORD)
+        listed = subprocess.run(["redis-cli", "-p", str(port), "--scan"], env=env, capture_output=True, text=True, check=True)
         self.assertEqual(sorted(listed.stdout.split()), ["a", *names, "z"])
 
     def test_scan_finds_what_break_then_frees(self) -> None:
@@ -188,7 +191,7 @@ class OtherStores(AgentTest):
                 nodes = STORES[kind](Path(directory))
                 try:
                     nodes.start()
-                    self.nodes = {"REDLOCK_NODES": nodes.nodes(), "REDLOCK_MAX_TTL": "10m"}
+                    self.nodes = {"REDLOCK_NODES": nodes.nodes()}
                     self.expect(self.redlock(*support.PATIENT, "init"), 0)
                     agent, port = self.agent()
                     self.fill_and_scan(port)

@@ -1,7 +1,7 @@
 """Locks that are hashes or sorted sets, and scripts on several keys, through two agents."""
 
 import support
-from agent_client import HASH_RELEASE, HASH_TAKE, AgentTest, Refusal, take
+from agent_client import HASH_RELEASE, HASH_TAKE, AgentTest, Refusal, take, transaction
 
 # The owner and a flag, with the lock's end by the server's clock as their score, as with Symfony.
 SET_TAKE = """local time = redis.call('time')
@@ -31,17 +31,18 @@ class Scripts(AgentTest):
         self.assertEqual(one.ask("EVAL", HASH_RELEASE, "2", self.name, "latch-2", "me"), 1)
         self.assertEqual(other.ask("HGETALL", self.name), ["you", "1"])
 
-    def test_client_that_waits_for_a_hash_asks_after_dry_run_soon(self) -> None:
+    def test_client_that_waits_for_a_hash_is_told_its_ttl(self) -> None:
         one, other = self.two_agents()
         self.assertIsNone(one.ask("EVAL", HASH_TAKE, "1", self.name, "me", "25000"))
-        self.assertIn(other.ask("EVAL", HASH_TAKE, "1", self.name, "you", "25000"), range(1, 1001))
+        self.assertIn(other.ask("EVAL", HASH_TAKE, "1", self.name, "you", "25000"), range(1001, 25_100))
         self.assertGreater(other.ask("PTTL", self.name), 1000)
         self.take("of-the-library")
-        self.assertIn(other.ask("EVAL", HASH_TAKE, "1", "of-the-library", "you", "25000"), range(1, 101))
+        self.assertIn(other.ask("EVAL", HASH_TAKE, "1", "of-the-library", "you", "25000"), range(1001, 30_001))
 
     def test_second_owner_is_refused(self) -> None:
         one, other = self.two_agents()
-        self.assertEqual([one.ask("HSET", "hash", "me", "1"), one.ask("ZADD", "set", "1", "me")], [1, 1])
+        for words in (("HSET", "hash", "me", "1"), ("ZADD", "set", "1", "me")):
+            self.assertEqual(transaction(one, words, ("EXPIRE", words[1], "25")), [1, 1])
         self.assertRegex(other.ask("HSET", "hash", "you", "1").text, "^ERR .*'hash'.*owners")
         self.assertRegex(other.ask("ZADD", "set", "1", "you").text, "^ERR .*'set'.*owners")
         self.assertEqual([one.ask("HKEYS", "hash"), one.ask("ZRANGE", "set", "0", "-1")], [["me"], ["me"]])
@@ -58,9 +59,9 @@ class Scripts(AgentTest):
 
     def test_sorted_set_is_extended_and_ends(self) -> None:
         one, other = self.two_agents()
-        self.assertEqual(one.ask("EVAL", SET_TAKE, "1", self.name, "me", "300000"), 1)
+        self.assertEqual(one.ask("EVAL", SET_TAKE, "1", self.name, "me", "30000"), 1)
         self.assertEqual(other.ask("EVAL", SET_TAKE, "1", self.name, "you", "25000"), 0)
-        self.assertGreater(other.ask("PTTL", self.name), 200_000)
+        self.assertGreater(other.ask("PTTL", self.name), 10_000)
         self.assertEqual(other.ask("EVAL", SET_TAKE, "1", self.name, "me", "500"), 1)
         support.eventually(lambda: one.ask("EVAL", SET_TAKE, "1", self.name, "you", "25000") == 1, "the lock ends")
         self.assertEqual(other.ask("ZREM", self.name, "you", "writer"), 2)
@@ -81,15 +82,19 @@ class Scripts(AgentTest):
 
     def test_plain_set_neither_shortens_a_lock_nor_comes_with_a_take(self) -> None:
         one, other = self.two_agents()
-        self.assertEqual([take(one, self.name), other.ask("PSETEX", self.name, "600000", "me")], ["OK", "OK"])
+        self.assertEqual([take(one, self.name, ttl=10_000), other.ask("PSETEX", self.name, "30000", "me")], ["OK", "OK"])
         self.assertIn("from its holder", other.ask("PSETEX", self.name, "1000", "you").text)
-        self.assert_mentions(other.ask("MSET", "beside", "you", self.name, "you").text, "ERR", "beside")
+        both = ("MSET", "beside", "you", self.name, "you"), ("EXPIRE", "beside", "30"), ("EXPIRE", self.name, "30")
+        self.assert_mentions(transaction(other, *both).text, "ERR", "beside")
         self.assertEqual(one.ask("MGET", self.name, "beside"), ["me", None])
-        self.assertGreater(one.ask("PTTL", self.name), 500_000)
+        self.assertGreater(one.ask("PTTL", self.name), 11_000)
 
     def test_several_keys_are_taken_together_or_not_at_all(self) -> None:
         one, other = self.two_agents()
-        self.assertEqual([one.ask("MSETNX", "m1", "mine", "m2", "mine"), other.ask("MSETNX", "m3", "you", "m2", "you")], [1, 0])
+        script = """if redis.call('msetnx', KEYS[1], ARGV[1], KEYS[2], ARGV[1]) == 0 then return 0 end
+            return redis.call('expire', KEYS[1], 25) + redis.call('expire', KEYS[2], 25)"""
+        self.assertEqual(one.ask("EVAL", script, "2", "m1", "m2", "mine"), 2)
+        self.assertEqual(other.ask("EVAL", script, "2", "m3", "m2", "you"), 0)
         self.assertEqual(
             [other.ask("MGET", "m1", "m2", "m3"), other.ask("GETRANGE", "m1", "1", "2")], [["mine", "mine", None], "in"]
         )

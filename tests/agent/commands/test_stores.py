@@ -4,6 +4,7 @@ import json
 import re
 import subprocess
 import tempfile
+import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -12,7 +13,6 @@ from agent_client import EXTEND, HASH_RELEASE, HASH_TAKE, RELEASE, SIGNAL_RELEAS
 from shared.stores import STORES
 
 HERE = Path(__file__).resolve().parent
-MAX_TTL = "9s"
 
 
 class Common:
@@ -21,6 +21,7 @@ class Common:
     class Store(AgentTest):
         kind: str
         settings: dict[str, str]
+        has_client_password = True
 
         @classmethod
         def setUpClass(cls) -> None:
@@ -37,7 +38,7 @@ class Common:
 
         @classmethod
         def init(cls, nodes: str) -> None:
-            cls.settings = {"REDLOCK_NODES": nodes, "REDLOCK_MAX_TTL": MAX_TTL}
+            cls.settings = {"REDLOCK_NODES": nodes}
             env = support.environment(**cls.settings)
             subprocess.run([support.PROGRAM, "init"], env=env, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, check=True)
 
@@ -54,13 +55,12 @@ class Common:
             name, large = self.name, "'\\\0\r\n%" * 10_000
             self.assertEqual(one.ask("SET", name, "me", "NX", "PX", "8000"), "OK")
             self.assertIsNone(other.ask("SET", name, "you", "NX", "PX", "8000"))
-            self.assertEqual(other.ask("EVAL", EXTEND, "1", name, "you", "600000"), 0)
-            self.assertEqual(other.ask("EVAL", EXTEND, "1", name, "me", "600000"), 1)
-            self.assertGreater(one.ask("PTTL", name), 500_000)
+            self.assertEqual(other.ask("EVAL", EXTEND, "1", name, "you", "30000"), 0)
+            self.assertEqual(other.ask("EVAL", EXTEND, "1", name, "me", "30000"), 1)
+            self.assertGreater(one.ask("PTTL", name), 10_000)
             self.assertEqual(one.ask("SET", name, large, "XX", "KEEPTTL"), "OK")
             self.assertEqual(other.ask("GET", name), large)
-            self.assertEqual(other.ask("PERSIST", name), 1)
-            self.assertEqual(one.ask("PTTL", name), -1)
+            self.assertRegex(other.ask("PERSIST", name).text, "^MAXTTL ")
             self.assertEqual(other.ask("SET", name, "new", "XX", "PX", "8000"), "OK")
             self.assertLess(one.ask("PTTL", name), 8100)
             self.expect(self.redlock("run", "--try", "--ttl", "8s", name, "--", "true"), 75)
@@ -73,7 +73,7 @@ class Common:
 
         def test_it_becomes_ready(self) -> None:
             address = f"127.0.0.1:{support.free_port()}"
-            self.start("agent", "--listen", "127.0.0.1:0", "--health", address)
+            self.start("agent", "--listen", "127.0.0.1:0", *self.password_options(), "--health", address)
             support.eventually(lambda: self.redlock("health", address).returncode == 0, "the health check passes")
 
         def test_lease(self) -> None:
@@ -107,26 +107,17 @@ class Common:
             self.assertEqual(one.ask("EVAL", SIGNAL_RELEASE, "2", self.name, "list", "me"), 1)
             self.assertEqual(other.read(), ["list", "go"])
 
-        def test_long_lock_survives_its_agent(self) -> None:
+        def test_lock_of_max_ttl_survives_its_agent(self) -> None:
             agent, port = self.agent()
-            self.assertEqual(self.connect(port).ask("SET", self.name, "me", "NX", "EX", "600"), "OK")
+            began = time.monotonic()
+            self.assertEqual(self.connect(port).ask("SET", self.name, "me", "NX", "EX", "30"), "OK")
             agent.kill()
             agent.wait()
             client = self.connect(self.agent()[1])
             self.assertEqual([client.ask("GET", self.name) for _ in range(3)], ["me"] * 3)
-            self.assertGreater(self.key_ttl(self.name), 500_000, "a reader does not trim it")
-            self.assertIsNone(client.ask("SET", self.name, "you", "NX", "EX", "600"))
+            self.assertGreater(self.key_ttl(self.name) / 1000 + time.monotonic(), began + 30, "a reader does not trim it")
+            self.assertIsNone(client.ask("SET", self.name, "you", "NX", "EX", "30"))
             self.assertEqual(client.ask("EVAL", RELEASE, "1", self.name, "me"), 1)
-
-        def test_break_blocks_a_long_lock_only_for_max_ttl(self) -> None:
-            self.assertEqual(self.connect(self.agent()[1]).ask("SET", self.name, "me", "NX"), "OK")
-            self.start("break", "--yes", self.name)
-
-            def is_short() -> bool:
-                seen = json.loads(self.redlock("--json", "inspect", self.name).stdout)["locks"][0]
-                return bool(seen["verdict"] == "held" and seen["time_left_ms"] < 12_000)
-
-            support.eventually(is_short, "the keys of break replace the lock")
 
         def test_one_holder_at_a_time(self) -> None:
             ports = [self.agent()[1] for _ in range(2)]

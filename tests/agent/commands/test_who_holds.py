@@ -37,7 +37,7 @@ class WhoHolds(AgentTest):
 
     def test_a_new_value_has_a_new_holder(self) -> None:
         self.assertEqual(take(self.app, self.name), "OK")
-        self.assertEqual(self.other.ask("GETSET", self.name, "next"), "me")
+        self.assertEqual(self.other.ask("SET", self.name, "next", "GET", "KEEPTTL"), "me")
         support.eventually(lambda: self.holder(self.name)["host"] == self.address(self.other), "the note has changed")
 
     def test_every_kind_of_lease(self) -> None:
