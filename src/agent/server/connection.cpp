@@ -91,7 +91,11 @@ void Connection::execute_all() {
     if (yields_ = commands % kCommandsInATurn == 0 && server_.is_busy(); yields_) break;
     auto args = parser_.next();
     if (args && !*args) break;
-    args ? execute(std::move(**args)) : refuse(std::move(args.error()));
+    if (args) {
+      execute(std::move(**args));
+    } else {
+      parser_.has_seen_http() ? refuse_http() : refuse(std::move(args.error()));
+    }
   }
   count();
   if (!over_ && server_.is_short() && (is_full() ? 0 : parser_.held()) + session_->held() > kSureBytes)
@@ -125,7 +129,15 @@ void Connection::refuse(std::string error) {
   (void)std::exchange(parser_, {});  // an assignment would keep the buffer
   answers_.push_back({.is_quiet = true});
   answer(first_ + answers_.size() - 1, Reply::error(std::move(error)), {});
-  session_->turn_away();
+}
+
+// As Redis does, closes the connection at once and without a reply.
+void Connection::refuse_http() {
+  journal_.on_turned_away(
+      "it sent an HTTP request, but this address speaks the Redis protocol. Point health checks at --health "
+      "and Prometheus at --metrics; any other request may be a cross-protocol attack",
+      Journal::Clock::now());
+  close();
 }
 
 void Connection::answer(std::uint64_t number, Reply reply, std::optional<core::Instant> good_until) {
@@ -152,10 +164,7 @@ void Connection::answer(std::uint64_t number, Reply reply, std::optional<core::I
 void Connection::push(Reply message) {
   if (closed_) return;
   // As Redis does with a subscriber that reads nothing.
-  if (unread_ + output_.size() >= (server_.is_short() ? kSureBytes : 8 * kMaxUnread)) {
-    close();
-    return session_->turn_away();
-  }
+  if (unread_ + output_.size() >= (server_.is_short() ? kSureBytes : 8 * kMaxUnread)) return close();
   if (pushes_ == 0) {
     append(output_, message, session_->protocol());
     count();

@@ -64,6 +64,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void execute(Arguments args);
   void answer(std::uint64_t number, Reply reply, std::optional<core::Instant> good_until);
   void refuse(std::string error);
+  void refuse_http();
   // Tells the server how much memory the connection holds.
   void count();
   void push(Reply message);

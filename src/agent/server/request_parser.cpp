@@ -24,7 +24,27 @@ Arguments split_inline(std::string_view line) {
   return args;
 }
 
+// Whether the line ends like "PUT /path HTTP/1.1". This covers every method, including those that are also
+// commands, and requests without a Host header.
+bool is_http_request_line(std::string_view line) {
+  const std::size_t space = line.rfind(' ');
+  if (space == std::string_view::npos) return false;
+  const std::string_view version = line.substr(space + 1);
+  return version == "HTTP/1.0" || version == "HTTP/1.1" || version == "HTTP/2.0";
+}
+
+// The two names at which Redis closes a connection. A header's value may follow its colon without a space.
+bool is_http_word(const std::string& command) {
+  const std::string start = upper(command.substr(0, 5));
+  return start == "POST" || start == "HOST:";
+}
+
 }  // namespace
+
+std::nullopt_t RequestParser::fail_as_http() {
+  has_seen_http_ = true;
+  return fail("unexpected HTTP request");
+}
 
 std::nullopt_t RequestParser::fail(const std::string& problem) {
   error_ = "ERR Protocol error: " + problem;
@@ -54,6 +74,7 @@ std::optional<std::size_t> RequestParser::length(char type, std::size_t max, con
 
 expected<std::optional<Arguments>, std::string> RequestParser::next() {
   auto args = command();
+  if (args && is_http_word(args->front())) fail_as_http();
   if (!error_.empty()) return unexpected<std::string>(error_);
   return args;
 }
@@ -67,6 +88,7 @@ std::optional<Arguments> RequestParser::command() {
     if (bytes_[at_] != '*') {
       const auto text = line();
       if (!text) return std::nullopt;
+      if (is_http_request_line(*text)) return fail_as_http();
       if (Arguments args = split_inline(*text); !args.empty()) return args;
       continue;  // an empty line
     }

@@ -28,6 +28,9 @@ class RequestParser {
   // Returns the next command, or nothing if it has not arrived completely. After an error, the rest of the
   // input has no meaning. The error is the text for the client.
   expected<std::optional<Arguments>, std::string> next();
+  // Whether the error is that the client speaks HTTP. A web page can make a browser send such a request, with
+  // commands in its body.
+  [[nodiscard]] bool has_seen_http() const { return has_seen_http_; }
 
  private:
   // These return nothing if the input is incomplete, or after fail().
@@ -35,6 +38,7 @@ class RequestParser {
   std::optional<std::string_view> line();
   std::optional<std::size_t> length(char type, std::size_t max, const char* what);
   std::nullopt_t fail(const std::string& problem);
+  std::nullopt_t fail_as_http();
   void drop_read();
 
   std::string bytes_;
@@ -43,6 +47,7 @@ class RequestParser {
   std::size_t size_ = 0;     // bytes of the arguments that have arrived
   Arguments args_;
   std::string error_;
+  bool has_seen_http_ = false;
 };
 
 // About the memory that a command needs until it is answered.

@@ -1,4 +1,4 @@
-// Tests how the agent reads commands: in any pieces, typed by people, and too large.
+// Tests how the agent reads commands: in any pieces, typed by people, too large, and disguised as HTTP.
 #include "agent/server/request_parser.h"
 
 #include <gtest/gtest.h>
@@ -13,6 +13,7 @@ namespace {
 struct Read {
   std::vector<Arguments> commands;
   std::string error;
+  bool is_http = false;
 };
 
 Read read(std::string_view bytes, std::size_t piece) {
@@ -25,6 +26,7 @@ Read read(std::string_view bytes, std::size_t piece) {
       auto args = parser.next();
       if (!args) {
         result.error = args.error();
+        result.is_http = parser.has_seen_http();
         return result;
       }
       if (!*args) break;
@@ -47,6 +49,30 @@ TEST(AgentRequests, CommandsArriveInAnyPieces) {
 TEST(AgentRequests, PeopleMayTypeLines) {
   const Read found = read("ping\n\r\nSET  k \"a b\" PX 5\r\n", 100);
   EXPECT_EQ(found.commands, (std::vector<Arguments>{{"ping"}, {"SET", "k", "a b", "PX", "5"}}));
+}
+
+TEST(AgentRequests, NothingIsReadAfterASignOfHttp) {
+  for (const std::string sign :
+       {"POST / HTTP/1.1", "PUT /x HTTP/1.0", "PATCH /x HTTP/1.1", "DELETE /x HTTP/1.1", "GET /x HTTP/1.1",
+        "DEL job HTTP/1.1", "GET '/x HTTP/1.1", "PRI * HTTP/2.0", "post", "Host: a", "hOST:a:80",
+        "*1\r\n$4\r\nPOST", "*2\r\n$5\r\nhost:\r\n$1\r\na"}) {
+    const std::string bytes = "MULTI\r\n" + sign + "\r\n\r\nDEL job\r\nEXEC\r\n";
+    for (std::size_t piece = 1; piece <= bytes.size(); ++piece) {
+      const Read found = read(bytes, piece);
+      EXPECT_EQ(found.commands, std::vector<Arguments>{{"MULTI"}}) << sign << ", in pieces of " << piece;
+      EXPECT_TRUE(found.is_http) << sign << ", in pieces of " << piece;
+    }
+  }
+}
+
+TEST(AgentRequests, KeysAndValuesMayLookLikeHttp) {
+  const Read found = read(
+      "GET POST\r\nGET Host:\r\nPOSTPONE\r\nECHO \"GET / HTTP/1.1\"\r\n*2\r\n$3\r\nGET\r\n$10\r\n/ "
+      "HTTP/1.1\r\n",
+      100);
+  EXPECT_EQ(found.commands.size(), 5U);
+  EXPECT_EQ(found.error, "");
+  EXPECT_FALSE(read("*x\r\n", 100).is_http);
 }
 
 TEST(AgentRequests, SizesAreRefusedBeforeTheirBytesCome) {

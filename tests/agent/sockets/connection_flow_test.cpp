@@ -75,6 +75,14 @@ TEST_F(ConnectionFlow, ASubscriberThatFallsBehindIsClosedAndKeepsItsLock) {
   EXPECT_TRUE(is_locked("n"));
 }
 
+TEST_F(ConnectionFlow, HttpClosesItWithoutWaitingForEarlierCommands) {
+  talk(link, "SET n v NX PX 9000\r\n");
+  EXPECT_EQ(talk(link, "BLPOP s 9\r\nPOST / HTTP/1.1\r\n\r\nDEL n\r\n"), "");
+  EXPECT_TRUE(link.is_closed());
+  pass(1s);
+  EXPECT_TRUE(is_locked("n"));
+}
+
 TEST_F(ConnectionFlow, TooManyUnansweredCommandsPauseIt) {
   hung = all;
   feed(link, "GET n\r\n" + encoded({"PING"}, Connection::kMaxUnanswered - 2));
@@ -137,7 +145,7 @@ TEST_F(ConnectionFlow, ASlowReaderIsPausedAndLosesNothing) {
   EXPECT_TRUE(link.is_closed());
 }
 
-TEST_F(ConnectionFlow, AClientThatCannotReceiveReleasesItsLease) {
+TEST_F(ConnectionFlow, TheLeaseOfAClientThatCannotReceiveExpires) {
   for (const std::size_t unread : {0U, 1U}) {
     Link& other = open();
     feed(other, "REDLOCK.ACQUIRE n 9000\r\n" + echo(900'000, unread));
@@ -145,6 +153,9 @@ TEST_F(ConnectionFlow, AClientThatCannotReceiveReleasesItsLease) {
     EXPECT_TRUE(is_locked("n"));
     shutdown(other.socket, unread == 0 ? SHUT_RD : SHUT_RDWR);
     feed(other, "PING\r\n");
+    EXPECT_TRUE(other.is_closed()) << unread;
+    EXPECT_TRUE(is_locked("n")) << unread;
+    pass(10s);
     EXPECT_FALSE(is_locked("n")) << unread;
   }
 }
@@ -233,6 +244,7 @@ TEST_F(ConnectionFlow, MessagesForAClientThatHasLeftDoNotKeepItsLock) {
   link.connection->close();
   publish(Connection::kMaxUnread, 9);
   feed(link);
+  pass(10s);
   EXPECT_FALSE(is_locked("n"));
 }
 

@@ -80,11 +80,11 @@ TEST_F(AgentConnection, AnExtensionThatExpiresBehindAWaitIsNotConfirmed) {
   EXPECT_THAT(ask("PING"), HasSubstr(":1\r\n-NOQUORUM"));
 }
 
-TEST_F(AgentConnection, AClientThatDisconnectsWhileItWaitsReleasesItsLease) {
+TEST_F(AgentConnection, AClientThatDisconnectsWhileItWaitsKeepsItsLock) {
   const test::Socket other = holder();
   send(other, "BLPOP s 100");
   test::close_socket(other);
-  EXPECT_FALSE(is_held_after_the_lease());
+  EXPECT_TRUE(is_held_after_the_lease());
 }
 
 TEST_F(AgentConnection, AClientThatBreaksTheProtocolKeepsItsLock) {
