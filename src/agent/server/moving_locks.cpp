@@ -1,6 +1,5 @@
 #include "agent/server/moving_locks.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "agent/keeper/state/contents.h"
@@ -53,9 +52,10 @@ Change MovingLocks::for_old(Change change) const {
 // Extends or releases a lock that exists only on the old server, because it was taken there without the
 // agent. An extension also takes the lock on the nodes, so that it survives the end of the migration.
 void MovingLocks::take_over(const Change& change, const Made& done) {
-  if (change.kind == Change::Kind::release)
-    return old_->release(change.name, change.before,
-                         then(done, [done](bool is_ours) { done(Outcome{is_ours}); }));
+  const auto only_on_old = then(done, [done](bool is_ours) { done(Outcome{is_ours}); });
+  if (change.kind == Change::Kind::release) return old_->release(change.name, change.before, only_on_old);
+  // A command such as SET KEEPTTL can keep a TTL that the nodes must not grant.
+  if (change.ttl > keeper_.nodes.config().max_ttl) return old_->extend(change, false, only_on_old);
   const Change take{Change::Kind::take, change.name, change.value, change.ttl};
   old_->extend(for_old(change), false,
                then(done, [=, this](bool is_ours) { is_ours ? locks_.make(take, done) : done(Outcome{}); }));
@@ -80,8 +80,7 @@ void MovingLocks::follow(const Change& change, const Outcome& outcome, const Mad
   if (change.kind == Change::Kind::release)
     return old_->release(change.name, change.before, then(done, [done, outcome](bool) { done(outcome); }));
   if (change.is_tentative)
-    return old_->lengthen(change.name, change.before,
-                          for_old({.ttl = std::min(change.ttl, keeper_.nodes.config().max_ttl)}).ttl,
+    return old_->lengthen(change.name, change.before, for_old(change).ttl,
                           then(done, [done, outcome](bool) { done(outcome); }));
   old_->extend(for_old(change), true, then(done, [=, this](bool is_ours) {
                  if (is_ours) return done(outcome);

@@ -113,7 +113,7 @@ TEST_F(MovingStore, TheKeyOnTheOldServerComesFirstAndEndsLast) {
   EXPECT_EQ(await<keeper::Peek>([&](const auto& done) { moving->peek("n", token, done); })->state.token,
             token);
   EXPECT_EQ(release(), "made, -, -");
-  EXPECT_EQ(take(keeper::kEndless), "made, a -1, a");
+  EXPECT_EQ(take(30s), "made, a 30700, a");
   EXPECT_EQ(extend(20s), "made, b 20500, b");
   EXPECT_NE(last->valid_until, core::Instant{});
   EXPECT_EQ(server.key_count(), 1);
@@ -133,7 +133,7 @@ TEST_F(MovingStore, ATakeNeedsBothSides) {
 TEST_F(MovingStore, AnExtensionRestoresAMissingKeyButYieldsToAnotherHolder) {
   take();
   on_old("DEL n");
-  EXPECT_EQ(extend(1h), "made, b 3672100, b");
+  EXPECT_EQ(extend(30s), "made, b 30700, b");
   on_old("SET n theirs PX 500");
   EXPECT_EQ(extend(20s), "refused, theirs 500, -");
 }
@@ -155,11 +155,10 @@ TEST_F(MovingStore, OfTheChangesThatTheNodesDoNotConfirmOnlyAFailedReleaseFollow
   EXPECT_EQ(release(), "NOQUORUM, -, a");
 }
 
-TEST_F(MovingStore, ATentativeExtensionOnlyLengthensOurKeyUpToMaxTtl) {
+TEST_F(MovingStore, ATentativeExtensionOnlyLengthensOurKey) {
   take();
   EXPECT_EQ(extend(5s, true), "made, a 10300, a");
   EXPECT_EQ(extend(20s, true), "made, a 20500, a");
-  EXPECT_EQ(extend(1h, true), "made, a 30700, a");
   on_old("PERSIST n");
   EXPECT_EQ(extend(20s, true), "made, a -1, a");
   on_old("SET n theirs PX 500");
@@ -178,6 +177,24 @@ TEST_F(MovingStore, ALockOfTheOldServerIsTakenOverOnlyFromItsHolder) {
   EXPECT_NEAR(read().value().left / 1.0ms, 20000, 60);
   on_old("SET n a");
   EXPECT_EQ(extend(20s), "refused, b 20500, b") << "the nodes have another holder";
+}
+
+TEST_F(MovingStore, AChangeThatKeepsATtlAboveMaxTtlLeavesTheLockOnTheOldServerAlone) {
+  const auto keep = [this](Millis left) {
+    return apply({.kind = Change::Kind::extend,
+                  .name = "n",
+                  .value = "b",
+                  .ttl = left,
+                  .keeps_ttl = true,
+                  .before = "a"});
+  };
+  on_old("SET n a");
+  EXPECT_EQ(keep(keeper::kEndless), "made, b -1, -");
+  EXPECT_EQ(keep(keeper::kEndless), "refused, b -1, -");
+  on_old("SET n a PX 30001");
+  EXPECT_EQ(keep(30001ms), "made, b 30001, -");
+  on_old("SET n a PX 30000");
+  EXPECT_EQ(keep(30s), "made, b 30700, b");
 }
 
 TEST_F(MovingStore, TheOldServerIsReadOnlyIfTheNodesHaveNoHolder) {
