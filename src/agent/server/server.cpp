@@ -125,11 +125,10 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
       keeper_(host_.client(), noted_value,
               [this](const std::string& name, Token token, std::string_view why) {
                 journal_.on_lost(name, why, Journal::Clock::now());
-                if (!keeper_.locks.losses().lose(name)) channels_.report_loss(name, token.to_string());
+                channels_.report_loss(name, token.to_string());
               }),
       moving_(old ? std::make_unique<MovingLocks>(keeper_, std::move(old)) : nullptr),
-      operations_(keeper_.nodes, moving_ ? static_cast<keeper::Store&>(*moving_) : locks_,
-                  options.strict_ttl),
+      operations_(keeper_.nodes, moving_ ? static_cast<keeper::Store&>(*moving_) : locks_),
       own_(keeper_, client, moving_ != nullptr,
            [this](const keeper::Message& message) {
              // Behind a load balancer, a client's subscription may be at another agent.
@@ -148,6 +147,7 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
   redis::install_value_codec();
   keeper_.leases.released_for_another = std::bind_front(&Channels::announce_release, &channels_);
   operations_.signalled = [this](const std::string& name) { channels_.signal(name); };
+  operations_.awaited = std::bind_front(&Channels::wake_when_free, &channels_);
   // The channel is among those that the documented users may use. Deployments with other prefixes have other
   // ones.
   keeper_.nodes.all().each([&](core::Node node) {
@@ -183,7 +183,6 @@ void Server::end_iteration() {
   Statistics& statistics = journal_.statistics();
   constexpr auto kAnyOrder = std::memory_order_relaxed;
   statistics.clients.store(connections_.size(), kAnyOrder);
-  statistics.long_locks.store(keeper_.locks.long_locks(), kAnyOrder);
   statistics.leases.store(keeper_.leases.size(), kAnyOrder);
   statistics.buffered.store(buffered_, kAnyOrder);
 }

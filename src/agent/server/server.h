@@ -28,7 +28,6 @@ struct ServerOptions {
   std::vector<Address> listen{};
   std::vector<std::string> keys{};  // patterns of the keys that clients may use; empty: all
   std::string password{};
-  bool strict_ttl = false;    // refuse locks that last longer than max_ttl
   bool allows_flush = false;  // for development: FLUSHALL and FLUSHDB free the locks
   std::string also{};         // the URL of a server where other clients still lock; empty: there is none
   std::optional<Millis> client_timeout{};  // see OwnCommands

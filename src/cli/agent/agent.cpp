@@ -107,7 +107,6 @@ int serve_agent(const ClientOptions& given, const AgentArguments& arguments, Sig
     };
   }
   options.allows_flush = arguments.dev || options::is_development(client);
-  options.strict_ttl = arguments.strict_ttl;
   options.client_timeout = arguments.client_timeout;
   options.keys = arguments.keys;
   options.also = arguments.also;

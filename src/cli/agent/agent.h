@@ -28,7 +28,6 @@ struct AgentArguments {
   std::vector<AgentAddress> listen;
   std::string password;  // the password that clients must give; empty: none
   std::optional<std::string> password_warning;
-  bool strict_ttl = false;
   bool strict_order = false;
   std::optional<std::chrono::milliseconds> client_timeout{};
   std::vector<std::string> keys{};  // patterns of the keys that clients may use; empty: all

@@ -37,12 +37,9 @@ std::vector<::prometheus::MetricFamily> agent_metrics(const agent::Statistics& s
     add(name, help, Type::Gauge).emplace_back().gauge.value = static_cast<double>(count);
   };
   gauge("clients", "Open client connections.", statistics.clients);
-  gauge("long_locks", "Number of long locks (TTL above max_ttl) that this agent is keeping alive.",
-        statistics.long_locks);
   gauge("leases", "REDLOCK.ACQUIRE leases that this agent extends.", statistics.leases);
   gauge("buffered_bytes", "Memory used to buffer client commands and replies.", statistics.buffered);
-  add("locks_lost_total", "Number of locks and leases lost while this agent was keeping them alive.",
-      Type::Counter)
+  add("locks_lost_total", "Number of leases lost while this agent was extending them.", Type::Counter)
       .emplace_back()
       .counter.value = static_cast<double>(statistics.lost);
   auto& commands = add("commands_total", "Client commands, by result.", Type::Counter);

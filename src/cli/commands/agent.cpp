@@ -4,6 +4,7 @@
 #include "cli/agent/agent.h"
 #include "cli/parse/command.h"
 #include "cli/settings/node_list.h"
+#include "cli/settings/port_access.h"
 #include "cli/settings/secrets.h"
 #include "lock/config/password_file.h"
 #include "redlock/duration.h"
@@ -56,7 +57,6 @@ std::string old_server(const Given& given, const ClientOptions& client) {
 
 Action prepare_agent(const Input& input) {
   AgentArguments agent;
-  agent.strict_ttl = input.line.has("strict-ttl");
   agent.strict_order = input.line.has("strict-order");
   agent.client_timeout = input.settings.duration("client-timeout");
   if (agent.client_timeout && *agent.client_timeout < std::chrono::milliseconds{100})
@@ -80,11 +80,9 @@ Action prepare_agent(const Input& input) {
     agent.password_warning = options::password_file_warning(*file);
   }
   for (const AgentAddress& address : agent.listen)
-    if (address.path.empty() && !is_loopback(address.network) && agent.password.empty())
-      reject(
-          fmt::format("--listen {}: a password is required because other hosts can reach this address; add "
-                      "--client-password-file, or listen on 127.0.0.1 or a Unix socket",
-                      address.network.text()));
+    if (address.path.empty() && agent.password.empty())
+      if (const auto error = open_port_error(address.network, input.client, agent.also, agent.dev))
+        reject(*error);
   return action(serve_agent, std::move(agent));
 }
 
@@ -97,7 +95,8 @@ extern const Command kAgentCommand{
     .description =
         "Exposes locks over the Redis protocol, so applications in any language can use their existing "
         "Redis lock library. The locks are stored on the nodes, survive a node failure and are shared with "
-        "'redlock run'. Stopping the agent does not release them."
+        "'redlock run'. Stopping the agent does not release them. Every lock needs a TTL of at most "
+        "--max-ttl."
         "\n\n  redlock agent --listen unix:/run/redlock/agent.sock --listen 127.0.0.1:6380",
     .footer = "Point the application's lock client at the agent, and keep all other data in Redis.",
     .prepare = prepare_agent,

@@ -106,7 +106,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "max-ttl", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_MAX_TTL", .default_value = "30s", .field = "ClientOptions::max_ttl",
    .help = "longest TTL that a client may request; must be the same on all clients",
-   .more = "redlock rejects a --ttl that exceeds this limit."},
+   .more = "redlock rejects a --ttl that exceeds this limit. The agent rejects such a TTL too, and any lock without a "
+           "TTL. A node that may have lost data is quarantined for this long."},
   {.name = "deployment", .kind = Kind::text, .value = "NAME",
    .in_file = true, .variable = "REDLOCK_DEPLOYMENT", .default_value = "default",
    .field = "ClientOptions::guard.deployment",
@@ -268,7 +269,9 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "mistake them for a held lock."},
   {.name = "client-password-file", .kind = Kind::path, .value = "FILE", .commands = "agent",
    .help = "require clients to authenticate with the password on the first line of FILE",
-   .more = "This option is required if the agent listens on an address that other hosts can reach."},
+   .more = "A TCP port requires this option, unless the port is on loopback and all nodes are Redis servers that the "
+           "agent reaches over TCP without a user, password or client certificate. The same applies to the server "
+           "of --also. With --dev, the nodes do not count. Unix sockets need no password."},
   {.name = "keys", .kind = Kind::text, .value = "PATTERN", .commands = "agent", .repeatable = true, .default_text = "all keys",
    .help = "accept only keys that match a glob pattern such as 'lock:*'; may be repeated",
    .more = "With this option, an application that sends cache entries or counters to the agent by mistake gets "
@@ -281,10 +284,6 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "also acquire each lock on this Redis server while migrating clients to the agent",
    .more = "Specify the Redis server that you are migrating from. While that server is unreachable, the "
            "agent grants no locks. Redis Cluster is not supported."},
-  {.name = "strict-ttl", .commands = "agent",
-   .help = "reject locks that last longer than --max-ttl or never expire",
-   .more = "By default, such locks are stored with their full TTL. If a node loses its data, a running agent must "
-           "copy these locks back to that node. The locks may be lost if another node fails before the copy is complete."},
   {.name = "strict-order", .commands = "agent",
    .help = "serve waiters in order of arrival across all agents; slower for hot locks"},
   {.name = "client-timeout", .kind = Kind::duration, .value = "D", .commands = "agent", .default_value = "5s",
@@ -330,13 +329,14 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "force", .commands = "init", .field = "admin::InitOptions::force",
    .help = "mark all nodes ready, skipping any quarantine. This is safe only if at least --max-ttl has passed since "
            "a client last acquired or extended a lock on these nodes",
-   .more = "Stop all lock holders first, because they keep extending their leases even on quarantined nodes."},
+   .more = "Stop all lock holders first, because they keep extending their leases even on quarantined nodes. The "
+           "command is refused while the nodes store a long lock of an older agent."},
   {.name = "force-node", .kind = Kind::text, .value = "NODE", .commands = "init", .repeatable = true,
    .field = "admin::InitOptions::force_nodes",
    .help = "like --force, but for one node; may be repeated. NODE is a URL or a node name shown by 'redlock status'"},
   {.name = "reconfigure", .commands = "init",
-   .help = "change the node count, --max-ttl or --deployment stored on the nodes. This invalidates all locks, except an agent's long locks",
-   .more = "After the change, the nodes are quarantined for the old or new --max-ttl, whichever is longer. This ensures that clients with the old settings lose their locks before any new lock is granted."},
+   .help = "change the node count, --max-ttl or --deployment stored on the nodes. This invalidates all locks, except long locks that older agents have stored",
+   .more = "After the change, the nodes are quarantined for the old or new --max-ttl, whichever is longer. This ensures that clients with the old settings lose their locks before any new lock is granted. The node count cannot change while a long lock is stored."},
   {.name = "old-is-off", .commands = "init",
    .help = "with --reconfigure, confirm that the removed nodes are permanently shut down",
    .more = "This option is required if you remove a majority of the old nodes."},
