@@ -23,6 +23,13 @@ public sealed class Shop(string file)
         return await NumberAsync(database, "SELECT COUNT(*) FROM orders WHERE product = $1", product) ?? 0;
     }
 
+    /// <summary>The order that this request has already placed, if any.</summary>
+    public async Task<long?> EarlierOrderAsync(string product, string request)
+    {
+        await using var database = await this.OpenAsync();
+        return await NumberAsync(database, "SELECT id FROM orders WHERE product = $1 AND request = $2", product, request);
+    }
+
     /// <summary>Reads the stock and stores the token, so that no earlier holder can write after this read. Returns null if a
     /// later holder was here.</summary>
     public async Task<long?> ClaimAsync(string product, long? token, CancellationToken cancel)
@@ -38,8 +45,8 @@ public sealed class Shop(string file)
     }
 
     /// <summary>Writes the stock that is left and creates the order, in one transaction. Returns the order, or null if a later
-    /// holder was here.</summary>
-    public async Task<long?> SellAsync(string product, long left, long? token, CancellationToken cancel)
+    /// holder was here. A unique key lets each request place one order, even if two holders work on it at once.</summary>
+    public async Task<long?> SellAsync(string product, string? request, long left, long? token, CancellationToken cancel)
     {
         await using var database = await this.OpenAsync();
         await using var transaction = await database.BeginTransactionAsync(cancel);
@@ -47,7 +54,11 @@ public sealed class Shop(string file)
         {
             return null;
         }
-        var order = await NumberAsync(database, "INSERT INTO orders (product) VALUES ($1) RETURNING id", product);
+        const string Insert = "INSERT INTO orders (product, request) VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING id";
+        if (await NumberAsync(database, Insert, product, request) is not { } order)
+        {
+            return null;
+        }
         await transaction.CommitAsync(cancel);
         return order;
     }

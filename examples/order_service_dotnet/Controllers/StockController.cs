@@ -13,13 +13,14 @@ public sealed class StockController(IDistributedLockService locks, Shop shop, Pa
     public async Task<long> Get(string product) => await shop.StockAsync(product);
 
     /// <summary>Sells one item. 409: sold out. 429: others buy it just now. 503: the lock is lost or unavailable, and nothing
-    /// is sold. After these two, ask again.</summary>
+    /// is sold. After these two, ask again. A request that repeats the Idempotency-Key of an order gets that order.</summary>
     [HttpPost("deduct")]
-    public async Task<IActionResult> Deduct(string product, CancellationToken cancel)
+    public async Task<IActionResult> Deduct(
+        string product, [FromHeader(Name = "Idempotency-Key")] string? request, CancellationToken cancel)
     {
         try
         {
-            return await this.DeductUnderLockAsync(product, cancel);
+            return await this.DeductUnderLockAsync(product, request, cancel);
         }
         catch (Exception error) when (error is QuorumLockException or RedisException or RedisTimeoutException)
         {
@@ -27,7 +28,7 @@ public sealed class StockController(IDistributedLockService locks, Shop shop, Pa
         }
     }
 
-    private async Task<IActionResult> DeductUnderLockAsync(string product, CancellationToken cancel)
+    private async Task<IActionResult> DeductUnderLockAsync(string product, string? request, CancellationToken cancel)
     {
         await using var held = await locks.AcquireAsync(
             $"stock:{product}", expiry: TimeSpan.FromSeconds(10), wait: TimeSpan.FromSeconds(3), cancel);
@@ -42,12 +43,17 @@ public sealed class StockController(IDistributedLockService locks, Shop shop, Pa
             {
                 return this.Unavailable("a later holder has the product");
             }
+            // The database remembers requests, because a lock lasts at most max_ttl.
+            if (request is not null && await shop.EarlierOrderAsync(product, request) is { } earlier)
+            {
+                return this.Ok(earlier);
+            }
             if (stock == 0)
             {
                 return this.Conflict("sold out");
             }
             await payments.ChargeAsync(held.Lost); // a real shop gives the money back if no order follows
-            return await shop.SellAsync(product, stock - 1, held.FencingToken, held.Lost) is { } order
+            return await shop.SellAsync(product, request, stock - 1, held.FencingToken, held.Lost) is { } order
                 ? this.Ok(order)
                 : this.Unavailable("a later holder has the product");
         }

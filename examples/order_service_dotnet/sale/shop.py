@@ -57,7 +57,7 @@ class Shop:
             database.executescript(
                 "PRAGMA journal_mode = WAL;"
                 "CREATE TABLE products (name TEXT PRIMARY KEY, stock INTEGER NOT NULL, fence INTEGER NOT NULL DEFAULT 0);"
-                "CREATE TABLE orders (id INTEGER PRIMARY KEY, product TEXT NOT NULL);"
+                "CREATE TABLE orders (id INTEGER PRIMARY KEY, product TEXT NOT NULL, request TEXT, UNIQUE (product, request));"
                 "INSERT INTO products (name, stock) VALUES ('teapot', 100)"
             )
         self.ports = [free_port(), free_port()]
@@ -90,25 +90,25 @@ class Shop:
             return int(database.execute("SELECT COUNT(*) FROM orders").fetchone()[0])
 
 
-def ask(port: int, method: str, path: str) -> int:
+def ask(port: int, method: str, path: str, headers: dict[str, str]) -> int:
     """Returns the status of the answer, or 0 if there is none."""
     connection = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
     with contextlib.closing(connection), contextlib.suppress(OSError, http.client.HTTPException):
-        connection.request(method, path)
+        connection.request(method, path, headers=headers)
         return connection.getresponse().status
     return 0
 
 
 def answers(port: int) -> bool:
-    return ask(port, "GET", "/api/stock/teapot") == 200
+    return ask(port, "GET", "/api/stock/teapot", {}) == 200
 
 
 def sell(shop: Shop, place: Place) -> int:
     """Lets all customers in. Returns how many items they have bought."""
 
     def buy(number: int) -> None:
-        end = time.monotonic() + PATIENCE_S
-        while (status := ask(shop.ports[number % 2], "POST", "/api/stock/teapot/deduct")) not in (200, 409):
+        end, headers = time.monotonic() + PATIENCE_S, {"Idempotency-Key": f"customer-{number}"}
+        while (status := ask(shop.ports[number % 2], "POST", "/api/stock/teapot/deduct", headers)) not in (200, 409):
             if time.monotonic() > end:
                 raise Failed(f"the service answers {status} to every order; see its log")
             time.sleep(0.02)

@@ -173,19 +173,20 @@ class LockTest(ShopTest):
         with contextlib.closing(sqlite3.connect(self.path("shop.db"))) as database:
             return int(database.execute(f"SELECT {column} FROM products").fetchone()[0])
 
-    def order(self, instance: int) -> tuple[int, str]:
+    def order(self, instance: int, key: str = "") -> tuple[int, str]:
         url = f"http://127.0.0.1:{self.shop.ports[instance]}/api/stock/teapot/deduct"
+        request = urllib.request.Request(url, b"", {"Idempotency-Key": key} if key else {})
         try:
-            answer = urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, b"", timeout=support.LIMIT)
+            answer = urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=support.LIMIT)
         except urllib.error.HTTPError as error:
             answer = error
         with answer:
             return answer.status, answer.read().decode()
 
-    def paying(self, instance: int) -> Future[tuple[int, str]]:
+    def paying(self, instance: int, key: str = "") -> Future[tuple[int, str]]:
         """Sends an order, and waits until it has read the stock and stored a larger token."""
         before = self.product("fence")
-        order = self.customers.submit(self.order, instance)
+        order = self.customers.submit(self.order, instance, key)
         support.eventually(lambda: self.product("fence") > before, "the order stores its token")
         return order
 
@@ -245,23 +246,40 @@ class LockTest(ShopTest):
         with contextlib.closing(sqlite3.connect(self.path("shop.db"))) as database, database:
             database.execute(f"UPDATE products SET {assignment}")
 
-    def two_holders_read_the_last_item(self) -> tuple[Future[tuple[int, str]], Future[tuple[int, str]]]:
+    def test_duplicate_request_gets_the_first_order(self) -> None:
+        """The second click arrives at the other instance during the payment, and the third when nothing is left."""
+        self.open_shop(payment=0.5)
+        self.assertEqual([self.order(0, "a"), self.order(1, "b")], [(200, "1"), (200, "2")])
+        self.change_product("stock = 2")
+        first = self.paying(0, "c")
+        self.assertEqual([self.order(1, "c"), first.result()], [(200, "3"), (200, "3")])
+        self.assertEqual([self.order(1, "d"), self.order(0, "c")], [(200, "4"), (200, "3")])
+        self.assertEqual((self.shop.sold(), self.product("stock")), (4, 0))
+
+    def two_holders_read_the_last_item(self, key: str = "") -> tuple[Future[tuple[int, str]], Future[tuple[int, str]]]:
         """The first holder's agent hangs, so it cannot report the loss. Its payment ends before the second holder writes."""
         self.start_agent(other := support.free_port())
         self.open_shop(0.28 * EXPIRY, self.port, other)
         self.assertEqual(self.order(1), (200, "1"))  # an instance is slow at its first order
         self.change_product("stock = 1")
-        outdated = self.paying(0)
+        outdated = self.paying(0, key)
         self.agent.send_signal(signal.SIGSTOP)
         self.addCleanup(self.agent.send_signal, signal.SIGCONT)
         self.port = other
         self.assertEqual(self.redis("REDLOCK.RELEASE", LOCK, self.redis("GET", LOCK)), "1")
-        return outdated, self.paying(1)
+        return outdated, self.paying(1, key)
 
     def test_without_the_stored_token_both_holders_sell_the_last_item(self) -> None:
         orders = self.two_holders_read_the_last_item()
         self.change_product("fence = 0")
         self.assertEqual([order.result() for order in orders], [(200, "2"), (200, "3")])
+
+    def test_unique_key_rejects_a_duplicate_that_two_holders_work_on(self) -> None:
+        orders = self.two_holders_read_the_last_item("twice")
+        self.change_product("fence = 0")
+        self.assertEqual([order.result()[0] for order in orders], [200, 503])
+        self.assertEqual(self.order(1, "twice"), (200, "2"))
+        self.assertEqual(self.shop.sold(), 2)
 
     def test_database_refuses_an_outdated_holder(self) -> None:
         outdated, later = self.two_holders_read_the_last_item()
