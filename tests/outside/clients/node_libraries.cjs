@@ -6,6 +6,7 @@ const Module = require('node:module');
 const { setTimeout: pause } = require('node:timers/promises');
 
 const RETRY_MS = 30;
+const UNLIMITED_MS = 60000; // the tests' longest wait
 const OTHER = 'somebody else';
 const IF_OURS = 'if redis.call("get", KEYS[1]) == ARGV[1] then return redis.call(';
 const RELEASE = `${IF_OURS}"del", KEYS[1]) else return 0 end`;
@@ -94,7 +95,7 @@ function likeMedusa(provider) {
   const key = (name) => provider.getKeyName(name);
   return {
     key,
-    // With a ttl this locks as execute() does. By default all holders have the same value, and the lock has no end.
+    // With a ttl this locks as execute() does. By default all holders have the same value, and the lock has no expiry.
     lock: async (name, ttl, wait) => {
       const options = { awaitQueue: wait > 0, ...(ttl ? { ownerId: crypto.randomUUID(), expire: ttl / 1000 } : {}) };
       return (await succeeds('MedusaError', provider.acquire(name, options))) ? { name, ownerId: options.ownerId } : null;
@@ -170,12 +171,13 @@ module.exports = {
     quiet(redisson.commandExecutor.subscribeRedis);
     const no = 'RedissonLockError';
     return {
-      // tryLock gives up when the holder's lock expires, however long it may wait. So this waits without a limit.
+      // tryLock gives up when the holder's lock expires, however long it may wait. lock() has no limit.
       lock: async (name, ttl, wait) => {
         const lock = redisson.getLock(name);
         const lease = ttl || true; // true starts the watchdog
-        if (wait > 0) await lock.lock(lease);
-        return wait > 0 || (await lock.tryLock(0, lease)) ? lock : null;
+        if (wait < UNLIMITED_MS) return (await lock.tryLock(wait, lease)) ? lock : null;
+        await lock.lock(lease);
+        return lock;
       },
       release: (lock) => succeeds(no, lock.unlock()),
       releaseOther: (name) => succeeds(no, redisson.getLock(name).unlock()),
@@ -207,6 +209,31 @@ module.exports = {
   },
   medusa(port) {
     return likeMedusa(new (medusaProvider())({ redisClient: ioredis(port) }));
+  },
+  // execute() holds and renews the lock while a job runs. It waits for at least a second.
+  medusaExecute(port) {
+    const provider = new (medusaProvider())({ redisClient: ioredis(port) });
+    const { key, releaseOther } = likeMedusa(provider);
+    return {
+      key,
+      releaseOther,
+      lock: (name, ttl, wait) => {
+        const [started, finished] = [Promise.withResolvers(), Promise.withResolvers()];
+        const job = () => {
+          started.resolve({ finished, call });
+          return finished.promise;
+        };
+        const call = unless(
+          'MedusaError',
+          provider.execute(name, job, { timeout: wait / 1000, expire: ttl / 1000 || undefined }),
+        );
+        return Promise.race([started.promise, call]);
+      },
+      release: ({ finished, call }) => {
+        finished.resolve(true);
+        return call;
+      },
+    };
   },
   // releaseAll() scans for the owner's locks, and has no result.
   medusaAll(port) {

@@ -1,7 +1,6 @@
 """Sends the commands of python-redis-lock 4, which is not installed here. test_clients.py says what the lines on standard
 input and output mean."""
 import sys
-import time
 import uuid
 
 import redis
@@ -9,6 +8,7 @@ from orders import serve
 
 server = redis.Redis(port=int(sys.argv[1]))
 SIGNAL_MS = 1000
+UNLIMITED_MS = 60_000
 # Both scripts answer 0 for success.
 FREE = server.register_script(
     """
@@ -35,7 +35,7 @@ def keys(name: str) -> tuple[str, str]:
 
 
 def acquire(name: str, value: str, seconds: int | None, timeout: int | None) -> bool:
-    """Waits for the signal of a release: not at all if the timeout is None, and for ever if it is 0."""
+    """Waits for the signal of a release: not at all if the timeout is None. If it is 0, tries again after each ttl."""
     lock, signal = keys(name)
     if server.get(lock) == value.encode():
         raise RuntimeError(f"{name} is ours already")
@@ -43,25 +43,20 @@ def acquire(name: str, value: str, seconds: int | None, timeout: int | None) -> 
     while not server.set(lock, value, nx=True, ex=seconds):
         if last or timeout is None:
             return False
-        last = server.blpop(signal, timeout) is None and timeout > 0
+        last = server.blpop(signal, timeout or seconds or 0) is None and timeout > 0
     return True
 
 
 class RedisLock:
-    """By default, a lock has no end, and only the signal wakes a waiter. An expiry sends none, so with a ttl this calls
-    acquire(timeout=1) again and again."""
+    """By default, a lock has no expiry. The tests' longest wait stands for acquire() without a timeout."""
 
     def __init__(self) -> None:
         self.values: dict[str, str] = {}
 
     def lock(self, name: str, ttl: int, wait: int) -> bool:
         self.values[name] = uuid.uuid4().hex
-        timeout = None if wait == 0 else 1 if ttl else 0
-        end = time.monotonic() + wait / 1000
-        while not acquire(name, self.values[name], ttl // 1000 or None, timeout):
-            if time.monotonic() >= end:
-                return False
-        return True
+        timeout = None if wait == 0 else 0 if wait >= UNLIMITED_MS else wait // 1000
+        return acquire(name, self.values[name], ttl // 1000 or None, timeout)
 
     def extend(self, name: str, ttl: int) -> bool | None:
         return RENEW(keys(name), (self.values[name], ttl // 1000)) == 0

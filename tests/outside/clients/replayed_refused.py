@@ -14,6 +14,7 @@ OWNER = f"{uuid.uuid4()}:1"
 SET_PERMITS = """
     if redis.call('get', KEYS[1]) then return 0 end
     redis.call('set', KEYS[1], ARGV[1])
+    redis.call('pexpire', KEYS[1], ARGV[2])
     redis.call('publish', KEYS[2], ARGV[1])
     return 1"""
 TAKE_PERMIT = """
@@ -49,7 +50,8 @@ FAIR = """
 
 
 def semaphore(name: str, ttl: int) -> bool:
-    server.eval(SET_PERMITS, 2, name, f"redisson_sc:{{{name}}}", "2")
+    """trySetPermits() with a time to live. Without one, the agent would refuse the key before it sees a semaphore."""
+    server.eval(SET_PERMITS, 2, name, f"redisson_sc:{{{name}}}", "2", str(ttl))
     return server.eval(TAKE_PERMIT, 1, name) == 1
 
 

@@ -1,6 +1,7 @@
 <?php
 
-// Symfony Lock with phpredis. The first argument is `exclusive` or `shared`.
+// Symfony Lock with phpredis. The first argument is `exclusive` or `shared`. With `default-store`, the
+// lock is exclusive, and only createLock() gets the ttl.
 declare(strict_types=1);
 
 namespace Clients;
@@ -19,14 +20,16 @@ final class SymfonyLocks implements Library
     /** @var array<string, LockInterface> */
     private array $held = [];
 
-    public function __construct(private Redis $redis, private bool $shared)
+    public function __construct(private Redis $redis, private string $mode)
     {
     }
 
     // A new store for each lock, as in each request to a web server. Each store first overwrites one common key.
-    private function factory(): LockFactory
+    // A lock is first acquired with the store's ttl, and then gets its own.
+    private function factory(int $ttl = 0): LockFactory
     {
-        return new LockFactory(new RedisStore($this->redis));
+        $isDefault = $ttl === 0 || $this->mode === 'default-store';
+        return new LockFactory($isDefault ? new RedisStore($this->redis) : new RedisStore($this->redis, $ttl / 1000));
     }
 
     public function key(string $name): string
@@ -37,9 +40,9 @@ final class SymfonyLocks implements Library
     // Symfony waits without a limit, or not at all.
     public function lock(string $name, int $ttl, int $wait): bool
     {
-        $lock = $ttl ? $this->factory()->createLock($name, $ttl / 1000) : $this->factory()->createLock($name);
+        $lock = $ttl ? $this->factory($ttl)->createLock($name, $ttl / 1000) : $this->factory()->createLock($name);
         $this->held[$name] = $lock;
-        return $this->shared ? $lock->acquireRead($wait > 0) : $lock->acquire($wait > 0);
+        return $this->mode === 'shared' ? $lock->acquireRead($wait > 0) : $lock->acquire($wait > 0);
     }
 
     public function extend(string $name, int $ttl): ?bool
@@ -69,4 +72,4 @@ final class SymfonyLocks implements Library
 
 $redis = new Redis();
 $redis->connect('127.0.0.1', (int) $argv[2]);
-serve(new SymfonyLocks($redis, $argv[1] === 'shared'));
+serve(new SymfonyLocks($redis, $argv[1]));

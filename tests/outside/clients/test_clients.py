@@ -12,35 +12,34 @@ A ttl of 0 means the library's default. Libraries and agents run with their defa
 """
 import json
 import re
-import socket
 import subprocess
 import sys
-import threading
 import time
 import unittest
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack
 from pathlib import Path
 
 import connecting
 import support
 import table
 from client_process import LONG, TTL, Client, Failure
-from installed import CLIENTS, NO_END, NPM, NUGET, chosen, environment, install, left_out
+from installed import CLIENTS, MAX_TTL, NPM, NUGET, chosen, environment, install, left_out
 from shared import manual
+from stage import Stage, log_of
 
 HERE = Path(__file__).resolve().parent
 PAGE = "docs/use/agent.md"
 AT_ONCE = 20  # clients in a scenario, which mostly waits
-STARTING = threading.Semaphore(2)  # to start a client takes most of its CPU time
-USUAL_TTL = 30  # seconds, for libraries that have no default
-BEYOND_MAX_TTL = 33  # seconds
+BEYOND_MAX_TTL = MAX_TTL + 3  # seconds
+MAX_TTL_MS = MAX_TTL * 1000
+SLEEP_FOR_THE_PTTL = ("npm-redisson", "replayed-redisson")  # unless a message wakes them
 
 
 class PageTest(unittest.TestCase):
-    def test_table_is_that_of_the_tests(self) -> None:
-        self.assertEqual(manual.table(PAGE, "source"), table.rows(), "table.py prints the table")
+    def test_tables_are_those_of_the_tests(self) -> None:
+        for headings, rows in table.TABLES.items():
+            self.assertEqual(manual.table(PAGE, headings[0]), rows, "table.py prints the tables")
 
     def test_versions_are_those_installed(self) -> None:
         installed = set()
@@ -52,36 +51,6 @@ class PageTest(unittest.TestCase):
         for library in CLIENTS.values():
             if library.name and library.source in (NPM, NUGET):
                 self.assertIn(tuple(library.name.replace("`", "").split()[:2]), installed)
-
-
-class Stage(ExitStack):
-    """The agents and processes of one library in one scenario."""
-
-    def __init__(self, test: support.ProgramTest, kind: str) -> None:
-        super().__init__()
-        self.test, self.kind, self.entry = test, kind, CLIENTS[kind]
-        self.name = f"{test.name}-{kind}"
-
-    def agent(self, port: int = 0) -> tuple[subprocess.Popen[str], int]:
-        """Starts an agent; returns it and its port."""
-        process = self.test.start("agent", "--listen", f"127.0.0.1:{port}?{self.entry.listen}".rstrip("?"))
-        self.callback(self.test.end, process)
-        return process, int(support.listening_address(process).removeprefix("127.0.0.1:"))
-
-    def client(self, port: int = 0) -> Client:
-        """Starts a client, by default with an agent of its own, and waits until it answers."""
-        port = port or self.agent()[1]
-        with STARTING:  # and `nice`, so that clients which start do not hold up the nodes
-            client = Client(self.test, ["nice", *self.entry.command], port, support.environment(**environment()))
-            self.callback(client.end)
-            client.ask("key", self.name)
-        return client
-
-    def time_left(self, client: Client) -> float:
-        """The seconds until the lock ends, as the client's agent tells them."""
-        with socket.create_connection(("127.0.0.1", client.port), support.LIMIT) as server, server.makefile("rwb") as stream:
-            left = int(support.Node.send(stream, "PTTL", client.ask("key", self.name)))
-        return NO_END if left == -1 else left / 1000
 
 
 class ClientsTimed(support.TimedProgramTest):
@@ -161,20 +130,21 @@ class ClientsTimed(support.TimedProgramTest):
 
         self.play(scenario, self.working())
 
-    def test_default_ttl(self) -> None:
-        """Most defaults are more than a key on the nodes can cover. The lock lasts as long as on one Redis."""
+    def test_default_ttl_or_max_ttl(self) -> None:
+        """A library keeps its default if the agent permits that, and otherwise asks for exactly max_ttl."""
 
         def scenario(stage: Stage) -> None:
             name, library = stage.name, stage.entry
-            seconds, ttl = (library.ttl, 0) if library.ttl else (USUAL_TTL, USUAL_TTL * 1000)
+            seconds, ttl = (library.ttl, 0) if 0 < library.ttl <= MAX_TTL else (MAX_TTL, MAX_TTL_MS)
             one, other = stage.client(), stage.client()
             start = time.monotonic()
             self.assertTrue(one.lock(name, ttl))
+            granted = time.monotonic()
             time_left = stage.time_left(other)
             self.assertTrue(seconds - (time.monotonic() - start) - 1 <= time_left <= seconds + 1, f"it lasts {time_left} s")
             self.assertFalse(other.lock(name, ttl))
-            time.sleep(max(0, start + BEYOND_MAX_TTL - time.monotonic()))
-            if library.renews or seconds > BEYOND_MAX_TTL:
+            time.sleep(max(0, granted + BEYOND_MAX_TTL - time.monotonic()))
+            if library.renews:
                 self.assertFalse(other.lock(name, ttl), "it is still held")
                 other.tell("lock", name, ttl=ttl, wait=LONG)
                 time.sleep(0.5)  # some wait for a message, and miss one that comes before they have subscribed
@@ -185,6 +155,86 @@ class ClientsTimed(support.TimedProgramTest):
             self.assertTrue(other.ask("release", name))
 
         self.play(scenario, self.working(), at_once=len(CLIENTS))
+
+    def test_ttl_above_max_ttl_is_an_error(self) -> None:
+        """An application must not take the refusal for a lock that is held, whether it tries once or waits. If its library
+        makes no difference, the agent's log does. phpredis needs no option for this error."""
+
+        def scenario(stage: Stage) -> None:
+            name, library = stage.name, stage.entry
+            ttl = 0 if library.ttl > MAX_TTL else MAX_TTL_MS + 1000
+            agent, port = stage.agent(plain=True)
+            client = stage.client(port)
+            key = client.ask("key", name)
+            for wait in (0, 2000):
+                if library.hides_errors:
+                    self.assertFalse(client.lock(name, ttl, wait))
+                elif wait and stage.kind == "npm-simple":  # its lock() does not catch the error, so Node.js exits
+                    self.assertRaisesRegex(EOFError, "status 1", stage.client(port).lock, name, ttl, wait)
+                else:
+                    self.assertRaisesRegex(Failure, "MAXTTL", client.lock, name, ttl, wait)
+            self.assertEqual(stage.command(client, "EXISTS", key), 0)
+            self.assertTrue(client.lock(name, MAX_TTL_MS))
+            self.assertTrue(client.ask("release", name))
+            self.assert_mentions(log_of(agent), "MAXTTL", key[:40])
+
+        self.play(scenario, [kind for kind in self.working() if kind != "dotnet-fusioncache"])
+
+    def test_default_above_a_smaller_max_ttl_is_an_error(self) -> None:
+        """FusionCache has no setting for its TTL of 30 s. Its locker throws, but by default the cache goes on without the lock."""
+
+        def scenario(stage: Stage) -> None:
+            agent, port = stage.agent("--dev", "--max-ttl", "20s")
+            self.assertRaisesRegex(Failure, "MAXTTL", stage.client(port).lock, stage.name, 0)
+            self.assert_mentions(log_of(agent), "MAXTTL")
+
+        self.play(scenario, [kind for kind in self.runnable if kind == "dotnet-fusioncache"])
+
+    def test_extension_that_adds_beyond_max_ttl_keeps_the_lock(self) -> None:
+        def scenario(stage: Stage) -> None:
+            one, other = stage.client(), stage.client()
+            self.assertTrue(one.lock(stage.name, MAX_TTL_MS))
+            self.assertRaisesRegex(Failure, "MAXTTL", one.ask, "extend", stage.name, ttl=2 * TTL)
+            self.assertFalse(other.lock(stage.name))
+            self.assertTrue(one.ask("release", stage.name))
+
+        self.play(scenario, [kind for kind in self.runnable if kind in ("dotnet-freeredis", "dotnet-csredis")])
+
+    def test_timed_wait_lasts_until_the_release(self) -> None:
+        """node-redisson gives up if no message arrives within the PTTL that its try has returned."""
+
+        def scenario(stage: Stage) -> None:
+            one, other = stage.client(), stage.client()
+            self.assertTrue(one.lock(stage.name, 2 * TTL))
+            other.tell("lock", stage.name, ttl=2 * TTL, wait=10_000)
+            time.sleep(3)
+            self.assertTrue(one.ask("release", stage.name))
+            self.assertTrue(other.answer())
+
+        self.play(scenario, self.working())
+
+    def test_release_without_a_message_wakes_those_that_sleep_for_the_pttl(self) -> None:
+        """Neither the CLI nor DEL publishes on these libraries' channel. Both a timed and an unlimited wait must end long
+        before the lock would have expired."""
+
+        def hand_over(waiter: Client, name: str, wait: int, release: Callable[[], object]) -> None:
+            waiter.tell("lock", name, ttl=TTL, wait=wait)
+            time.sleep(2)
+            release()
+            released = time.monotonic()
+            self.assertTrue(waiter.answer())
+            self.assertLess(time.monotonic() - released, MAX_TTL / 2)
+            self.assertTrue(waiter.ask("release", name))
+
+        def scenario(stage: Stage) -> None:
+            name, holder, waiter = stage.name, stage.client(), stage.client()
+            for wait in (10_000, LONG):
+                token = self.take(name, ttl=f"{MAX_TTL}s")
+                hand_over(waiter, name, wait, lambda: self.expect(self.redlock("release", name, token), 0))
+                self.assertTrue(holder.lock(name, MAX_TTL_MS))
+                hand_over(waiter, name, wait, lambda: self.assertEqual(stage.command(holder, "DEL", name), 1))
+
+        self.play(scenario, [kind for kind in self.runnable if kind in SLEEP_FOR_THE_PTTL])
 
     def test_exact_counter(self) -> None:
         """Two processes with an agent each, while a node is dead, and when it comes back empty."""
@@ -219,13 +269,13 @@ class ClientsTimed(support.TimedProgramTest):
 
         def scenario(stage: Stage) -> None:
             name = stage.name
-            agent, port = stage.agent(support.free_port())
+            agent, port = stage.agent(port=support.free_port())
             one, other = stage.client(port), stage.client()
             self.assertTrue(one.lock(name, ttl=2 * TTL))
             agent.kill()
             agent.wait()
             self.assertFalse(other.lock(name))
-            stage.agent(port)
+            stage.agent(port=port)
             support.eventually(lambda: can_lock(one, name + "-other"), "it connects again")
             self.assertTrue(one.ask("release", name))
             self.assertTrue(other.lock(name, wait=1000))

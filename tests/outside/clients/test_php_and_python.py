@@ -6,7 +6,7 @@ from pathlib import Path
 
 import support
 from client_process import LONG, Client, Failure
-from installed import CLIENTS, PHPREDIS, left_out, script
+from installed import CLIENTS, MAX_TTL, PHPREDIS, left_out, script
 
 needs_php = unittest.skipIf(left_out("php-laravel"), left_out("php-laravel"))
 
@@ -25,11 +25,11 @@ class HealthyTest(LibraryTest):
     def test_funnel_lets_three_in(self) -> None:
         *inside, last = [self.client(script("laravel_funnel.php", "3"), PHPREDIS) for _ in range(4)]
         for client in inside:
-            self.assertTrue(client.lock(self.name, ttl=0))
-        self.assertFalse(last.lock(self.name, ttl=0))
+            self.assertTrue(client.lock(self.name))
+        self.assertFalse(last.lock(self.name))
         self.assertTrue(inside[1].ask("release", self.name))
-        self.assertTrue(last.lock(self.name, ttl=0))
-        self.assertFalse(inside[1].lock(self.name, ttl=0))
+        self.assertTrue(last.lock(self.name))
+        self.assertFalse(inside[1].lock(self.name))
 
     @needs_php
     def test_one_reader_of_symfony_excludes_a_writer(self) -> None:
@@ -39,6 +39,11 @@ class HealthyTest(LibraryTest):
             self.assertFalse(second.lock(self.name))
             self.assertTrue(first.ask("release", self.name))
 
+    @needs_php
+    def test_symfony_also_needs_a_ttl_for_its_store(self) -> None:
+        with self.assertRaisesRegex(Failure, "LockAcquiringException.*MAXTTL"):
+            self.client(script("symfony.php", "default-store")).lock(self.name)
+
     def test_heartbeat_of_tooz_keeps_the_lock(self) -> None:
         """The heartbeat extends the locks only after it has overwritten its own key."""
         one, other = (self.client(CLIENTS["tooz"].command) for _ in range(2))
@@ -47,10 +52,11 @@ class HealthyTest(LibraryTest):
         self.assertTrue(one.ask("release", self.name))
 
     def test_no_signal_of_python_redis_lock_is_lost(self) -> None:
-        """With the defaults, a waiter that misses the signal of a release waits for ever."""
+        """A waiter that misses the signal of a release sleeps for a whole TTL."""
         clients = [self.client(CLIENTS["replayed-redis-lock"].command) for _ in range(3)]
-        self.assertTrue(clients[0].lock(self.name, ttl=0))
-        clients[1].tell("lock", self.name, ttl=0, wait=LONG)
+        ttl, start = MAX_TTL * 1000, time.monotonic()
+        self.assertTrue(clients[0].lock(self.name, ttl))
+        clients[1].tell("lock", self.name, ttl=ttl, wait=LONG)
         time.sleep(1.5)  # longer than a signal lasts
         self.assertTrue(clients[0].ask("release", self.name))
         self.assertTrue(clients[1].answer())
@@ -58,10 +64,11 @@ class HealthyTest(LibraryTest):
         file = Path(self.path("counter"))
         file.write_text("0", encoding="utf-8")
         for client in clients:
-            client.tell("count", self.name, file=str(file), times=20, ttl=0)
+            client.tell("count", self.name, file=str(file), times=20, ttl=ttl)
         for client in clients:
             self.assertTrue(client.answer())
         self.assertEqual(file.read_text(encoding="utf-8"), "60")
+        self.assertLess(time.monotonic() - start, MAX_TTL)
 
 
 @needs_php
@@ -77,14 +84,14 @@ class NoMajorityTest(LibraryTest):
             node.kill()
 
     def test_laravel_throws_with_the_option(self) -> None:
-        for kind, ttl in ("php-laravel", 0), ("php-laravel", 10_000), ("php-funnel", 0):
-            with self.subTest(client=kind, ttl=ttl), self.assertRaisesRegex(Failure, "^RedisException: UNAVAILABLE"):
-                self.client(CLIENTS[kind].command, PHPREDIS).lock(self.name, ttl=ttl)
+        for kind in "php-laravel", "php-funnel":
+            with self.subTest(client=kind), self.assertRaisesRegex(Failure, "^RedisException: UNAVAILABLE"):
+                self.client(CLIENTS[kind].command, PHPREDIS).lock(self.name)
 
     def test_laravel_reads_taken_without_the_option(self) -> None:
-        for kind, ttl in ("php-laravel", 0), ("php-laravel", 10_000), ("php-funnel", 0):
-            with self.subTest(client=kind, ttl=ttl):
-                self.assertFalse(self.client(CLIENTS[kind].command).lock(self.name, ttl=ttl))
+        for kind in "php-laravel", "php-funnel":
+            with self.subTest(client=kind):
+                self.assertFalse(self.client(CLIENTS[kind].command).lock(self.name))
 
     def test_symfony_throws_without_the_option(self) -> None:
         """It asks phpredis for the last error."""

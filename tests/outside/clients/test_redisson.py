@@ -114,7 +114,7 @@ class LockTest(TwoAgents):
         for name in (freed, stolen):
             self.assertTrue(holder.lock(name, WATCHED))
             self.assertTrue(other.ask("force", name))
-        self.assertTrue(other.lock(stolen, ttl=LONG))
+        self.assertTrue(other.lock(stolen, WATCHED))
         time.sleep(2)  # so that the first two would clearly end first
         taken = time.monotonic()
         self.assertTrue(dead.lock(orphan, WATCHED))
