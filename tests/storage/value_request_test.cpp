@@ -10,16 +10,12 @@ TEST(ValueRequest, KeepsEveryFieldAsAGuestRequest) {
   const ValueTexts texts;
   const ValueRequest request{.token = {1, 2},
                              .step = ValueRequest::Step::write,
-                             .listing = ValueRequest::Listing::add,
                              .hand_over = HandOver::nobody,
                              .shortens = true,
                              .sets_key = true,
                              .unconfirmed = true,
-                             .is_replay = true,
                              .tombstone = true,
-                             .announces = true,
                              .version = {{3, 4, 5}, 6},
-                             .range = {7, 8},
                              .ttl = Millis{9},
                              .rest = Millis{10},
                              .sets_until = Millis{11},
@@ -31,12 +27,12 @@ TEST(ValueRequest, KeepsEveryFieldAsAGuestRequest) {
   EXPECT_FALSE(value_request(LookRequest{}));
 }
 
-TEST(ValueRequest, TellsTheClientWhetherItIsAVoteOrACleanup) {
+TEST(ValueRequest, TellsTheClientThatItIsAVoteAndWhetherItIsACleanup) {
   using Step = ValueRequest::Step;
-  for (const Step step : {Step::read, Step::promise, Step::write, Step::release, Step::mark_counter,
-                          Step::overdue, Step::index}) {
+  for (const Step step :
+       {Step::read, Step::promise, Step::write, Step::release, Step::mark_counter, Step::lengthen}) {
     const Request request = ValueRequest{.step = step};
-    EXPECT_EQ(is_vote(request), step != Step::overdue && step != Step::index);
+    EXPECT_TRUE(is_vote(request));
     EXPECT_EQ(is_cleanup(request), step == Step::release);
   }
 }

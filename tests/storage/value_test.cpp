@@ -36,9 +36,11 @@ TEST(StoredRecord, ItRefusesSmallerEpochsAndVersions) {
 TEST(StoredRecord, ItShowsWhetherItsKeyShouldExistAndWhetherTheLockIsLong) {
   EXPECT_TRUE(kSampleRecord.outlasts_key(1ms));
   EXPECT_FALSE(kSampleRecord.outlasts_key(2ms));
-  for (const char* body : {"s 1", "s 9 0"}) EXPECT_TRUE(ValueRecord{.body = body}.is_long()) << body;
-  for (const char* body : {"", "s ", "s 0", "s :", "s11"})
+  for (const char* body : {"s 1", "s 9 0", "s 357 356 1\n", "s 9223372036854775807 0 1\n"})
+    EXPECT_TRUE(ValueRecord{.body = body}.is_long()) << body;
+  for (const char* body : {"", "s ", "s 0", "s :", "s11", "s 356 356 1\n", "s\n 1"})
     EXPECT_FALSE(ValueRecord{.body = body}.is_long()) << body;
+  EXPECT_EQ(ValueRecord{.body = "s 356 400 1\n"}.rest(), 356ms);
 }
 
 TEST(StoredRecord, ANodeReportsItWithTheOwnerAndTheNote) {

@@ -15,6 +15,7 @@
 #include "admin/base/pattern.h"
 #include "admin/base/verdict.h"
 #include "databases/admin/database_checks.h"
+#include "databases/admin/table_index.h"
 #include "databases/databases.h"
 #include "databases/record/lock_record.h"
 #include "databases/sql/access/facts.h"
@@ -25,7 +26,6 @@
 #include "lock/config/text/url_parts.h"
 #include "lock/core/messages/holder_note.h"
 #include "redlock/name.h"
-#include "storage/core/value_request.h"
 
 namespace redlock::admin {
 namespace {
@@ -198,11 +198,11 @@ class DatabaseAdmin final : public NodeAdmin {
 
   void find_keys(const std::string& pattern, const std::string& from, Done<KeyPage> done) override;
 
-  void read_index(core::IndexRange range, Done<IndexAnswer> done) override {
-    const core::ValueRequest request{.step = core::ValueRequest::Step::index, .range = range};
-    locks_.execute(queries_, request, "", [done = std::move(done)](const sql::LockReply& answer) {
-      if (answer.reply.kind == core::ReplyKind::granted) return done(IndexAnswer::of(answer.text));
-      done({{}, answer.reply.cause, printable(answer.text)});
+  void read_index(core::IndexRange range, Done<IndexPage> done) override {
+    queries_.execute(dialect().index, index_parameters(range), [done](const Outcome& outcome) {
+      const Refusal refusal = refusal_of(outcome);
+      done(refusal.cause == Cause::none ? page_of_rows(outcome.rows)
+                                        : IndexPage{{}, refusal.cause, refusal.text});
     });
   }
 

@@ -206,13 +206,10 @@ void add_values(sql::Dialect& d) {
       " ON DUPLICATE KEY UPDATE version = VALUES(version), owner = VALUES(owner), expires = VALUES(expires),"
       " fence = VALUES(fence), more = VALUES(more), used = VALUES(used)")};
   d.index = {
-      text("SELECT n.more, n.expires - {now}, l.owner, l.expires - {now} FROM redlock_locks n"
+      text("SELECT n.more, l.owner, l.expires - {now} FROM redlock_locks n"
            " LEFT JOIN redlock_locks l ON l.name = UNHEX(SUBSTRING(n.more, 73))"
            " WHERE n.name > CONCAT('redlock:note:', $1) AND n.name < CONCAT('redlock:note:', $2)"
            " AND n.expires > {now} LIMIT $3")};
-  d.overdue = {
-      text("SELECT more FROM redlock_locks WHERE name > 'redlock:note:long' AND name < 'redlock:note:lonh'"
-           " AND expires BETWEEN {now} AND {now} + $1 LIMIT 1000")};
 }
 
 void add_administration(sql::Dialect& d) {

@@ -19,10 +19,7 @@ struct ValueExecution {
   const core::ValueRequest& request;
   Millis now;
 
-  [[nodiscard]] bool is_refused() const {
-    if (!request.is_replay) return context.record && context.record->refuses(request.version);
-    return !context.settling || (context.record && context.record->version > request.version);
-  }
+  [[nodiscard]] bool is_refused() const { return context.record && context.record->refuses(request.version); }
 
   [[nodiscard]] bool is_counter() const { return context.counter_ttl > Millis{0}; }
 
@@ -100,17 +97,14 @@ struct ValueExecution {
     if (is_repeated && (request.rest == Millis{0} || lock.key->expires >= end))
       return reply(ReplyKind::granted);
     // The node may have forgotten this lock's release. Then the key must expire before the node votes again.
-    // A long lock's record must also keep its age, by which a delayed release recognizes it.
+    // A record with a rest must also keep its age, by which a delayed release recognizes it.
     const bool raises = lock.key && (end > lock.key->expires || request.rest > Millis{0});
     if (raises && request.unconfirmed && context.settling) return found();
     // A client without records may have extended the key. More than that is left over from an earlier
     // version.
     if (lock.key && !request.shortens) end = std::max(end, std::min(lock.key->expires, now + stay()));
     lock.key = Entry{request.token, end};
-    // A replay may keep a longer TTL, but the next holder's replay must be able to tell when the lock has
-    // ended.
-    const Millis recorded = request.is_replay ? now + request.ttl : end;
-    store(std::max(recorded - request.rest, Millis{0}));
+    store(std::max(end - request.rest, Millis{0}));
     ValueResult result = reply(ReplyKind::granted);
     result.stores = result.applied = true;
     return result;

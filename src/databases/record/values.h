@@ -27,14 +27,13 @@ struct ValueResult {
   // `ValueContext::record` has changed. The node must store it together with the lock, and keep it for
   // `record_ttl`.
   bool stores = false;
-  // The lock was written, lengthened or released. The node must then also update the holder note and its
-  // directories of long locks.
+  // The lock was written, lengthened or released. The node must then also update the holder note.
   bool applied = false;
   core::Millis record_ttl{0};   // also that of the holder note
   bool stores_counter = false;  // `ValueContext::counter_ttl` has changed
 };
 
-// Executes any step but a listing, at the time `now` of the node's clock.
+// Executes the request at the time `now` of the node's clock.
 ValueResult execute(LockRecord& lock, ValueContext& context, const core::ValueRequest& request,
                     core::Micros now, const Publish& publish = {}, Scripts scripts = {});
 

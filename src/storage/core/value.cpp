@@ -47,7 +47,22 @@ struct Fields {
   Epoch epoch() { return {part(), part(), part()}; }
 };
 
+// A body begins with a line "KIND REST SLACK ...". Returns 0 for a number that is missing.
+Millis time_in_body(std::string_view body, int position) {
+  std::string_view line = take_field(body, '\n');
+  for (int i = 0; i < position; ++i) take_field(line);
+  return Millis{std::max<std::int64_t>(parse_number<std::int64_t>(take_field(line)).value_or(0), 0)};
+}
+
 }  // namespace
+
+Millis ValueRecord::rest() const {
+  return time_in_body(body, 1);
+}
+
+bool ValueRecord::is_long() const {
+  return rest() > time_in_body(body, 2);
+}
 
 std::string version_text(const Version& version) {
   std::string out;

@@ -37,8 +37,8 @@ inline constexpr Version kFirstVersion{{}, 1};
 
 struct ValueRecord {
   Epoch promised{};  // the node refuses smaller epochs
-  // Until when the latest write keeps the lock's key, on the node's clock. A long lock's key outlives this
-  // time by the rest that the body names.
+  // Until when the latest write keeps the lock's key, on the node's clock. The key outlives this time by the
+  // rest that the body names.
   Millis key_end{0};
   Version version{};
   std::string body{};
@@ -48,10 +48,11 @@ struct ValueRecord {
   // Whether the key should still exist at this time. If it is missing nevertheless, a client that does not
   // use records has deleted it early.
   [[nodiscard]] bool outlasts_key(Millis node_time) const { return node_time + Millis{2} < key_end; }
-  // Whether this is a long lock: the first number of the body, what remains after the key's end, is not 0.
-  [[nodiscard]] bool is_long() const {
-    return body.size() > 2 && body[1] == ' ' && body[2] >= '1' && body[2] <= '9';
-  }
+  // The first number of the body: how long the key lasts after `key_end`.
+  [[nodiscard]] Millis rest() const;
+  // Whether this is a stored long lock (long_index.h). The rest of any other lock is a part of the agent's
+  // margin, which is the second number of the body.
+  [[nodiscard]] bool is_long() const;
   friend bool operator==(const ValueRecord&, const ValueRecord&) = default;
 };
 
@@ -89,27 +90,6 @@ constexpr Token for_poller(Token token) {
 }
 constexpr bool is_for_poller(Token token) {
   return token.high >> 32U == kPollerMark;
-}
-
-// Some consecutive buckets of the index of long locks (long_index.h).
-struct IndexRange {
-  static constexpr std::uint16_t kBuckets = 1024;
-  std::uint16_t first = 0;
-  std::uint16_t count = kBuckets;
-
-  static constexpr std::uint16_t bucket_of(Token token) {
-    return static_cast<std::uint16_t>(token.low % kBuckets);
-  }
-  friend constexpr bool operator==(const IndexRange&, const IndexRange&) = default;
-};
-
-// A *long lock* is one that lasts longer than max_ttl. An agent that refreshes it does so after
-// refresh_due(). If it has not done so after refresh_overdue(), another agent takes the lock over.
-constexpr Millis refresh_due(Millis max_ttl) {
-  return max_ttl / 5;
-}
-constexpr Millis refresh_overdue(Millis max_ttl) {
-  return max_ttl / 4;
 }
 
 }  // namespace redlock::core

@@ -10,8 +10,8 @@ namespace {
 // Calls `copy` with each field but the token, and its place in the payload. The binding stops compiling if a
 // field is added.
 void each_payload_field(auto& request, auto copy) {
-  auto& [token, step, listing, hand_over, shortens, sets_key, unconfirmed, is_replay, tombstone, announces,
-         version, range, ttl, rest, sets_until, proposal, max_ttl, texts] = request;
+  auto& [token, step, hand_over, shortens, sets_key, unconfirmed, tombstone, version, ttl, rest, sets_until,
+         proposal, max_ttl, texts] = request;
   const auto copy_all = [&copy](auto&... fields) {
     // NOLINTBEGIN(bugprone-sizeof-expression): of `texts`, the pointer is meant
     static_assert((sizeof fields + ...) <= sizeof GuestRequest::payload);
@@ -19,14 +19,14 @@ void each_payload_field(auto& request, auto copy) {
     ((copy(&fields, offset, sizeof fields), offset += sizeof fields), ...);
     // NOLINTEND(bugprone-sizeof-expression)
   };
-  copy_all(step, listing, hand_over, shortens, sets_key, unconfirmed, is_replay, tombstone, announces,
-           version, range, ttl, rest, sets_until, proposal, max_ttl, texts);
+  copy_all(step, hand_over, shortens, sets_key, unconfirmed, tombstone, version, ttl, rest, sets_until,
+           proposal, max_ttl, texts);
 }
 
 }  // namespace
 
 ValueRequest::operator GuestRequest() const {
-  GuestRequest guest{.token = token, .is_vote = is_vote(), .is_cleanup = step == Step::release && !is_replay};
+  GuestRequest guest{.token = token, .is_vote = true, .is_cleanup = step == Step::release};
   each_payload_field(*this, [&guest](const void* field, std::size_t offset, std::size_t size) {
     std::memcpy(&guest.payload[offset], field, size);
   });

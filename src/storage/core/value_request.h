@@ -30,45 +30,27 @@ struct ValueRequest {
     lengthen,
     // Marks the name as a counter (Found::is_counter) for `ttl`, and reads. With `shortens` and no `ttl`,
     // removes the marker.
-    mark_counter,
-    // Lists the long locks (value.h) whose refresh is overdue. The text of the reply has their keys in
-    // hexadecimal digits, one per line.
-    overdue,
-    index  // reads a page of the index of long locks (long_index.h); the request's key is the prefix of the
-           // locks
+    mark_counter
   };
-  // Whether the node adds the lock to its list of refreshed locks, or removes it from that list. Unless this
-  // is `none`, the node also updates its index: that has the lock after a write with a `rest`, and otherwise
-  // does not.
-  enum class Listing : std::uint8_t { none, add, remove };
 
   Token token{};
   Step step = Step::read;
-  Listing listing = Listing::none;
   HandOver hand_over = HandOver::ours;  // release: `ours` or `nobody`
   bool shortens = false;                // write, mark_counter: the TTL may become shorter
   bool sets_key = false;                // write: a missing key is set
   // For a write that no majority has confirmed yet: a node that settles refuses to lengthen the key's TTL, or
-  // to refresh a long lock.
+  // to store a `rest`.
   bool unconfirmed = false;
-  // write, release: the node's former master has accepted this request, so no promise can refuse it. The node
-  // accepts it only while it settles, since afterwards a client may have seen the lock without it.
-  bool is_replay = false;
   bool tombstone = false;  // release: the record stays, and refuses earlier writes
-  bool announces = false;  // index: the node notes that an agent is running, and drops expired entries
   Version version{};
-  IndexRange range{};  // index
   Millis ttl{0};
-  // write: the part of `ttl` that lies after the record's `key_end`; 0 unless the lock is long
+  // write: the part of `ttl` that lies after the record's `key_end` (ValueRecord::rest)
   Millis rest{0};
   Millis sets_until{0};           // write: no key is set after this time of the node's clock; 0: no limit
   Fencing proposal = kNoFencing;  // release: as in RemoveRequest
   Millis max_ttl{0};
   const ValueTexts* texts = nullptr;  // for write and release
 
-  // True if the request is about all long locks.
-  [[nodiscard]] constexpr bool is_listing() const { return step == Step::overdue || step == Step::index; }
-  [[nodiscard]] constexpr bool is_vote() const { return !is_listing() && !is_replay; }
   // NOLINTNEXTLINE(google-explicit-constructor): it can be sent like any other request
   operator GuestRequest() const;
   friend constexpr bool operator==(const ValueRequest&, const ValueRequest&) = default;

@@ -2,11 +2,9 @@
 
 #include <string>
 
-#include "lock/core/base/hex.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/redis/requests/guest_codec.h"
 #include "lock/redis/requests/reading.h"
-#include "storage/core/long_index.h"
 #include "storage/core/value_request.h"
 // The generated definitions of the scripts.
 #include "storage/redis/scripts.inc"
@@ -15,20 +13,12 @@ namespace redlock::redis {
 namespace {
 
 using ValueStep = core::ValueRequest::Step;
-using Listing = core::ValueRequest::Listing;
-
-// Returns the lock's bucket in the index of long locks; empty if the request leaves the index alone.
-std::string bucket_of(const core::ValueRequest& request) {
-  return request.listing == Listing::none ? "" : std::to_string(core::IndexRange::bucket_of(request.token));
-}
 
 const Script* value_script(const core::GuestRequest& guest) {
   const core::ValueRequest request = core::unpack_value(guest);
   if (request.step == ValueStep::write) return &kValueWriteScript;
   if (request.step == ValueStep::release) return &kValueReleaseScript;
-  if (request.step == ValueStep::lengthen) return &kValueLengthenScript;
-  if (request.step == ValueStep::index) return &kValueIndexScript;
-  return request.step == ValueStep::overdue ? &kValueOverdueScript : &kValueReadScript;
+  return request.step == ValueStep::lengthen ? &kValueLengthenScript : &kValueReadScript;
 }
 
 void append_value(const core::GuestRequest& guest, const Target& to) {
@@ -38,7 +28,6 @@ void append_value(const core::GuestRequest& guest, const Target& to) {
   const TokenDigits token(request.token);
   const std::string version = core::version_text(request.version);
   const Digits stay(core::max_key_lifetime(request.max_ttl));
-  const Target any_lock{to.out, to.tag, kAgentKey, to.full_script};
   switch (request.step) {
     case ValueStep::read:
       return append_script(to, script, request.token == Token{} ? Text() : Text(token), Text(), stay);
@@ -47,27 +36,17 @@ void append_value(const core::GuestRequest& guest, const Target& to) {
     case ValueStep::promise:
       return append_script(to, script, token, Text(version).substr(0, 30), stay);
     case ValueStep::write:
-      return append_script(
-          to, script, token, version, Digits(request.ttl), flag(request.shortens),
-          request.sets_key ? Text(Digits(request.sets_until)) : Text(), stay, request.texts->body,
-          request.texts->note, bucket_of(request), request.listing == Listing::add ? core::hex(to.name) : "",
-          Digits(core::refresh_overdue(request.max_ttl)), flag(request.unconfirmed), Digits(request.rest),
-          request.rest > core::Millis{0} ? version + ' ' + core::escape_key(to.name) : "",
-          flag(request.is_replay));
+      return append_script(to, script, token, version, Digits(request.ttl), flag(request.shortens),
+                           request.sets_key ? Text(Digits(request.sets_until)) : Text(), stay,
+                           request.texts->body, request.texts->note, flag(request.unconfirmed),
+                           Digits(request.rest));
     case ValueStep::release:
       return append_script(to, script, token, to.excluded(core::kNobody), Digits(request.proposal),
                            Digits(request.max_ttl),
                            Text(request.hand_over == core::HandOver::ours ? "2" : "0"), version,
-                           request.tombstone ? Text(request.texts->body) : Text(), stay, bucket_of(request),
-                           flag(request.is_replay));
+                           request.tombstone ? Text(request.texts->body) : Text(), stay);
     case ValueStep::lengthen:
       return append_script(to, script, token, Digits(request.ttl), stay);
-    case ValueStep::index:
-      return append_script(any_lock, script, core::escape_key(to.name), std::to_string(request.range.first),
-                           std::to_string(request.range.count), std::to_string(core::IndexPage::kMaxBytes),
-                           request.announces ? Text(Digits(core::agent_timeout(request.max_ttl))) : Text());
-    case ValueStep::overdue:
-      return append_script(any_lock, script, stay);
   }
 }
 

@@ -1,8 +1,6 @@
 // Executes the agent's requests (storage/core/value_request.h) on Redis, with the scripts in scripts/.
 #pragma once
 
-#include <string_view>
-
 #include "lock/redis/scripts.h"
 
 namespace redlock::redis {
@@ -12,9 +10,5 @@ void install_value_codec();
 
 // These scripts may write several keys, the lock's own first.
 extern const Script &kValueReadScript, &kValueWriteScript, &kValueReleaseScript, &kValueLengthenScript;
-extern const Script &kValueOverdueScript, &kValueIndexScript;
-
-// Exists while an agent audits long locks. It is the first key of the scripts that concern all of them.
-inline constexpr std::string_view kAgentKey = "redlock:agent";
 
 }  // namespace redlock::redis

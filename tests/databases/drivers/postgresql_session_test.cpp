@@ -88,7 +88,7 @@ TEST_F(PostgresqlSessions, OnlyAHoldersNoteIsRemovedWithoutWaitingForTheDisk) {
   };
   const std::string token(32, 'a');
   EXPECT_EQ(commit_mode_of_removal("value1:" + token), "null");
-  EXPECT_EQ(commit_mode_of_removal("index10000" + token), "null");
+  EXPECT_EQ(commit_mode_of_removal("counter1:1"), "null");
   EXPECT_EQ(commit_mode_of_removal(token), "off");
   EXPECT_NE(first(client, kCommitMode), "off") << "the next grant must be durable";
 }

@@ -190,12 +190,8 @@ struct Dialect {
   // $1 to $6 as for `write`, $7 name of a note, $8 its text, $9 its TTL in ms, $10 messages. Changes both the
   // lock's row and the note, or neither.
   Statement write_value;
-  // $1 time in ms. Returns the texts of up to 1000 notes long1:TOKEN that expire within this time. These
-  // notes list the long locks that agents refresh.
-  Statement overdue;
-  // $1, $2 names of notes, $3 how many. Reads the index of long locks: the live notes between these names,
-  // whose texts are a token, a version of 40 digits, and a key in hexadecimal digits. Returns each note's
-  // text and TTL, and the owner and TTL of its lock.
+  // $1, $2 names of notes, $3 how many. Reads the index of long locks (storage/core/long_index.h): the live
+  // notes between these names. Returns each note's text, and the owner and TTL of its lock.
   Statement index;
 
   // ---- maintenance and renewal

@@ -77,12 +77,8 @@ inline Dialect common_statements(Placeholders placeholders) {
       make(row + ", (SELECT {note}" + live_note + "'value1:' || coalesce($2{text}, l.owner)), (SELECT 1" +
            live_note + "'value1:' || l.owner), (SELECT {note}" + live_note +
            "l.owner), (SELECT expires - {ms}" + live_note + "$3{text}) FROM {with lock}");
-  d.overdue = make(
-      "SELECT {note} FROM redlock_notes WHERE token > 'long' AND token < 'lonh'"
-      " AND expires BETWEEN {ms} AND {ms} + $1{bigint} LIMIT 1000");
   d.index = make(
-      "SELECT n.{note}, n.expires - {ms}, l.owner, l.expires - {ms} FROM (SELECT {note}, expires FROM "
-      "redlock_notes"
+      "SELECT n.{note}, l.owner, l.expires - {ms} FROM (SELECT {note} FROM redlock_notes"
       " WHERE token > $1{text} AND token < $2{text} AND expires > {ms} LIMIT $3{bigint}) n"
       " LEFT JOIN redlock_locks l ON l.name = {indexed key}");
   d.old_rows.page = make(

@@ -314,7 +314,7 @@ void LockTable::trim(Connection& connection, const std::string& key, const core:
         Row cells = outcome.rows.front();
         const auto facts = cells.size() > kFacts + kNoteColumns ? read_facts(cells, {}, {}) : std::nullopt;
         if (!facts || facts->reading.mark.settings != ours) return;
-        // No other library writes to this table, so every row but the agent's long locks is a lease.
+        // No other library writes to this table, so every row but a stored long lock is a lease.
         const auto value =
             core::read_record(core::unhex(cells[cells.size() - kNoteColumns].value_or("")).value_or(""));
         if (value && value->is_long()) return;
@@ -323,7 +323,8 @@ void LockTable::trim(Connection& connection, const std::string& key, const core:
         auto row = read_row(cells, std::chrono::floor<core::Millis>(clock));
         if (!row || !row->version) return;
         const record::LockRecord before = row->record;
-        record::trim(row->record, clock, core::max_key_lifetime(ours.max_ttl));
+        const core::Millis rest = value ? value->rest() : core::Millis{0};
+        record::trim(row->record, clock, core::max_key_lifetime(ours.max_ttl) + rest);
         if (row->record == before) return;
         RowUpdate update = plan_rewrite(driver_, key, *row, row->record);
         // If somebody has changed the row meanwhile, this does nothing. The client trims again after its next

@@ -1,6 +1,5 @@
 #include "databases/sql/table/value_call.h"
 
-#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <utility>
@@ -14,36 +13,14 @@
 #include "databases/sql/table/row_update.h"
 #include "lock/core/base/hex.h"
 #include "lock/os/clocks.h"
-#include "storage/core/long_index.h"
 
 namespace redlock::sql {
 namespace {
-
-// The names of the notes in a bucket of the index of long locks begin with this. All have the same number of
-// digits.
-std::string index_prefix(int bucket) {
-  return "index" + std::to_string(10'000 + bucket);
-}
 
 // A key can be longer than the name of a note, so this name has the key's FNV-1a hash. A collision only
 // causes an error.
 std::string counter_note(std::string_view key) {
   return "counter1:" + std::to_string(fnv1a(key));
-}
-
-std::optional<core::IndexEntry> read_index_row(const Row& row) {
-  constexpr std::size_t kTokenDigits = 32;
-  constexpr std::size_t kVersionDigits = 40;
-  const std::string text = row.at(0).value_or("");
-  if (text.size() < kTokenDigits + kVersionDigits) return std::nullopt;
-  const auto token = Token::parse(text.substr(0, kTokenDigits));
-  const auto key = core::unhex(text.substr(kTokenDigits + kVersionDigits));
-  if (!token || !key) return std::nullopt;
-  const auto ttl = [](const Cell& cell) {
-    return core::Millis{std::max<std::int64_t>(number(cell).value_or(0), 0)};
-  };
-  return core::IndexEntry{*token, *key, text.substr(kTokenDigits, kVersionDigits), ttl(row.at(1)),
-                          row.at(2) == token->to_string() ? ttl(row.at(3)) : core::Millis{0}};
 }
 
 class ValueCall : public std::enable_shared_from_this<ValueCall> {
@@ -62,14 +39,6 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   }
 
   void read() {
-    if (request_.step == Step::overdue)
-      return execute(dialect_.overdue, {(stay() - core::refresh_overdue(request_.max_ttl)).count()},
-                     &ValueCall::on_overdue);
-    if (request_.step == Step::index)
-      return execute(dialect_.index,
-                     {index_prefix(request_.range.first),
-                      index_prefix(request_.range.first + request_.range.count), kMaxIndexRows},
-                     &ValueCall::on_index);
     sent_ = os::read_clocks();
     execute(
         dialect_.read_value,
@@ -79,18 +48,12 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
 
  private:
   using Step = core::ValueRequest::Step;
-  using Listing = core::ValueRequest::Listing;
   using Next = void (ValueCall::*)(const Outcome&);
   // The limit of conflicts with other transactions for one request. Each conflict means that another client
   // progressed.
   static constexpr int kMaxTries = 200;
-  static constexpr std::int64_t kMaxIndexRows = 1500;
-  static constexpr const char* kAgentNote = "running";
 
   [[nodiscard]] core::Millis stay() const { return core::max_key_lifetime(request_.max_ttl); }
-  [[nodiscard]] Parameters agent_note() const {
-    return {std::string(kAgentNote), std::string("1"), core::agent_timeout(request_.max_ttl).count()};
-  }
 
   void execute(const Statement& statement, Parameters parameters, Next next) {
     connection_.execute(statement, std::move(parameters), [self = shared_from_this(), next](Outcome outcome) {
@@ -102,28 +65,6 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   void again() {
     if (++tries_ < kMaxTries) return read();
     done_({{core::ReplyKind::failed, Cause::other}, "too many concurrent changes to this lock"});
-  }
-
-  void on_overdue(const Outcome& outcome) {
-    LockReply answer{{core::ReplyKind::granted}};
-    for (const Row& row : outcome.rows) answer.text += row.at(0).value_or("") + '\n';
-    done_(std::move(answer));
-  }
-
-  void on_index(const Outcome& outcome) {
-    page_ = {.overflows = std::ssize(outcome.rows) == kMaxIndexRows && request_.range.count > 1};
-    for (const Row& row : outcome.rows)
-      if (auto entry = read_index_row(row); entry && entry->key.starts_with(key_) && !page_.overflows)
-        page_.entries.push_back(std::move(*entry));
-    if (page_.entries.empty()) return on_agent_note({});
-    if (!request_.announces)
-      return execute(dialect_.notes, {std::string(kAgentNote)}, &ValueCall::on_agent_note);
-    execute(dialect_.note, agent_note(), &ValueCall::on_agent_note);
-  }
-
-  void on_agent_note(const Outcome& outcome) {
-    page_.has_agent = request_.announces || !outcome.rows.empty();
-    done_({{core::ReplyKind::granted}, core::index_text(page_)});
   }
 
   void on_read(const Outcome& outcome) {
@@ -146,7 +87,6 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     if (!row || context.record.has_value() != notes[0].has_value())
       return done_({{core::ReplyKind::failed, Cause::wrong_type},
                     "the lock's rows contain data that redlock did not write"});
-    was_long_ = row->record.key && row->record.key->expires - clock > stay();
     HandOverList messages;
     record::ValueResult result =
         record::execute(row->record, context, request_, clock,
@@ -188,25 +128,11 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     execute(dialect_.write_value, std::move(parameters), &ValueCall::on_written);
   }
 
-  // No grant depends on the holder's note or on the directories of long locks. So separate statements
-  // change them afterwards.
+  // No grant depends on the holder's note, so separate statements change it afterwards.
   void plan_notes(bool has_record) {
     const auto plan = [this](const Statement& statement, Parameters parameters) {
       afterwards_.emplace_back(&statement, std::move(parameters));
     };
-    if (request_.listing == Listing::add)
-      plan(dialect_.note, {"long1:" + token_, core::hex(key_), stay().count()});
-    if (request_.listing == Listing::remove) plan(dialect_.forget, {"long1:" + token_});
-    if (request_.listing != Listing::none) {
-      const std::string entry = index_prefix(core::IndexRange::bucket_of(request_.token)) + token_;
-      if (request_.rest > core::Millis{0}) {
-        plan(dialect_.note, {entry, token_ + core::version_text(request_.version) + core::hex(key_),
-                             answer_.reply.time_left.count()});
-        if (!was_long_) plan(dialect_.note, agent_note());  // the next audit may be seconds away
-      } else {
-        plan(dialect_.forget, {entry});
-      }
-    }
     if (!has_record) plan(dialect_.forget, {"value1:" + token_});
     if (request_.step == Step::release) return plan(dialect_.forget, {token_});
     if (texts_.note.empty()) return plan(dialect_.prolong, {token_, record_ttl_.count()});
@@ -235,9 +161,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   const Answered done_;
   core::Instant sent_;  // when the rows were asked for
   int tries_ = 0;
-  bool was_long_ = false;  // the key had a long lifetime before this request
   core::Millis record_ttl_{0};
-  core::IndexPage page_;
   LockReply answer_;  // valid once the rows are written
   std::vector<std::pair<const Statement*, Parameters>> afterwards_;
 };

@@ -1,12 +1,12 @@
 // What the client knows about each node: its connection, the guard's latest verdict, and its role. Only the
-// nodes' events change it. It yields hints and advice, and tells the agent of failovers. Whether a vote
+// nodes' events change it. It yields hints and advice. Whether a vote
 // counts is decided by the check that follows that vote.
 #pragma once
 
-#include "lock/client/nodes/failover_history.h"
 #include "lock/client/nodes/role_watch.h"
 #include "lock/core/base/node.h"
 #include "lock/core/base/time.h"
+#include "lock/core/guard/clock_watch.h"
 #include "lock/core/guard/guard.h"
 #include "lock/core/vote/quorum.h"
 
@@ -25,7 +25,6 @@ class NodeStates {
     up_.remove(node);
     down_.add(node);
     voting_.remove(node);
-    failovers_.on_down(node);
   }
   // A node that has yet to begin settling may be refusing writes. Only a real attempt shows its error.
   void on_verdict(core::Node node, const core::NodeVerdict& verdict, const core::Reading& check) {
@@ -33,16 +32,16 @@ class NodeStates {
     have_voted_ = have_voted_ || voting_.has(node);
     settling_.set(node, verdict.cause == Cause::settling && check.settling);
     if (settling_.has(node)) settles_until_[node] = check.sent + verdict.time_left;
-    failovers_.on_check(node, check);
+    if (check.failed == Cause::none) clocks_[node] = {check.sent, check.received, check.node_time};
   }
   void on_verified(core::Node node, Cause verdict, const core::Verification& found) {
     const core::Reading& reading = found.reading;
     on_refusal(node, verdict);
     strangers_.set(node, found.may_be_stranger());
-    failovers_.on_verified(node, verdict, found);
     if (reading.failed != Cause::none) return;
     masters_.set(node, reading.master);
     with_replicas_.set(node, reading.replicas > 0);
+    promoted_.set(node, reading.was_replica && !reading.from_snapshot);
   }
   void on_reply(core::Node node, const core::Reply& reply) {
     reply.is_vote() && reply.counted() ? former_masters_.remove(node) : on_refusal(node, reply.cause);
@@ -61,7 +60,8 @@ class NodeStates {
   [[nodiscard]] core::NodeSet absent(core::Instant now) const {
     return down_ | former_masters_ | settling(now);
   }
-  [[nodiscard]] const FailoverHistory& failovers() const { return failovers_; }
+  // From the node's latest check or verification. Its node_time is 0 before the first.
+  [[nodiscard]] const core::ClockSample& clock(core::Node node) const { return clocks_[node]; }
 
   // ---- for the advice in errors
   [[nodiscard]] bool lacks_sentinels() const { return !strangers_.empty(); }
@@ -71,9 +71,7 @@ class NodeStates {
   [[nodiscard]] bool may_list_replicas() const {
     return !with_replicas_.empty() && masters_.count() < quorum_;
   }
-  [[nodiscard]] bool may_have_failed_over() const {
-    return !(with_replicas_ | failovers_.promoted()).empty();
-  }
+  [[nodiscard]] bool may_have_failed_over() const { return !(with_replicas_ | promoted_).empty(); }
 
  private:
   void on_refusal(core::Node node, Cause cause) {
@@ -87,10 +85,11 @@ class NodeStates {
   bool have_voted_ = false;
   core::NodeSet settling_;
   core::PerNode<core::Instant> settles_until_{};
+  core::PerNode<core::ClockSample> clocks_{};
   core::NodeSet former_masters_;  // since their last vote, so a new connection probably does not help
   core::NodeSet masters_;
   core::NodeSet with_replicas_;
-  FailoverHistory failovers_;
+  core::NodeSet promoted_;   // their server has received data from a master since it started
   core::NodeSet strangers_;  // empty servers that too few Sentinels name (S19)
 };
 

@@ -217,7 +217,6 @@ struct Verification {
   std::string only_replica{};
   ServerId promoted_from{};
   Naming naming = Naming::confirmed;
-  std::string named_address{};  // "host:port", if Sentinels or a cluster have named the server
 
   // Whether this may be an unrelated server that a stale Sentinel names. Members of the node inherit its
   // mark.

@@ -81,7 +81,6 @@ class Connection {
   // Call this with each verification. It may show that the client should look for another master.
   void on_verified(const core::Verification& found) { locator_.on_verified(found); }
   [[nodiscard]] core::Naming naming() const { return locator_.naming(); }
-  [[nodiscard]] std::string named_address() const { return locator_.named(); }
   void set_subscriber(core::Waiter waiter, Pipeline::OnMessage heard) {
     pipeline_.set_subscriber(waiter, std::move(heard));
   }

@@ -81,7 +81,6 @@ Connection::Events RedisNode::connection_events() {
 core::Verification RedisNode::completed(core::Verification found) {
   found.set_lock_space(connection_.url().database);
   found.naming = connection_.naming();
-  found.named_address = connection_.named_address();
   connection_.on_verified(found);
   if (slot_) {
     slot_->watch.complete(found);

@@ -4,8 +4,9 @@
 --
 -- The script cuts only what is provably a lease under our max_ttl (rule I1 in docs/internals/protocol.md). The node's
 -- mark must have our settings. The key must be a shared lock, or a token with a holder's note or an agent's record,
--- since the tokens of other libraries can look like ours. A long lock of the agent is never cut: in its record, the
--- first number of the body is not 0.
+-- since the tokens of other libraries can look like ours. The body of a record begins with "KIND REST SLACK". The key may
+-- outlast the limit by REST, which is a part of the agent's margin, SLACK. A larger REST shows a stored long lock, which
+-- is never cut.
 local TTL_LIMIT = ARGV[1]
 local SETTINGS = ARGV[2]  -- our deployment settings, as they appear in the mark
 
@@ -25,6 +26,8 @@ if string.sub(owner, 1, SHARED_HEADER_SIZE) == SHARED_HEADER then
 end
 if #owner ~= TOKEN_SIZE then return 0 end
 local record = redis.call('GET', AGENT_RECORD_PREFIX .. owner)
-if record and string.find(record, '^. [1-9]', AGENT_BODY_FROM) then return 0 end
 if not record and redis.call('PTTL', NOTE_PREFIX .. owner) == NO_SUCH_KEY then return 0 end
-return redis.call('PEXPIRE', LOCK_KEY, TTL_LIMIT)
+local rest, slack = string.match(record or '', '^. (%d+) ?(%d*)', AGENT_BODY_FROM)
+rest, slack = tonumber(rest or '') or 0, tonumber(slack or '') or 0
+if rest > slack or redis.call('PTTL', LOCK_KEY) <= TTL_LIMIT + rest then return 0 end
+return redis.call('PEXPIRE', LOCK_KEY, string.format('%.0f', TTL_LIMIT + rest))

@@ -5,13 +5,11 @@ local TOKEN = ARGV[1]  -- the first five arguments are those of release.lua
 local VERSION = ARGV[6]
 local TOMBSTONE = ARGV[7]  -- the body of a record that stays; empty: the record is deleted
 local STAY = ARGV[8]  -- how long a record stays
-local BUCKET = ARGV[9]  -- see parts/long_locks.lua; empty: the lock is not listed
-local IS_REPLAY = ARGV[10]  -- as in value_write.lua
 local NO_KEY_END = '0000000000000'
 --include storage/redis/scripts/parts/record.lua
 
 local owner, record_key, record, now = read_lock(TOKEN)
-if refuses(record, VERSION, IS_REPLAY == '1') then return found(TOKEN, owner, record, now) end
+if refuses(record, VERSION) then return found(TOKEN, owner, record, now) end
 local reply = owner == TOKEN and {DONE, 0, now} or found(TOKEN, owner, record, now)
 
 local function release()
@@ -25,10 +23,5 @@ if TOMBSTONE == '' then
 else
   redis.call('DEL', NOTE_PREFIX .. TOKEN)
   redis.call('SET', record_key, promised(record, VERSION) .. NO_KEY_END .. VERSION .. TOMBSTONE, 'PX', STAY)
-end
-if BUCKET ~= '' then
-  --include storage/redis/scripts/parts/long_locks.lua
-  update_index(TOKEN, BUCKET, now, STAY, '', 0)
-  update_refreshes(TOKEN, BUCKET, now, STAY, '', 0)
 end
 return reply

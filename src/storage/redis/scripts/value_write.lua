@@ -10,19 +10,14 @@ local SETS_UNTIL = ARGV[5]  -- until when, by the node's clock, a missing key is
 local STAY = ARGV[6]  -- how long a record stays
 local BODY = ARGV[7]
 local NOTE = ARGV[8]  -- the holder's note; empty: the stored one stays
-local BUCKET = ARGV[9]  -- see parts/long_locks.lua, also for REFRESHED, WAIT and INDEXED; empty: the directories stay unchanged
-local REFRESHED = ARGV[10]
-local WAIT = ARGV[11]
-local UNCONFIRMED = ARGV[12]  -- "1": no majority has confirmed this write, so a settling node refuses a long or longer TTL
-local REST = ARGV[13]  -- the part of TTL after the record's key_end. Unless it is 0, a repeated write lengthens the key
-local INDEXED = ARGV[14]
-local IS_REPLAY = ARGV[15]  -- "1": a former master has accepted this write, so a settling node takes it despite promises
+local UNCONFIRMED = ARGV[9]  -- "1": no majority has confirmed this write, so a settling node refuses a longer TTL or a REST
+local REST = ARGV[10]  -- the part of TTL after the record's key_end. Unless it is 0, a repeated write lengthens the key
 local CLOCK_TOLERANCE = 2
 --include storage/redis/scripts/parts/record.lua
 
 local token = TOKEN
 local owner, record_key, record, now = read_lock(token)
-if refuses(record, VERSION, IS_REPLAY == '1') or owner and owner ~= token then return found(token, owner, record, now) end
+if refuses(record, VERSION) or owner and owner ~= token then return found(token, owner, record, now) end
 local is_first_version = tonumber(VERSION) == 1
 if is_first_version and redis.call('PTTL', INCR_MARKER_KEY) > NO_SUCH_KEY then return found(token, owner, record, now) end
 
@@ -46,9 +41,7 @@ else
   redis.call('PEXPIRE', LOCK_KEY, string.format('%.0f', left))
 end
 
--- A replay may keep a longer TTL, but the next holder's replay must be able to tell when the lock has ended.
-local recorded = IS_REPLAY == '1' and tonumber(TTL) or left
-local key_end, kept = string.format('%013.0f', math.max(now + recorded - REST, 0)), record_ttl(left, STAY)
+local key_end, kept = string.format('%013.0f', math.max(now + left - REST, 0)), record_ttl(left, STAY)
 redis.call('SET', record_key, promised(record, VERSION) .. key_end .. VERSION .. BODY, 'PX', kept)
 if NOTE == '' then
   redis.call('PEXPIRE', NOTE_PREFIX .. token, kept)
@@ -65,10 +58,5 @@ if string.sub(token, 1, POLLER_MARK_SIZE) == POLLER_MARK then
     leave_queue(queue, token)
     store_queue(queue)
   end
-end
-if BUCKET ~= '' then
-  --include storage/redis/scripts/parts/long_locks.lua
-  update_index(token, BUCKET, now, STAY, INDEXED, left)
-  update_refreshes(token, BUCKET, now, STAY, REFRESHED, WAIT)
 end
 return {DONE, left, now}

@@ -216,5 +216,10 @@ TEST_F(ServerTrim, LeavesALongLockOfTheAgent) {
   EXPECT_TRUE(cuts());
 }
 
+TEST_F(ServerTrim, CutsALockWhoseRestIsTheAgentsMargin) {  // I1
+  store_record("s 1063 1063 1 1\nvalue");
+  EXPECT_TRUE(cuts());
+}
+
 }  // namespace
 }  // namespace redlock::redis

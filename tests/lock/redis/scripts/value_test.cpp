@@ -5,8 +5,6 @@
 #include <random>
 
 #include "databases/record/values.h"
-#include "lock/core/base/hex.h"
-#include "storage/core/long_index.h"
 #include "storage/core/value_request.h"
 #include "storage/redis/value_codec.h"
 #include "tests/lock/redis/scripts/queue_fixture.h"
@@ -29,7 +27,6 @@ class ServerValues : public QueueFixture {
     request.shortens = below(2) == 0;
     request.sets_key = below(3) != 0;
     request.unconfirmed = below(2) == 0;
-    request.is_replay = below(4) == 0;
     request.tombstone = below(2) == 0;
     request.version = {{below(3), 4'000'000'000U, below(2)}, 1 + below(3)};
     request.ttl = kLongTtl * (1 + below(3));
@@ -140,77 +137,6 @@ TEST_F(ServerValues, CounterMarkerRefusesOnlyAcquisitions) {
   mark(1h, false);
   EXPECT_EQ(write({{}, 3}).reply.kind,
             core::ReplyKind::granted);  // restores a lock that a majority has granted
-}
-
-TEST_F(ServerValues, LongLockIsListedOnceItIsOverdue) {
-  const auto overdue = [this] {
-    return wire_.ask(Ask{.step = Ask::Step::overdue, .max_ttl = kQueueMaxTtl}, "").text;
-  };
-  Ask write{.token = kHolder,
-            .step = Ask::Step::write,
-            .listing = Ask::Listing::add,
-            .sets_key = true,
-            .version = {{}, 1},
-            .ttl = kLongTtl,
-            .max_ttl = kQueueMaxTtl,
-            .texts = &texts_};
-  ask(write);
-  EXPECT_EQ(overdue(), "");
-  const std::string list = "redlock:long1:7";
-  const std::string line = wire_.command({"GET", list}).text;
-  wire_.command({"SET", list, std::to_string(clock() / 1000 - 1) + line.substr(13)});
-  EXPECT_EQ(overdue(), core::hex(key_) + "\n");
-  ++write.version.write;
-  ask(write);
-  EXPECT_EQ(overdue(), "");
-  EXPECT_EQ(wire_.command({"GET", list}).text.size(), line.size());
-  write.step = Ask::Step::release;
-  write.listing = Ask::Listing::remove;
-  ask(write);
-  EXPECT_EQ(wire_.command({"DBSIZE"}).integer, 0);
-}
-
-TEST_F(ServerValues, IndexShowsWhatHasBecomeOfALongLocksKey) {
-  const std::string key = "a b:odd\n%41";
-  const auto page = [this](const std::string& prefix, bool announces = false) {
-    const Ask read{.step = Ask::Step::index, .announces = announces, .max_ttl = 30s};
-    return core::read_index(wire_.ask(read, prefix).text).value();
-  };
-  wire_.ask(Ask{.token = kHolder,
-                .step = Ask::Step::write,
-                .listing = Ask::Listing::remove,
-                .sets_key = true,
-                .version = {{}, 3},
-                .ttl = 1h,
-                .rest = 1h - 30s,
-                .max_ttl = 30s,
-                .texts = &texts_},
-            key);
-  const core::IndexEntry entry = page("a b:").entries.at(0);
-  EXPECT_EQ(entry,
-            (core::IndexEntry{kHolder, key, core::version_text({{}, 3}), entry.expected_ttl, entry.ttl}));
-  EXPECT_GT(std::min(entry.ttl, entry.expected_ttl), 59min);
-  EXPECT_TRUE(page("other:").entries.empty());
-  EXPECT_TRUE(page("").has_agent);
-  wire_.command({"DEL", "redlock:agent"});
-  EXPECT_FALSE(page("").has_agent);
-  page("", true);
-  EXPECT_TRUE(page("").has_agent);
-  wire_.command({"PEXPIRE", key, "30000"});
-  EXPECT_LE(page("").entries.at(0).ttl, 30s);
-  wire_.command({"SET", key, "another", "PX", "30000"});
-  EXPECT_EQ(page("").entries.at(0).ttl, 0s);
-
-  const std::string bucket = "redlock:index1:" + std::to_string(core::IndexRange::bucket_of(kHolder));
-  const std::string line = wire_.command({"GET", bucket}).text;
-  const std::string expired = "0000000000001" + line.substr(13);
-  wire_.command({"SET", bucket, expired + line + expired});
-  EXPECT_EQ(page("").entries.size(), 1U);
-  EXPECT_NE(wire_.command({"GET", bucket}).text, line) << "only agents drop entries";
-  page("", true);
-  EXPECT_EQ(wire_.command({"GET", bucket}).text, line);
-  wire_.command({"SET", bucket, std::string(core::IndexPage::kMaxBytes + 1, '1')});
-  EXPECT_TRUE(page("").overflows);
 }
 
 TEST_F(ServerValues, OnlyWaitersOfTheLibraryContestALock) {

@@ -34,9 +34,8 @@ local function promised(record, version)
   return before and before > epoch and before or epoch
 end
 
-local function refuses(record, version, is_replay)
+local function refuses(record, version)
   if record and string.sub(record, VERSION_FROM, VERSION_TO) > version then return true end
-  if is_replay then return redis.call('PTTL', SETTLING_KEY) == NO_SUCH_KEY end
   return record and string.sub(record, 1, EPOCH_SIZE) > string.sub(version, 1, EPOCH_SIZE)
 end
 
