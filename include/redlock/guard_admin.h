@@ -93,8 +93,8 @@ struct Init {
 // these nodes. Each must answer, be a master, not be `evicting`, and be a separate server.
 //
 // Without options, no node may have a mark yet, as in a new deployment. `force` and `force_nodes` also accept
-// marks of this deployment. They are refused if a long lock of an agent may be held, but would not be on a
-// majority of the nodes.
+// marks of this deployment. They are refused while the nodes store a long lock (see LongLocks), or if that
+// cannot be checked.
 //
 // It is safe to run two such calls at the same time. Error: invalid.
 REDLOCK_API expected<Init, Error> init(const ClientOptions& options, const InitOptions& call = {});
@@ -109,7 +109,10 @@ struct ReconfigureOptions {
 
 // Writes a new number of nodes, max_ttl and deployment name to all nodes, and makes them settle. While they
 // settle, no client gets a lock. So clients with the new settings begin only after all old locks have
-// expired. It checks the nodes and long locks as init() does, but accepts any mark. Error: invalid.
+// expired. It checks the nodes as init() does, but accepts any mark.
+//
+// Long locks (see LongLocks) stay held. If the call adds or removes a node, it is refused while one of them
+// outlasts the settling, or if that cannot be checked. Error: invalid.
 REDLOCK_API expected<Init, Error> reconfigure(const ClientOptions& options,
                                               const ReconfigureOptions& call = {});
 
@@ -122,11 +125,11 @@ struct HealOptions {
 // Gives these nodes, by URL or label, the settings of `options`, and makes them settle. Use it for a corrupt
 // mark, or if a client with other settings has marked an emptied node and no other client repaired that in
 // time. That client may hold a lease there, so the call first closes the node and blocks for that client's
-// max_ttl. If it may hold a long lock, the call fails and leaves the node closed. The other nodes stay as
-// they are.
+// max_ttl. The other nodes stay as they are.
 //
 // Nothing is written unless each of these nodes is `mismatched` and belongs to the deployment, and a majority
-// of all nodes has the settings of `options`. Error: invalid.
+// of all nodes has the settings of `options`. The call is also refused while the nodes store a long lock (see
+// LongLocks), or if that cannot be checked. Error: invalid.
 REDLOCK_API expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes,
                                        const HealOptions& call = {});
 
@@ -161,9 +164,24 @@ struct NodeStatus {
   Cause cause = Cause::none;  // for refused and unreachable; not_listed for a mismatched outsider
   std::string text;           // the server's message, or for mismatched: which settings differ
   std::string product;        // "redis", "valkey", "dragonfly", "postgresql", "mariadb", "sqlite", ...
-  // How many long locks of agents this node lacks. Until agents have repaired them, do not restart another
-  // node.
-  std::size_t missing_long_locks = 0;
+};
+
+// A lock whose key outlasts the time for which a node settles. Only agents up to version 0.8 grant such
+// locks.
+struct LongLock {
+  std::string key;   // with its prefix
+  std::string name;  // empty if the key does not begin with ClientOptions::prefix
+  std::optional<std::chrono::milliseconds> time_left;  // not set if the lock never expires
+};
+
+// The long locks of all prefixes, on any node that answers. Settling does not protect them: if nodes lose
+// their data, a second client can get such a lock. So let them expire, release them or break them before you
+// restart or replace a node.
+struct LongLocks {
+  std::size_t count = 0;
+  std::vector<LongLock> longest{};  // up to ten of them, in the order of falling time left
+  bool complete = false;            // otherwise there may be more: too few nodes answered, or `error` is set
+  std::string error{};              // why a node that answers could not be checked, in one line
 };
 
 // The state of all nodes, and whether clients can get locks.
@@ -179,11 +197,12 @@ struct Status {
   // is none.
   std::string leaving;
   std::string joining;
+  LongLocks long_locks{};  // only with StatusOptions::count_locks
 };
 
 // The options of status().
 struct StatusOptions {
-  // Count the locks on each node, and the long locks that it lacks. That reads up to 20 000 keys and all long
+  // Count the locks on each node, and find the long locks. That reads up to 20 000 keys and all long
   // locks, so leave it out if you call status() often.
   bool count_locks = true;
 };

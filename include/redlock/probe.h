@@ -23,16 +23,9 @@ struct Probed {
   // As status() shows it. A `ready` node may still not vote, for example if another node has other settings.
   GuardState state = GuardState::unreachable;
   std::optional<std::chrono::milliseconds> votes_in{};  // only if time alone is missing
-  // If it does not vote: the reason, in one line. If it does: empty, or a warning.
-  std::string why{};
+  std::string why{};                                    // if it does not vote: the reason, in one line
   // The node has no mark, and is the only one in ClientOptions::nodes. It needs ProbeOptions::single.
   bool needs_single = false;
-
-  // The node has settled, but agents have yet to repair long locks on it. `votes` stays false until they
-  // have.
-  [[nodiscard]] bool awaits_repair() const {
-    return !votes && state == GuardState::ready && votes_in == std::chrono::milliseconds{0};
-  }
 };
 
 // The options of probe().
@@ -49,8 +42,7 @@ struct ProbeOptions {
 
 // Writes to no other node. It writes nothing if a node that answers has other settings than `options`, or if
 // the nodes' list lacks this one. Before it marks an empty node, it waits for a majority of the nodes, but no
-// longer than the connect timeout. The other nodes need not run yet. If they do, a majority must show that
-// this one lacks no long locks. Errors: invalid, overloaded.
+// longer than the connect timeout. The other nodes need not run yet. Errors: invalid, overloaded.
 REDLOCK_API expected<Probed, Error> probe(const ClientOptions& options, const ProbeOptions& call);
 
 }  // namespace redlock::admin

@@ -5,7 +5,6 @@
 #pragma once
 
 #include <chrono>
-#include <cstddef>
 #include <functional>
 #include <stop_token>
 #include <string>
@@ -29,7 +28,6 @@ struct ReplaceProgress {
   Stage stage = Stage::leaving;
   std::chrono::milliseconds left{0};   // for waiting: how long it still takes
   std::vector<std::string> missing{};  // for leaving and joining: silent nodes that it waits for
-  std::size_t long_locks = 0;          // for leaving and joining: so many still need a repair by an agent
 };
 
 // The options of replace().
@@ -49,19 +47,13 @@ struct ReplaceOptions {
 struct Replaced {
   std::vector<std::string> nodes;  // those that vote now
   bool changed = true;             // false if the new node voted already, and the old one did not
-  // The nodes store long locks. Agents copy them to the new node once their node list names it; probe() waits
-  // for that.
-  bool has_long_locks = false;
 };
 
 // Returns when the new node votes, after little more than max_ttl. If the call is interrupted, the other
 // nodes go on to serve all clients, and the same call completes the replacement.
 //
-// If a long lock of an agent needs the old node for its majority, the call first waits for agents to repair
-// it.
-//
-// Errors: invalid, also if the old node does not answer and `old_is_off` is not set, or if no agent repairs
-// such a lock; cancelled.
+// Errors: invalid, also if the old node does not answer and `old_is_off` is not set, or while the nodes store
+// a long lock (LongLocks in guard_admin.h), or if that cannot be checked; cancelled.
 REDLOCK_API expected<Replaced, Error> replace(const ClientOptions& options, const ReplaceOptions& call);
 
 }  // namespace redlock::admin

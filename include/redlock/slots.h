@@ -31,14 +31,6 @@ struct ProposedSlot {
 // other's locks. Errors: invalid, no_quorum, overloaded.
 REDLOCK_API expected<std::vector<ProposedSlot>, Error> propose_slots(const ClientOptions& options);
 
-// How much of the room for the agents' long locks is in use, estimated from a sample.
-struct LongLockUsage {
-  static constexpr double kWarningRatio = 0.6;
-
-  double ratio = 0;             // at 1, agents refuse further locks of the largest group
-  std::string largest_group{};  // the first word of the names in that group
-};
-
 // The result of status_with_masters().
 struct StatusWithMasters {
   Status status;
@@ -48,7 +40,6 @@ struct StatusWithMasters {
   // For each node, the earliest expiry in its certificate chain. Only set for a Redis node that responds over
   // TLS.
   std::vector<std::optional<std::chrono::sys_seconds>> certificate_expiries{};
-  std::optional<LongLockUsage> long_locks{};  // empty if no node could be read
 };
 
 // Like status(). The label of a slot only names a host of its URL, which need not be its master. Error:

@@ -56,15 +56,10 @@ struct KeyPage {
   std::string next{};  // pass this as `from` to get the next page; empty after the last page
 };
 
-struct IndexAnswer {
-  static IndexAnswer of(std::string_view text) {
-    auto read = core::read_index(text);
-    const Cause cause = read ? Cause::none : Cause::protocol;
-    return {std::move(read), cause};
-  }
-
-  std::optional<core::IndexPage> page{};
-  Cause cause = Cause::none;  // why there is no page
+// Some buckets of the index of long locks, including their stale entries.
+struct IndexPage {
+  std::vector<core::IndexEntry> entries{};
+  Cause cause = Cause::none;  // if set, entries or their TTLs are missing, and `text` says why
   std::string text{};
 };
 // A page can keep a busy server occupied for longer than a vote.
@@ -145,8 +140,8 @@ class NodeAdmin {
   // Reads about kKeysPerPage keys, and returns those that match, except redlock's internal keys. A search
   // begins with an empty `from`, and goes on with KeyPage::next. A key may be returned twice.
   virtual void find_keys(const std::string& pattern, const std::string& from, Done<KeyPage> done) = 0;
-  // Reads a page of the index of long locks, with the locks of all prefixes.
-  virtual void read_index(core::IndexRange range, Done<IndexAnswer> done) = 0;
+  // Reads a page of the index of long locks, with the locks of all prefixes, and the TTL of each key on it.
+  virtual void read_index(core::IndexRange range, Done<IndexPage> done) = 0;
 
   // ---- the node itself
   // Reads the node's state. Leaves NodeProbe::node to the caller, and sets `state` only if the node cannot be

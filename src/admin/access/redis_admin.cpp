@@ -221,7 +221,7 @@ class RedisAdmin final : public NodeAdmin {
     });
   }
 
-  void read_index(core::IndexRange range, Done<IndexAnswer> done) override {
+  void read_index(core::IndexRange range, Done<IndexPage> done) override {
     read_redis_index(host_, node_, range, std::max(timeout_, kIndexTimeout), std::move(done));
   }
 

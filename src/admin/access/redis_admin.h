@@ -21,7 +21,7 @@ void probe_server(net::RedisNode& link, redis::Verifier verifier, bool guarded, 
                   std::function<void(NodeProbe)> done);
 
 void read_redis_index(net::UvHost& host, core::Node node, core::IndexRange range, core::Millis timeout,
-                      NodeAdmin::Done<IndexAnswer> done);
+                      NodeAdmin::Done<IndexPage> done);
 
 void check_redis_writes(net::UvHost& host, core::Node node, const std::string& prefix, CheckAs user,
                         core::Millis timeout, NodeAdmin::Done<WriteError> done);

@@ -1,101 +1,80 @@
-// The agents' script reads the index together with the keys. A read-only user may run no script, so it reads
-// only the index, and trusts its entries.
+// Reads the index of long locks on Redis: first the buckets, and then the keys that they name. It runs no
+// script, so it works for a read-only user and while writes are paused.
 #include "admin/access/redis_admin.h"
 
 #include <algorithm>
-#include <chrono>
+#include <cstddef>
 #include <cstdint>
+#include <iterator>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "admin/access/ask.h"
 #include "lock/redis/codec.h"
-#include "lock/redis/guard_wire.h"
-#include "lock/redis/info.h"
-#include "storage/redis/value_codec.h"
 
 namespace redlock::admin {
 namespace {
 
-// So many buckets are read first, to see whether the whole page fits into a reply.
-constexpr std::uint16_t kSampledBuckets = 8;
-
-std::string bucket_key(int bucket) {
-  return "redlock:index1:" + std::to_string(bucket);
+void note_index_error(IndexPage& page, const redis::Value& reply) {
+  page.cause = redis::cause_of_error(reply.text);
+  page.text = redis::clean_text(reply.text);
 }
 
-std::optional<IndexAnswer> index_failure(const net::RawAnswer& answer) {
-  if (answer.cause != Cause::none) return IndexAnswer{{}, answer.cause, redis::clean_text(answer.text)};
-  for (const redis::Value& reply : answer.values)
-    if (reply.type == redis::Value::Type::error)
-      return IndexAnswer{{}, redis::cause_of_error(reply.text), redis::clean_text(reply.text)};
-  return std::nullopt;
+IndexPage page_of_buckets(const net::RawAnswer& answer) {
+  if (answer.cause != Cause::none) return {{}, answer.cause, redis::clean_text(answer.text)};
+  IndexPage page;
+  const redis::Value& buckets = answer.values.front();
+  if (buckets.type == redis::Value::Type::error) {
+    note_index_error(page, buckets);
+  } else if (buckets.type != redis::Value::Type::array) {
+    page.cause = Cause::protocol;
+  }
+  for (const redis::Value& bucket : buckets.items) {
+    auto entries = core::read_index_bucket(bucket.text);
+    if (!entries) return {{}, Cause::wrong_type, "the index contains data that redlock did not write"};
+    std::ranges::move(*entries, std::back_inserter(page.entries));
+  }
+  return page;
 }
 
-Question ask_for_buckets(int first, int count) {
-  std::vector<std::string> arguments{"MGET"};
-  for (int i = 0; i < count; ++i) arguments.push_back(bucket_key(first + i));
-  return Question().add({arguments.begin(), arguments.end()}).add({"TIME"}).add({"PTTL", redis::kAgentKey});
-}
-
-// Converts the stored lines, "END TOKEN VERSION KEY", to the text of a page.
-std::string page_of_buckets(const std::vector<redis::Value>& replies) {
-  const auto now = std::chrono::floor<core::Millis>(redis::read_time(replies[1]).value_or(core::Micros{0}));
-  std::string text = replies[2].integer > 0 ? "10\n" : "00\n";
-  for (const redis::Value& bucket : replies[0].items) {
-    for (std::string_view rest = bucket.text; !rest.empty();) {
-      const std::string_view line = rest.substr(0, rest.find('\n'));
-      rest.remove_prefix(std::min(line.size() + 1, rest.size()));
-      const std::string_view end = line.substr(0, line.find(' '));
-      const std::int64_t ttl = redis::parse_number<std::int64_t>(end).value_or(0) - now.count();
-      if (ttl > 0)
-        ((text += std::to_string(ttl) + ' ' + std::to_string(ttl)) += line.substr(end.size())) += '\n';
+// `answer` has the replies to GET and PTTL for each entry.
+IndexPage with_key_ttls(IndexPage page, const net::RawAnswer& answer) {
+  constexpr std::int64_t kWithoutExpiry = -1;
+  if (answer.cause != Cause::none) return {{}, answer.cause, redis::clean_text(answer.text)};
+  for (std::size_t i = 0; i < page.entries.size(); ++i) {
+    core::IndexEntry& entry = page.entries[i];
+    const redis::Value& owner = answer.values.at(2 * i);
+    const redis::Value& ttl = answer.values.at(2 * i + 1);
+    if (ttl.type == redis::Value::Type::error) {
+      note_index_error(page, ttl);
+    } else if (owner.type == redis::Value::Type::error) {
+      if (redis::cause_of_error(owner.text) != Cause::wrong_type) note_index_error(page, owner);
+    } else if (owner.text == entry.token.to_string()) {
+      entry.ttl = ttl.integer == kWithoutExpiry ? core::kEndlessKeyTtl
+                                                : std::max(core::Millis{ttl.integer}, core::Millis{0});
     }
   }
-  return text;
+  return page;
 }
-
-struct IndexRead {
-  net::UvHost& host;
-  core::Node node;
-  core::IndexRange range;
-  core::Millis timeout;
-  NodeAdmin::Done<IndexAnswer> done;
-
-  void by_script() const {
-    const Question question =
-        Question().add({"EVAL", redis::kValueIndexScript.for_node(tag_of(host, node)).text(), "1",
-                        redis::kAgentKey, "", std::to_string(range.first), std::to_string(range.count),
-                        std::to_string(core::IndexPage::kMaxBytes), ""});
-    send_question(host, node, question, timeout, [self = *this](const net::RawAnswer& answer) {
-      auto failure = index_failure(answer);
-      if (failure && failure->cause == Cause::permission)
-        return self.by_buckets(std::min(self.range.count, kSampledBuckets));
-      if (failure) return self.done(std::move(*failure));
-      const auto& items = answer.values.front().items;
-      self.done(IndexAnswer::of(items.empty() ? "" : items.back().text));
-    });
-  }
-
-  void by_buckets(std::uint16_t count) const {
-    const Question question = ask_for_buckets(range.first, count);
-    send_question(host, node, question, timeout, [self = *this, count](const net::RawAnswer& answer) {
-      if (auto failure = index_failure(answer)) return self.done(std::move(*failure));
-      const std::string text = page_of_buckets(answer.values);
-      if (count == self.range.count) return self.done(IndexAnswer::of(text));
-      if (text.size() * self.range.count > core::IndexPage::kMaxBytes * count)
-        return self.done({core::IndexPage{.overflows = true}});
-      self.by_buckets(self.range.count);
-    });
-  }
-};
 
 }  // namespace
 
 void read_redis_index(net::UvHost& host, core::Node node, core::IndexRange range, core::Millis timeout,
-                      NodeAdmin::Done<IndexAnswer> done) {
-  IndexRead{host, node, range, timeout, std::move(done)}.by_script();
+                      NodeAdmin::Done<IndexPage> done) {
+  std::vector<std::string> command{"MGET"};
+  for (int i = 0; i < range.count; ++i) command.push_back(core::index_bucket_key(range.first + i));
+  Question question;
+  question.commands.push_back(std::move(command));
+  send_question(host, node, question, timeout, [=, &host](const net::RawAnswer& buckets) {
+    IndexPage page = page_of_buckets(buckets);
+    if (page.entries.empty()) return done(std::move(page));
+    Question keys;
+    for (const core::IndexEntry& entry : page.entries) keys.add({"GET", entry.key}).add({"PTTL", entry.key});
+    send_question(host, node, keys, timeout, [done, page = std::move(page)](const net::RawAnswer& answer) {
+      done(with_key_ttls(page, answer));
+    });
+  });
 }
 
 }  // namespace redlock::admin

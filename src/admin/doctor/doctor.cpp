@@ -37,15 +37,9 @@ std::vector<NodeFacts> gather_facts(const ClientOptions& options, OneShot& shot,
   add_redis_facts(options, shot, call, nodes);
   find_other_databases(options, shot, nodes);
   add_replica_facts(options, shot, nodes);
+  nodes.front().long_locks = find_long_locks(shot, probes, options);
   check_writes(shot, core::NodeSet::first(static_cast<int>(probes.size())), probes);
-  const auto usage = sample_long_locks(shot, probes, options.prefix);
-  const MissingCopies missing = count_missing_copies(shot, probes, options.max_ttl);
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
-    nodes[i].probe = std::move(probes[i]);
-    nodes[i].missing_long_locks = missing.locks[i];
-    nodes[i].has_agent = missing.has_agent;
-  }
-  nodes.front().long_locks = usage;
+  for (std::size_t i = 0; i < nodes.size(); ++i) nodes[i].probe = std::move(probes[i]);
   return nodes;
 }
 

@@ -47,21 +47,18 @@ void check_vulnerabilities(const NodeFacts& node, Via via, const std::string& wh
 
 }  // namespace
 
-// A node that settles while an agent runs is being repaired, as after any restart.
 void check_long_locks(const NodeFacts& node, Findings& out) {
-  if (const auto& usage = node.long_locks; usage && usage->ratio >= LongLockUsage::kWarningRatio)
-    out.add(Severity::warning, "many-long-locks",
-            "long locks use about " + std::to_string(static_cast<int>(usage->ratio * 100)) +
-                "% of their limit; at 100%, agents refuse new keys like '" + usage->largest_group + "*'",
-            "shorten the TTL of these keys, or store them in your database or another deployment");
-  if (node.missing_long_locks == 0) return;
-  const bool is_routine = node.has_agent && node.probe.state == GuardState::settling;
-  out.add(
-      is_routine ? Severity::note : Severity::warning, "missing-long-locks", node,
-      "the node is missing " + long_locks_text(node.missing_long_locks) +
-          ", which could be granted twice if another node loses its data",
-      std::string(node.has_agent ? "make sure that an agent has this node in its list" : "start an agent") +
-          ", and wait for 'redlock probe' to succeed before you restart or replace another node");
+  const LongLocks& locks = node.long_locks;
+  if (locks.count > 0)
+    out.add(
+        Severity::warning, "long-locks",
+        "the nodes store " + long_locks_text(locks) +
+            "; such locks outlast the quarantine, so they could be granted twice if nodes lose their data",
+        "before you restart or replace a node, " + std::string(kLongLockCure));
+  if (!locks.error.empty())
+    out.add(
+        Severity::note, "long-locks-unknown", "could not check for long locks on " + locks.error,
+        "the user that doctor connects as must be able to read redlock:index1:* and the keys listed there");
 }
 
 void check_options(Findings& out) {

@@ -14,7 +14,6 @@
 #include "admin/access/scan.h"
 #include "redlock/guard_admin.h"
 #include "redlock/options.h"
-#include "redlock/slots.h"
 
 namespace redlock::admin {
 
@@ -24,7 +23,7 @@ struct KeyTtl {
   Token owner{};
   // Set if this lock of an agent lasts until somebody releases it: how long the lock has been held.
   std::optional<core::Millis> refreshed_for{};
-  bool of_agent = false;  // so it may be a long lock
+  bool of_agent = false;  // so its key may outlast max_ttl
 };
 
 using ServerConfig = std::map<std::string, std::string, std::less<>>;  // from CONFIG GET
@@ -52,9 +51,7 @@ struct NodeFacts {
   std::string sentinel_refusal;              // why no Sentinel listed the replicas
   ProofExemption proof_exemption = ProofExemption::none;
 
-  std::optional<LongLockUsage> long_locks;  // of the deployment, so only the first node has it
-  std::size_t missing_long_locks = 0;
-  bool has_agent = false;  // an agent has audited long locks lately
+  LongLocks long_locks;  // of the deployment, so only the first node has them
 
   bool skips_transactions = false;  // when it loads its append-only file
   std::string config_refusal;       // why CONFIG GET was refused

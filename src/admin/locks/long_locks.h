@@ -1,52 +1,44 @@
-// Compares the nodes' indexes of long locks for the administration calls. It only reads. It covers all
-// prefixes, since they share the nodes.
+// Finds the long locks that agents up to version 0.8 have stored (storage/core/long_index.h), and decides
+// whether a command may change which nodes vote. It only reads. It covers all prefixes, since they share the
+// nodes.
 #pragma once
 
 #include <cstddef>
-#include <map>
-#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "admin/access/node_probe.h"
 #include "admin/access/one_shot.h"
-#include "admin/rules/node_change.h"
-#include "redlock/slots.h"
+#include "redlock/guard_admin.h"
 
 namespace redlock::admin {
 
-struct IndexScan {
-  core::NodeSet answered;  // nodes that have sent every page
-  std::string failure;     // why one of the others has not, with its name
-  bool has_agent = false;  // an agent has run lately
-  std::size_t locks = 0;
+inline constexpr std::string_view kLongLockCure =
+    "let them expire, release them, or stop their holders and free them with 'redlock break'";
+
+// Whether a key with this TTL is that of a long lock, rather than an ordinary one with an agent's margin.
+bool outlasts_quarantine(core::Millis key_ttl, core::Millis quarantine);
+
+// Asks every node whose probe is known.
+LongLocks find_long_locks(OneShot& shot, const std::vector<NodeProbe>& probes, const ClientOptions& options);
+
+// The rule for a command that changes which nodes vote. Its quarantine protects ordinary locks, and no lock
+// may outlast that.
+struct LongLockCheck {
+  core::Millis quarantine;    // the change takes effect no sooner
+  std::size_t witnesses = 0;  // so many nodes must answer
 };
+// So many of these nodes include one of each majority.
+constexpr std::size_t witnesses_among(std::size_t nodes) {
+  return (nodes + 1) / 2;
+}
+// Returns why the command must not go on, with the cure; empty if it may. Blocks for about two seconds at
+// most if a key outlasts the quarantine by no more than an agent's margin.
+std::string refusal_for_long_locks(OneShot& shot, const std::vector<NodeProbe>& probes,
+                                   const ClientOptions& options, const LongLockCheck& check);
 
-struct EndangeredLocks {
-  IndexScan scan;
-  bool is_complete = false;           // otherwise there may be more of them
-  std::map<Token, std::string> keys;  // by their tokens
-
-  // Such as "12 long locks, including 'order:1',". There must be one at least.
-  [[nodiscard]] std::string description(const std::string& prefix) const;
-  // Why the change must not be made, followed by `remedy`; empty if it is safe.
-  [[nodiscard]] std::string refusal(const std::string& prefix, std::string_view remedy) const;
-};
-// Finds the long locks that `change` would leave without a majority.
-EndangeredLocks find_endangered_locks(OneShot& shot, const core::NodeChange& change, core::Millis max_ttl);
-
-struct MissingCopies {
-  std::vector<std::size_t> locks;  // how many each node lacks
-  bool has_agent = false;
-};
-// Ignores locks that clients are just changing, and those that end before an emptied node would vote again.
-MissingCopies count_missing_copies(OneShot& shot, const std::vector<NodeProbe>& probes, core::Millis max_ttl);
-
-// Samples the index of the fullest node, for the locks with this prefix.
-std::optional<LongLockUsage> sample_long_locks(OneShot& shot, const std::vector<NodeProbe>& probes,
-                                               const std::string& prefix);
-
-// Such as "1 long lock".
-std::string long_locks_text(std::size_t count);
+// Such as "12 long locks: 'a' (no expiry), 'b' (5m left), 'c' (1m left) and 9 more". There must be one.
+std::string long_locks_text(const LongLocks& locks);
 
 }  // namespace redlock::admin

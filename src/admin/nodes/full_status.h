@@ -12,6 +12,10 @@ struct FullStatus : StatusWithMasters {
   std::vector<std::optional<double>> memory_usage{};  // for each node, as a part of its maxmemory
 };
 
-expected<FullStatus, Error> full_status(const ClientOptions& given, const StatusOptions& call);
+struct FullStatusOptions : StatusOptions {
+  bool find_long_locks = false;  // even without `count_locks`
+};
+
+expected<FullStatus, Error> full_status(const ClientOptions& given, const FullStatusOptions& call);
 
 }  // namespace redlock::admin

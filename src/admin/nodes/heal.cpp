@@ -3,11 +3,11 @@
 // steps:
 // 1. Close the node with a mark that fits no client. That lease can no longer be extended, and our clients
 //    still refuse.
-// 2. Wait until the lease must be over. A long lock would outlast the wait, so the call stops if it finds
-//    one.
+// 2. Wait until the lease must be over.
 // 3. Write our mark. The node is then like one that restarted empty: it settles, and clients store their list
 //    on it.
 // If clients could still reclaim the node, there is no such lease, and the call does so in the same way.
+// A long lock would outlast the wait and the settling, so the call stops if it finds one.
 #include <algorithm>
 #include <chrono>
 #include <optional>
@@ -68,9 +68,12 @@ class HealCall {
       strays.push_back(probes_[i].found);
       wait = std::max(wait, core::wait_before_healing(probes_[i].found, ours_, voters.list()));
     }
-    if (wait == core::Millis{0} || all_reclaimable) return true;
+    if (all_reclaimable) wait = core::Millis{0};
+    const LongLockCheck all{wait + core::max_key_lifetime(options_.max_ttl), witnesses_among(probes_.size())};
+    if (!keeps_long_locks(probes_, all, InitOutcome::refused)) return false;
+    if (wait == core::Millis{0}) return true;
     const core::DeploymentSettings closed = core::closed_settings(ours_, strays);
-    if (!mark(closed) || !are_marked(closed) || !keeps_long_locks(wait)) return false;
+    if (!mark(closed) || !are_marked(closed) || !has_only_leases(wait)) return false;
     if (call_.on_wait) call_.on_wait(wait);
     // This machine's clock may be fast, so the nodes' clocks must show the time, too.
     const std::vector<NodeProbe> start = probes_;
@@ -85,15 +88,24 @@ class HealCall {
     return true;
   }
 
-  bool keeps_long_locks(core::Millis wait) {
-    core::NodeSet healed;
-    for (std::size_t i = 0; i < named_.size(); ++i) healed.set(core::node_at(static_cast<int>(i)), named_[i]);
-    const core::NodeChange change = core::change_by_healing(static_cast<int>(named_.size()), healed, wait);
-    const std::string why =
-        find_endangered_locks(shot_, change, options_.max_ttl).refusal(options_.prefix, "");
+  // The other nodes grant locks as soon as the named ones have our mark. So whatever a client with the other
+  // settings holds there must end within the wait.
+  bool has_only_leases(core::Millis wait) {
+    std::vector<NodeProbe> named = probes_;
+    for (std::size_t i = 0; i < named.size(); ++i)
+      if (!named_[i]) named[i].fail(Cause::not_connected, {});
+    return keeps_long_locks(named, {wait, 1}, InitOutcome::failed);
+  }
+
+  bool keeps_long_locks(const std::vector<NodeProbe>& probes, const LongLockCheck& check,
+                        InitOutcome otherwise) {
+    const std::string why = refusal_for_long_locks(shot_, probes, options_, check);
     if (why.empty()) return true;
-    for (std::size_t i = 0; i < named_.size(); ++i)
-      if (named_[i]) result_.nodes[i].text = why + ", then run 'redlock init --heal' for this node again";
+    for (std::size_t i = 0; i < named_.size(); ++i) {
+      if (!named_[i]) continue;
+      result_.nodes[i].outcome = otherwise;
+      result_.nodes[i].text = why + ", then run 'redlock init --heal' for this node again";
+    }
     return false;
   }
 

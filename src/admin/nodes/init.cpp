@@ -53,7 +53,7 @@ class InitCall {
       refused = true;
     }
     if (refused || (call_.reconfigure && !may_drop_nodes(shot.engine()))) return std::move(result_);
-    change_ = planned_change(shot.engine());
+    check_ = long_lock_check(shot.engine());
     if (keeps_long_locks(shot, InitOutcome::refused)) write(shot);
     return std::move(result_);
   }
@@ -64,7 +64,7 @@ class InitCall {
   [[nodiscard]] std::string refusal_of_mark(const NodeProbe& probe) const;
   [[nodiscard]] std::vector<core::Verification> found() const;
   bool may_drop_nodes(const net::Engine& engine);
-  [[nodiscard]] std::optional<core::NodeChange> planned_change(const net::Engine& engine) const;
+  [[nodiscard]] std::optional<LongLockCheck> long_lock_check(const net::Engine& engine) const;
   bool keeps_long_locks(OneShot& shot, InitOutcome otherwise);
   [[nodiscard]] MarkOrder order(std::size_t i) const;
   [[nodiscard]] std::string list_for(std::size_t i) const;
@@ -77,9 +77,9 @@ class InitCall {
   const InitRequest& call_;
   std::vector<bool> meant_;
   std::vector<NodeProbe> probes_;
-  std::vector<core::Millis> settling_;      // with reconfigure: how long each node settles
-  core::VoterList list_;                    // the list of the nodes that vote, which this call stores
-  std::optional<core::NodeChange> change_;  // if the call could free long locks
+  std::vector<core::Millis> settling_;  // with reconfigure: how long each node settles
+  core::VoterList list_;                // the list of the nodes that vote, which this call stores
+  std::optional<LongLockCheck> check_;  // if the call could free long locks
   Init result_;
 };
 
@@ -168,32 +168,26 @@ bool InitCall::may_drop_nodes(const net::Engine& engine) {
   for (NodeInit& node : result_.nodes) {
     node.outcome = InitOutcome::refused;
     node.text = left_out +
-                ", which would keep granting locks to clients with the old settings; shut those nodes down "
-                "permanently, then retry with --old-is-off";
+                ", which would keep granting locks to clients with the old settings; make sure that 'redlock "
+                "status' with the old settings lists no long locks, shut those nodes down permanently, then "
+                "retry with --old-is-off";
   }
   return false;
 }
 
-std::optional<core::NodeChange> InitCall::planned_change(const net::Engine& engine) const {
-  if (call_.reconfigure)
-    return core::change_by_reconfiguration(found(), core::names_on_list(engine.labels(), engine.machine()),
-                                           core::closed_settings(settings_of(options_), found()).max_ttl);
-  if (!forced()) return std::nullopt;
-  core::NodeSet ready, silent;
-  for (std::size_t i = 0; i < probes_.size(); ++i) {
-    ready.set(core::node_at(static_cast<int>(i)), probes_[i].state == GuardState::ready);
-    silent.set(core::node_at(static_cast<int>(i)), !probes_[i].known());
-  }
-  return core::change_by_force(static_cast<int>(probes_.size()), ready, silent);
+std::optional<LongLockCheck> InitCall::long_lock_check(const net::Engine& engine) const {
+  if (forced())
+    return LongLockCheck{core::Millis{0}, witnesses_among(probes_.size())};  // the nodes vote at once
+  if (!call_.reconfigure ||
+      !core::may_change_nodes(found(), core::names_on_list(engine.labels(), engine.machine())))
+    return std::nullopt;
+  const core::Millis max_ttl = core::closed_settings(settings_of(options_), found()).max_ttl;
+  // The old nodes may be any of the new ones, so all must answer.
+  return LongLockCheck{core::max_key_lifetime(max_ttl), probes_.size()};
 }
 
 bool InitCall::keeps_long_locks(OneShot& shot, InitOutcome otherwise) {
-  if (!change_) return true;
-  EndangeredLocks endangered = find_endangered_locks(shot, *change_, options_.max_ttl);
-  // Forced nodes have lost data, so no scan can be complete. They vote after their quarantine in any case.
-  endangered.is_complete = endangered.is_complete || forced();
-  const std::string why = endangered.refusal(
-      options_.prefix, forced() ? "" : "wait until each such lock is released or expires, or ");
+  const std::string why = check_ ? refusal_for_long_locks(shot, probes_, options_, *check_) : std::string();
   if (why.empty()) return true;
   for (std::size_t i = 0; i < probes_.size(); ++i) {
     if (!meant_[i]) continue;
@@ -271,7 +265,7 @@ bool InitCall::close(OneShot& shot) {
 }
 
 void InitCall::write(OneShot& shot) {
-  // An agent that is still running may have granted a long lock just before the nodes were closed.
+  // An older agent that is still running may have granted a long lock just before the nodes were closed.
   if (call_.reconfigure && (!close(shot) || !keeps_long_locks(shot, InitOutcome::failed))) return;
   const auto answers = shot.ask_all<MarkAnswer>([&](std::size_t i, auto done) {
     if (!meant_[i]) return done({});

@@ -11,8 +11,6 @@
 
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
-#include "admin/locks/long_locks.h"
-#include "admin/nodes/repair_watch.h"
 #include "lock/config/node_url_list.h"
 #include "lock/core/guard/eviction_advice.h"
 #include "lock/core/guard/voter_list.h"
@@ -91,11 +89,7 @@ std::string refusal_of_identity(const std::vector<NodeProbe>& probes, std::size_
 class NodeWatch {
  public:
   NodeWatch(OneShot shot, std::size_t ours, const ClientOptions& options, const ProbeOptions& call)
-      : options_(options),
-        call_(call),
-        ours_(ours),
-        repairs_(call.stay, options.max_ttl),
-        shot_(std::move(shot)) {
+      : options_(options), call_(call), ours_(ours), shot_(std::move(shot)) {
     shot_.engine().host().client().set_guard_hooks(
         {[this](core::Node to, core::ServerId server) {
            const bool allowed = addresses_.has(to) && approved_ == server;
@@ -137,36 +131,6 @@ class NodeWatch {
       result.state = GuardState::ready;  // it may have settled since the survey
     }
     return result;
-  }
-
-  // A node that votes is ready only when it has its long locks again. A probe that stays has no deadline, so
-  // without an agent it only warns: it would block a rollout for ever.
-  Probed with_repairs(Probed found) {
-    if (!found.votes) repairs_.reset();
-    const auto backlog = found.votes ? repairs_.check(shot_, node()) : RepairWatch::Backlog{};
-    const std::string locks = long_locks_text(backlog.locks);
-    if (!backlog.is_complete) {
-      found.why = "too few nodes responded to the scan for long locks (locks that outlast max_ttl)";
-    } else if (backlog.locks == 0) {
-      if (backlog.is_denied)
-        found.why =
-            "long locks were not checked, because the user may not read redlock:index1:*; if agents "
-            "use these nodes, allow ~redlock:* before you restart another node";
-      else if (!backlog.is_checked)
-        found.why =
-            "too few nodes are available to check whether this node is missing any locks that outlast "
-            "max_ttl";
-      return found;
-    } else if (backlog.has_agent) {
-      found.why = "waiting for an agent to repair " + locks + " on this node";
-    } else {
-      found.why = "no agent is running to repair " + locks +
-                  " on this node; start an agent before you restart another node";
-      if (call_.stay) return found;
-    }
-    found.votes = false;
-    found.votes_in = milliseconds{0};
-    return found;
   }
 
   // Whether a name may have led to the wrong server. A connection stays with its server, so only a new client
@@ -230,8 +194,6 @@ class NodeWatch {
     auto probes = read_nodes();
     check_writes(shot_, core::NodeSet::of(node()), probes);
     certificate_expiry_ = probes[ours_].certificate_expiry;
-    for (std::size_t i = 0; i < probes.size(); ++i)
-      if (probes[i].cause != Cause::not_connected) repairs_.note_present(core::node_at(static_cast<int>(i)));
     const NodeProbe& own = probes[ours_];
     addresses_ = core::NodeSet::first(static_cast<int>(probes.size())).where([&](core::Node other) {
       return other == node() ||
@@ -277,7 +239,6 @@ class NodeWatch {
   std::optional<std::chrono::sys_seconds> certificate_expiry_;
   bool wrote_ = false;
   bool doubts_addresses_ = false;
-  RepairWatch repairs_;
   OneShot shot_;  // the last member, since its hooks use the others
 };
 
@@ -329,13 +290,12 @@ expected<Probed, Error> probe(const ClientOptions& given, const ProbeOptions& ca
       if (!made) return unexpected<Error>(std::move(made.error()));
       watch = std::move(*made);
     }
-    const Probed found = watch->with_repairs(watch->look());
+    const Probed found = watch->look();
     if (call.progress) call.progress(found);
     const milliseconds left = call.wait - std::chrono::ceil<milliseconds>(steady_clock::now() - start);
     if (!call.stay && (found.votes || found.needs_single || left <= milliseconds{0})) return found;
     milliseconds pause = found.state == GuardState::unreachable ? kShortPause : kPauseBetweenSurveys;
-    if (found.votes_in && !found.awaits_repair())
-      pause = std::min(pause, std::max(*found.votes_in, milliseconds{0}) + milliseconds{5});
+    if (found.votes_in) pause = std::min(pause, std::max(*found.votes_in, milliseconds{0}) + milliseconds{5});
     watch->pause(call.stay ? pause : std::min(pause, left));
     if (call.stop.stop_requested()) return found;
     if (watch->doubts_addresses() || watch->has_expired_certificate()) watch.reset();

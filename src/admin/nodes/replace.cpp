@@ -9,8 +9,8 @@
 #include "admin/access/node_admin.h"
 #include "admin/access/node_probe.h"
 #include "admin/access/one_shot.h"
+#include "admin/locks/long_locks.h"
 #include "admin/nodes/listed_nodes.h"
-#include "admin/nodes/repair_wait.h"
 #include "admin/rules/replacement.h"
 #include "lock/config/node_url_list.h"
 #include "lock/config/text/setting_name.h"
@@ -45,20 +45,12 @@ class ReplaceCall {
       if (step.kind == Kind::refused) return invalid(shown(step.why));
       if (auto why = step.replaced ? std::nullopt : refusal_of_old()) return invalid(std::move(*why));
       if (step.kind == Kind::done && probes_[new_].state == GuardState::ready)
-        return Replaced{voters(), begun_, has_long_locks_};
-      if (!keeps_long_locks(step)) {
-        if (!repairs_->refusal().empty())
-          return invalid("cannot replace " + label(old_) + " yet: " + repairs_->refusal());
-        if (call_.progress)
-          call_.progress(
-              {.stage = step.replaced ? Stage::joining : Stage::leaving, .long_locks = repairs_->pending()});
-        shot_.run_for(kPause);
-        continue;
-      }
+        return Replaced{voters(), begun_};
+      if (step.kind != Kind::wait || step.list != left_with_) left_at_.reset();
+      if (auto why = refusal_of_locks(step)) return invalid(std::move(*why));
       mark_new();
       if (!begun_ && !refusals_[new_].empty())
         return invalid("node " + label(new_) + ": the server rejects writes: " + refusals_[new_]);
-      if (step.kind != Kind::wait || step.list != left_with_) left_at_.reset();
       if (step.kind == Kind::wait && !left_at_) {
         left_at_ = shot_.engine().host().now();
         left_with_ = step.list;
@@ -185,21 +177,22 @@ class ReplaceCall {
     return true;
   }
 
-  bool keeps_long_locks(const core::ReplacementStep& step) {
-    if (const auto change = core::change_by_replacement(step, seen_, old_, new_, options_.max_ttl)) {
-      if (!repairs_) repairs_.emplace(options_, current_nodes(), seen_[old_].answers && !step.replaced);
-      if (!repairs_->is_over(shot_, *change)) return false;
-      has_long_locks_ = repairs_->has_seen_locks();
-    }
-    repairs_.reset();
-    return true;
-  }
-
-  [[nodiscard]] std::string current_nodes() const {
-    std::string names;
-    for (std::size_t i = 0; i < probes_.size(); ++i)
-      if (i != new_) (names += names.empty() ? "" : ",") += label(i);
-    return names;
+  // Checks for long locks before the old node leaves. An older agent may grant one with the old node's vote
+  // until that node has left, so the check is repeated before the wait begins.
+  std::optional<std::string> refusal_of_locks(const core::ReplacementStep& step) {
+    const bool begins = step.kind == Kind::write && !step.replaced && !has_checked_long_locks_;
+    const bool has_left = step.kind == Kind::wait && !left_at_;
+    if (!begins && !has_left) return std::nullopt;
+    has_checked_long_locks_ = true;
+    std::vector<NodeProbe> members = probes_;
+    members[new_].fail(Cause::not_connected, {});
+    const std::string why = refusal_for_long_locks(
+        shot_, members, options_,
+        {core::max_key_lifetime(options_.max_ttl), witnesses_among(options_.nodes.size())});
+    if (why.empty()) return std::nullopt;
+    return (has_left ? label(old_) + " has stopped voting, but cannot be replaced yet: "
+                     : "cannot replace " + label(old_) + " yet: ") +
+           why + ", then run the same command again";
   }
 
   // Writes the step's lists to the nodes in parallel. Then, if the step says so, makes the old node settle
@@ -284,9 +277,8 @@ class ReplaceCall {
   core::ListState left_with_;             // the state of the list of nodes at `left_at_`
   std::vector<std::string> refusals_;     // why nodes did not write, if they answered with an error
   std::set<std::size_t> aliases_;         // remembered, since the old name leaves the list
-  std::optional<RepairWait> repairs_;
   int rounds_ = 0;
-  bool has_long_locks_ = false;
+  bool has_checked_long_locks_ = false;
   bool begun_ = false;
 };
 

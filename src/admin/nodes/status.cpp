@@ -72,22 +72,20 @@ expected<Status, Error> status(const ClientOptions& options, const StatusOptions
 
 expected<StatusWithMasters, Error> status_with_masters(const ClientOptions& options,
                                                        const StatusOptions& call) {
-  return full_status(options, call);
+  return full_status(options, {call});
 }
 
-expected<FullStatus, Error> full_status(const ClientOptions& given, const StatusOptions& call) {
+expected<FullStatus, Error> full_status(const ClientOptions& given, const FullStatusOptions& call) {
   const ClientOptions options = options::with_split_nodes(given);
   auto shot = OneShot::open_read_only(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   auto probes = probe_nodes(*shot, options);
   const auto clocks = read_clocks_of_nodes(*shot, probes);
   const auto scans = call.count_locks ? scan_locks(*shot, options, probes) : std::vector<Scan>(probes.size());
-  check_writes(*shot, core::NodeSet::first(static_cast<int>(probes.size())), probes);
-  const auto missing =
-      call.count_locks ? count_missing_copies(*shot, probes, options.max_ttl) : MissingCopies{};
   FullStatus found;
-  found.long_locks = sample_long_locks(*shot, probes, options.prefix);
   Status& result = found.status;
+  if (call.count_locks || call.find_long_locks) result.long_locks = find_long_locks(*shot, probes, options);
+  check_writes(*shot, core::NodeSet::first(static_cast<int>(probes.size())), probes);
   for (std::size_t i = 0; i < probes.size(); ++i) {
     NodeStatus& node = result.nodes.emplace_back(status_of(probes[i], options));
     found.masters.push_back(probes[i].master);
@@ -100,7 +98,6 @@ expected<FullStatus, Error> full_status(const ClientOptions& given, const Status
     }
     if (scans[i].permitted || (call.count_locks && probes[i].lacks_tables)) node.locks = scans[i].keys.size();
     node.more_locks = scans[i].permitted && scans[i].cut;
-    if (call.count_locks) node.missing_long_locks = missing.locks[i];
   }
   result.leaving = probes.front().leaving;
   result.joining = probes.front().joining;

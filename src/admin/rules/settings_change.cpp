@@ -63,4 +63,13 @@ DroppedNodes dropped_nodes(std::span<const Verification> nodes, std::span<const 
   return worst;
 }
 
+bool may_change_nodes(std::span<const Verification> nodes, std::span<const std::string> names) {
+  const auto has_other_size = [&](const Verification& node) {
+    const DeploymentSettings& old = node.reading.mark.settings;
+    const int old_size = old.deployment.view() == kBeingReconfigured ? 1 : old.nodes;
+    return has_mark(node) && old_size != std::ssize(nodes);
+  };
+  return std::ranges::any_of(nodes, has_other_size) || dropped_nodes(nodes, names).count > 0;
+}
+
 }  // namespace redlock::core

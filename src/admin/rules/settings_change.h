@@ -33,4 +33,8 @@ struct DroppedNodes {
 [[nodiscard]] DroppedNodes dropped_nodes(std::span<const Verification> nodes,
                                          std::span<const std::string> names);
 
+// Whether a reconfiguration, with the arguments of dropped_nodes(), may add or remove a node. The marks of an
+// interrupted reconfiguration do not tell the old number of nodes, so they count as a change.
+[[nodiscard]] bool may_change_nodes(std::span<const Verification> nodes, std::span<const std::string> names);
+
 }  // namespace redlock::core

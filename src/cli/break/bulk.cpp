@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "admin/locks/break_locks.h"
+#include "admin/locks/long_locks.h"
 #include "cli/acquire/refusal.h"
 #include "cli/break/bulk_report.h"
 #include "cli/break/dialog.h"
@@ -44,10 +45,21 @@ std::optional<Failure> obstacle(const ClientOptions& client, admin::Inspection s
   return failure(client, error, seen.name);
 }
 
-void add_to_plan(const ClientOptions& client, const LockName& name, const admin::Inspection& seen,
-                 BulkPlan& plan) {
-  const bool is_free = seen.verdict == admin::Verdict::free;
+// The keys of a free lock soon disappear by themselves, unless they are left over from a long lock.
+bool has_nothing_to_break(const ClientOptions& client, const admin::Inspection& seen) {
+  const auto stays = [&](const admin::NodeKey& key) {
+    return key.time_left &&
+           admin::outlasts_quarantine(*key.time_left, core::max_key_lifetime(client.max_ttl));
+  };
+  return seen.verdict == admin::Verdict::free && std::ranges::none_of(seen.nodes, stays);
+}
+
+void add_to_plan(const ClientOptions& client, const LockName& name, admin::Inspection seen, BulkPlan& plan) {
+  const bool is_free = has_nothing_to_break(client, seen);
+  const bool is_leftover = !is_free && seen.verdict == admin::Verdict::free;
+  if (is_leftover) seen.verdict = admin::Verdict::split;  // so the keys of all owners are targets
   const std::string_view state = is_free                                 ? "-"
+                                 : is_leftover                           ? "leftover"
                                  : seen.verdict == admin::Verdict::split ? "split votes"
                                                                          : "unknown";
   BulkLock lock{held_lock(seen, std::chrono::system_clock::now())
@@ -85,7 +97,7 @@ expected<BulkPlan, Failure> make_plan(const ClientOptions& client, const BreakAr
   std::size_t next = 0;
   const auto read = admin::inspect_in_steps(client, names, [&](const std::vector<admin::Inspection>& step) {
     for (const admin::Inspection& seen : step) {
-      if (next < named.size() || seen.verdict != admin::Verdict::free)
+      if (next < named.size() || !has_nothing_to_break(client, seen))
         add_to_plan(client, names[next], seen, plan);
       ++next;
     }

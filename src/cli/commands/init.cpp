@@ -216,7 +216,8 @@ extern const Command kInitCommand{
         "clients could hold the same lock.",
     .footer =
         "With --force, --force-node, --heal or --reconfigure, redlock asks for confirmation first. It "
-        "refuses to proceed if an agent's lock that outlasts --max-ttl would lose its majority.",
+        "refuses to proceed while the nodes store long locks, which 'redlock status' lists, unless "
+        "--reconfigure keeps the same nodes.",
     .prepare = prepare_init};
 
 }  // namespace redlock::cli

@@ -32,8 +32,7 @@ std::string probe_json(const admin::Probed& found) {
 }
 
 std::string probe_line(const admin::Probed& found) {
-  if (found.votes) return found.node + (found.why.empty() ? " votes" : " votes, but " + found.why);
-  if (found.awaits_repair()) return found.node + " is not ready: " + found.why;
+  if (found.votes) return found.node + " votes";
   std::string line = fmt::format("{} does not vote: {}", found.node, found.why);
   if (found.votes_in)
     line += " and will vote in " + long_time(std::chrono::ceil<std::chrono::seconds>(*found.votes_in));

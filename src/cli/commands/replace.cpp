@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <optional>
 #include <stop_token>
 #include <string>
@@ -14,8 +13,6 @@
 #include "cli/output/progress.h"
 #include "cli/parse/command.h"
 #include "cli/settings/node_list.h"
-#include "cli/settings/secrets.h"
-#include "cli/system/advice.h"
 #include "cli/system/synchronized.h"
 #include "cli/system/text.h"
 #include "lock/config/redis_string.h"
@@ -37,9 +34,6 @@ struct ReplaceArguments {
 
 std::string line_of(const ReplaceArguments& arguments, const admin::ReplaceProgress& progress) {
   if (!progress.missing.empty()) return "waiting for a response from " + joined(progress.missing, ", ");
-  if (progress.long_locks > 0)
-    return fmt::format("waiting for an agent to repair the long locks that depend on {}: {} left",
-                       label_of(arguments.old_node), progress.long_locks);
   switch (progress.stage) {
     case Stage::leaving:
       return fmt::format("removing {} from the voting nodes", label_of(arguments.old_node));
@@ -52,42 +46,13 @@ std::string line_of(const ReplaceArguments& arguments, const admin::ReplaceProgr
   return {};
 }
 
-// Returns the list with the new node in place of the old one. A new address inherits the rest of the old URL.
-std::string list_with_new_node(const std::string& list, const ReplaceArguments& arguments) {
-  auto nodes = parse_nodes("", list).value_or(std::vector<std::string>());
-  const std::string old_label = label_of(arguments.old_node);
-  const auto old = std::ranges::find(nodes, old_label, label_of);
-  if (old == nodes.end()) return nodes.empty() ? std::string(kOmitted) : list;
-  if (arguments.new_node.find("://") != std::string::npos)
-    *old = arguments.new_node;
-  else if (const auto at = old->rfind(old_label); at != std::string::npos)
-    old->replace(at, old_label.size(), arguments.new_node);
-  else
-    return std::string(kOmitted);
-  return has_password(*old) ? std::string(kOmitted) : joined(nodes, ",");
-}
-
-CommandWords options_with_new_node(const ReplaceArguments& arguments) {
-  CommandWords words = own_options();
-  const auto option = std::ranges::find(words, "--nodes");
-  if (option != words.end() && option[1] != kOmitted) option[1] = list_with_new_node(option[1], arguments);
-  return words;
-}
-
 std::string text_of(const ReplaceArguments& arguments, const admin::Replaced& replaced) {
   const std::string old_node = label_of(arguments.old_node), new_node = label_of(arguments.new_node);
   if (!replaced.changed)
     return fmt::format("Nothing to do: {} already votes, and {} does not.\n", new_node, old_node);
   const bool is_slot = arguments.old_node.find("+cluster://") != std::string::npos;
-  const std::string repair = fmt::format(
-      "Agents with the new list will copy the long locks to {0}. Before you restart or replace another "
-      "node, wait for that; with the new list, run: {1}\n",
-      new_node,
-      advised_redlock({"probe", new_node, "--wait", "10m"}, OptionsAt::end,
-                      options_with_new_node(arguments)));
-  return fmt::format("{} has replaced {}.\nUpdate the node list on all hosts, in any order{}.\n{}", new_node,
-                     old_node, is_slot ? "" : ", and shut " + old_node + " down",
-                     replaced.has_long_locks ? repair : "");
+  return fmt::format("{} has replaced {}.\nUpdate the node list on all hosts, in any order{}.\n", new_node,
+                     old_node, is_slot ? "" : ", and shut " + old_node + " down");
 }
 
 // "nodes" are those that vote now.
@@ -108,8 +73,7 @@ std::string with_slot_as_url(const ClientOptions& client, const std::string& nam
   return name;
 }
 
-// Shows progress in a line that is overwritten. Where that is not possible, prints each new stage once, and
-// the number of long locks whenever it has halved.
+// Shows progress in a line that is overwritten. Where that is not possible, prints each new stage once.
 class Reporter {
  public:
   Reporter(const ReplaceArguments& arguments, Output& output)
@@ -118,9 +82,7 @@ class Reporter {
   void report(const admin::ReplaceProgress& now) {
     const std::string line = line_of(arguments_, now);
     if (progress_.seen()) return progress_.show_best({line + " (^C pauses)", line});
-    const bool news = !last_ || last_->stage != now.stage || last_->missing != now.missing ||
-                      (last_->long_locks == 0) != (now.long_locks == 0) ||
-                      now.long_locks < last_->long_locks / 2;
+    const bool news = !last_ || last_->stage != now.stage || last_->missing != now.missing;
     if (!news) return;
     last_ = now;
     if (!output_.json) output_.note(line);
@@ -194,8 +156,7 @@ extern const Command kReplaceCommand{
         "--max-ttl, because the leases that OLD granted must expire before NEW can vote. You can update "
         "each client's node list either before or after you run this command. If the command is "
         "interrupted, run it again to resume."
-        "\n\nIf an agent's lock that outlasts --max-ttl needs OLD for its majority, the command waits for "
-        "an agent to copy the lock to the other nodes, and fails if none does."
+        "\n\nThe command refuses to proceed while the nodes store long locks, which 'redlock status' lists."
         "\n\n  redlock replace 10.0.0.5:6379 10.0.0.6:6379",
     .footer =
         "OLD and NEW can each be a URL (see --nodes) or a plain host:port. With host:port, redlock reuses "

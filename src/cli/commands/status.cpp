@@ -12,6 +12,7 @@
 #include "cli/display/watch.h"
 #include "cli/output/json.h"
 #include "cli/parse/command.h"
+#include "cli/system/name_text.h"
 #include "cli/system/text.h"
 #include "lock/config/node_mode.h"
 #include "redlock/duration.h"
@@ -25,6 +26,18 @@ using std::chrono::milliseconds;
 template <class Rep, class Period>
 Json milliseconds_or_null(std::optional<std::chrono::duration<Rep, Period>> time) {
   return time ? Json(std::chrono::duration<double, std::milli>(*time).count()) : Json(nullptr);
+}
+
+Json long_locks_json(const admin::LongLocks& locks) {
+  Json longest = Json::array();
+  for (const admin::LongLock& lock : locks.longest)
+    longest.push_back({{"key", shown_name(lock.key)},
+                       {"name", text_or_null(shown_name(lock.name))},
+                       {"time_left_ms", time_or_null(lock.time_left)}});
+  return {{"count", locks.count},
+          {"complete", locks.complete},
+          {"error", text_or_null(locks.error)},
+          {"longest", longest}};
 }
 
 // Unknown values are null. A slot also has "master", if that is known.
@@ -50,7 +63,6 @@ std::string status_json(const admin::StatusWithMasters& found, bool is_developme
          {"error", text_or_null(why(node.state == admin::GuardState::mismatched ? Cause::none : node.cause,
                                     node.text))},
          {"product", text_or_null(node.product)}});
-    if (node.missing_long_locks > 0) nodes.back()["missing_long_locks"] = node.missing_long_locks;
   }
   for (std::size_t i = 0; i < found.masters.size(); ++i)
     if (!found.masters[i].empty()) nodes[i]["master"] = found.masters[i];
@@ -62,8 +74,8 @@ std::string status_json(const admin::StatusWithMasters& found, bool is_developme
                {"joining", text_or_null(status.joining)},
                {"nodes", nodes}};
   if (is_development) json["dev"] = true;
-  if (found.long_locks && found.long_locks->ratio >= admin::LongLockUsage::kWarningRatio)
-    json["long_lock_usage"] = found.long_locks->ratio;
+  if (status.long_locks.count > 0 || !status.long_locks.error.empty())
+    json["long_locks"] = long_locks_json(status.long_locks);
   return line(json);
 }
 
@@ -151,7 +163,8 @@ extern const Command kStatusCommand{
     .summary = "show node states and quorum",
     .description =
         "Shows each node's version, state, latency, clock offset and number of locks. Exits with 0 if a "
-        "quorum can vote, and with 69 otherwise. Also reports nodes that are missing an agent's long locks."
+        "quorum can vote, and with 69 otherwise. Also lists long locks, which outlast the quarantine. Only "
+        "agents up to version 0.8 grant them."
         "\n\n  ready          can vote on lock requests"
         "\n  settling       quarantined until any locks it may have lost have expired"
         "\n  unmarked       new (run 'redlock init') or emptied; will be quarantined"

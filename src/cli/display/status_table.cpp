@@ -9,6 +9,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "admin/locks/long_locks.h"
 #include "cli/display/lock_table.h"
 #include "cli/display/table.h"
 #include "cli/system/advice.h"
@@ -79,8 +80,6 @@ std::string locks_text(const NodeStatus& node) {
 
 // Returns the server's own error text if there is one, because it says more than the name of the cause.
 std::string error_text(const NodeStatus& node) {
-  if (const auto missing = node.missing_long_locks; missing > 0)
-    return fmt::format("{} long {} missing", missing, missing == 1 ? "lock is" : "locks are");
   if (!node.text.empty() || node.cause == Cause::none) return node.text;
   std::string cause(to_string(node.cause));
   std::replace(cause.begin(), cause.end(), '_', ' ');
@@ -97,10 +96,6 @@ std::string summary(const admin::Status& status, bool colored, bool is_developme
                              : fmt::format("; {} is being replaced by {}", status.leaving, status.joining);
   const auto counts = fmt::format("{} of {} nodes vote, {} needed{}", status.voting, status.nodes.size(),
                                   status.quorum, leaving);
-  const auto lacks_locks = [](const NodeStatus& node) { return node.missing_long_locks > 0; };
-  if (status.ready && std::ranges::any_of(status.nodes, lacks_locks))
-    return fmt::format("{}: {}; do not restart a node until agents have repaired the missing long locks",
-                       painted("ready", Paint::yellow, colored), counts);
   if (status.ready) return fmt::format("{}: {}", painted("ready", Paint::green, colored), counts);
   const std::string not_ready = painted("not ready", Paint::red, colored);
   if (status.ready_in)
@@ -129,6 +124,18 @@ std::string summary(const admin::Status& status, bool colored, bool is_developme
       : any(GuardState::changed) ? "; quarantine starts on next use"
                                  : "";
   return fmt::format("{}: {}{}", not_ready, counts, hint);
+}
+
+std::string long_lock_warnings(const admin::LongLocks& locks, std::size_t width, bool colored) {
+  std::string text;
+  if (locks.count > 0)
+    text += indented(fmt::format("{}: the nodes store {}; such locks outlast the quarantine, so before you "
+                                 "restart or replace a node, {}",
+                                 painted("warning", Paint::yellow, colored), admin::long_locks_text(locks),
+                                 admin::kLongLockCure),
+                     width);
+  if (!locks.error.empty()) text += indented("could not check for long locks on " + locks.error, width);
+  return text;
 }
 
 }  // namespace
@@ -185,11 +192,7 @@ std::string status_table(const admin::StatusWithMasters& found, std::size_t widt
   }
   std::string verdict_text = indented(summary(status, colored, is_development), width);
   if (is_development) verdict_text += indented(std::string(options::kDevelopmentWarning), width);
-  if (const auto& usage = found.long_locks; usage && usage->ratio >= admin::LongLockUsage::kWarningRatio)
-    verdict_text += indented(fmt::format("{}: long locks use about {:.0f}% of their limit; see {}",
-                                         painted("warning", Paint::yellow, colored), usage->ratio * 100,
-                                         mentioned_redlock({"doctor"})),
-                             width);
+  verdict_text += long_lock_warnings(status.long_locks, width, colored);
   std::string text = format_table(columns, std::move(rows), width, colored);
   std::vector<std::pair<std::string, std::string>> said;
   for (const NodeStatus& node : status.nodes) said.emplace_back(node.node, error_text(node));

@@ -115,11 +115,10 @@ std::vector<MetricFamily> deployment_metrics(const Survey& survey) {
     add_nodes(survey.status->status, families);
     add_certificates(*survey.status, families);
     add_memory(*survey.status, families);
-    if (const auto& usage = survey.status->long_locks)
-      Gauge(families, "redlock_deployment_long_lock_usage_ratio",
-            "Estimated share of the limit for long locks that is in use.")
-          .set(usage->ratio);
   }
+  if (survey.long_locks.complete || survey.long_locks.count > 0)
+    Gauge(families, "redlock_deployment_long_locks", "Stored locks that outlast the quarantine.")
+        .set(static_cast<double>(survey.long_locks.count));
   add_kinds(survey.kinds, families);
   Gauge(families, "redlock_deployment_scan_complete", "1 if the last scan found every lock.")
       .set(survey.complete ? 1 : 0);

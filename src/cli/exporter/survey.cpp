@@ -77,12 +77,14 @@ void Surveyor::run(const std::stop_token& stop) {
 
 void Surveyor::look(const std::stop_token& stop) {
   // Ask for the nodes and the locks at the same time: each may have to wait for a silent node.
-  const std::jthread nodes([this] {
-    auto status = admin::full_status(client_, {.count_locks = false});
+  const bool are_locks_due = steady_clock::now() >= locks_due_;
+  const std::jthread nodes([this, are_locks_due] {
+    auto status = admin::full_status(client_, {{.count_locks = false}, are_locks_due});
     const std::lock_guard lock(mutex_);
+    if (are_locks_due) survey_.long_locks = status ? status->status.long_locks : admin::LongLocks{};
     survey_.status = status ? std::optional(std::move(*status)) : std::nullopt;
   });
-  if (steady_clock::now() >= locks_due_) count_locks(stop);
+  if (are_locks_due) count_locks(stop);
 }
 
 void Surveyor::count_locks(const std::stop_token& stop) {

@@ -32,6 +32,7 @@ struct KindSurvey {
 struct Survey {
   std::optional<admin::FullStatus> status;  // empty before the first survey, and if it failed
   std::map<std::string, KindSurvey> kinds;  // keeps the kinds of earlier surveys, even without locks
+  admin::LongLocks long_locks;              // they are counted as often as the other locks
   bool complete = false;                    // the latest count saw every lock
   std::chrono::duration<double> took{0};
   std::optional<std::chrono::steady_clock::time_point> counted;  // the end of the latest count

@@ -140,7 +140,7 @@ std::string remedy(const std::vector<NodeUrl>& urls, const Error& error) {
                        "use the same --nodes, --max-ttl and --deployment as the other clients, or run {} for "
                        "a "
                        "suggested fix. To change these settings for the whole deployment, run `{}`, which "
-                       "revokes all locks except an agent's long locks",
+                       "revokes all locks except long locks",
                        mentioned_redlock({"status"}), advised_redlock({"init", "--reconfigure"}))
                  : "";
     case ErrorCode::cancelled:

@@ -75,17 +75,16 @@ class AdminInMemory : public NodeAdmin {
   void read_clock(Done<ClockAnswer> done) override {
     reply(done, {}, [] { return ClockAnswer{uptime}; });
   }
-  void read_index(core::IndexRange range, Done<IndexAnswer> done) override {
-    ++node_.index_reads;
-    reply(done, {{}, Cause::timed_out}, [=, this]() -> IndexAnswer {
+  void read_index(core::IndexRange range, Done<IndexPage> done) override {
+    node_.index_pages.push_back(range.count);
+    reply(done, {{}, Cause::timed_out}, [=, this]() -> IndexPage {
       if (node_.index_error != Cause::none) return {{}, node_.index_error};
-      core::IndexPage page = node_.index;
-      page.overflows = page.overflows && range == core::IndexRange{};
+      IndexPage page{node_.index};
       std::erase_if(page.entries, [&](const core::IndexEntry& entry) {
-        const auto bucket = core::IndexRange::bucket_of(entry.token);
-        return page.overflows || bucket < range.first || bucket >= range.first + range.count;
+        const auto bucket = static_cast<int>(entry.token.low % core::IndexRange::kBuckets);
+        return bucket < range.first || bucket >= range.first + range.count;
       });
-      return {page};
+      return page;
     });
   }
   void check_writes(CheckAs /*user*/, Done<WriteError> done) override {

@@ -49,9 +49,9 @@ struct NodeInMemory {
   std::vector<MarkOrder> marks;  // that were written
   Millis marked_at{-1};
   std::vector<Millis> listed_at;  // when write_voters() changed the list
-  core::IndexPage index;          // if it overflows, then only for a page with all buckets
+  std::vector<core::IndexEntry> index;
   Cause index_error = Cause::none;
-  int index_reads = 0;
+  std::vector<int> index_pages;  // the number of buckets in each page that was asked for
 };
 
 class BreakDriver : public testing::Test {

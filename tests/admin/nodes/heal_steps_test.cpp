@@ -126,11 +126,19 @@ TEST_F(NodesHeal, AFailureOfTheLastWriteFailsTheCall) {
   EXPECT_EQ(run(), "fmuuu");
 }
 
+TEST_F(NodesHeal, ALongLockOnAnyNodeRefusesTheCall) {
+  stray(1);
+  long_lock("k--");
+  EXPECT_EQ(run(), "uru");
+  EXPECT_TRUE(mentions(text(1), {"'job-1'", "redlock break"}));
+  EXPECT_EQ(writes(), 0U);
+}
+
 TEST_F(NodesHeal, ALongLockThatOutlastsTheWaitKeepsTheNodeClosed) {
-  for (const Millis ttl : {10102ms, 10103ms}) {
+  for (const Millis ttl : {10102ms, 13000ms}) {
     start(3);
     stray(1);
-    long_lock("k--", 1h, 2);
+    long_lock("k--", 30s, 2);
     nodes[1].on_mark = [ttl] {
       long_lock("-k-", ttl);
       return std::nullopt;
@@ -141,12 +149,19 @@ TEST_F(NodesHeal, ALongLockThatOutlastsTheWaitKeepsTheNodeClosed) {
   EXPECT_EQ(writes(), 1U);
 }
 
-TEST_F(NodesHeal, TheIndexOfEachHealedNodeMustBeRead) {
+TEST_F(NodesHeal, TheIndexMustBeReadBeforeAndAfterTheNodesClose) {
   start(5);
   stray(0);
   stray(1);
-  nodes[1].index_error = Cause::timed_out;
+  nodes[1].on_mark = [] {
+    nodes[1].index_error = Cause::timed_out;
+    return std::nullopt;
+  };
   EXPECT_EQ(run(), "ffuuu");
+  start(5);
+  stray(0);
+  nodes[4].index_error = Cause::permission;
+  EXPECT_EQ(run(), "ruuuu");
 }
 
 TEST_F(NodesHeal, AMajorityMustHaveOurSettings) {

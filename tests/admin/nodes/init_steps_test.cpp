@@ -127,24 +127,23 @@ TEST_F(NodesInit, ForceDoesNotAddANodeToTheList) {
   EXPECT_EQ(force(0), "muu done");
 }
 
-TEST_F(NodesInit, ForceIsRefusedIfALongLockHasLostItsMajority) {
+TEST_F(NodesInit, ForceIsRefusedEvenIfALongLockWouldEndWithinAQuarantine) {
   flush(2);
-  long_lock("k--", 1ms);
+  long_lock("k--", 10s);
   EXPECT_EQ(force(2), "uur");
-  EXPECT_TRUE(mentions(text(2), {"'job-1'"}));
-  EXPECT_FALSE(mentions(text(2), {"wait"}));
-  nodes[1].settles_until = 20s;
-  EXPECT_EQ(force(2), "uur");
-  make_unreadable(1);
-  EXPECT_EQ(force(2), "uum done") << "a silent node may have the second copy";
+  EXPECT_TRUE(mentions(text(2), {"'job-1'", "redlock break"}));
+  EXPECT_EQ(run({.force = true}), "rrr");
+  nodes[0].index.at(0).ttl = 0s;
+  EXPECT_EQ(force(2), "uum done");
 }
 
-TEST_F(NodesInit, OnlyReadyNodesCanShowThatAKeyIsALeftover) {
-  long_lock("--k");
-  nodes[1].settles_until = 20s;
-  EXPECT_EQ(force(1), "uru");
-  nodes[1].settles_until.reset();
-  EXPECT_EQ(force(1), "umu done");
+TEST_F(NodesInit, ForceIsRefusedIfItCannotCheckForLongLocks) {
+  nodes[0].index_error = Cause::permission;
+  EXPECT_EQ(force(2), "uur");
+  make_unreadable(0);
+  make_unreadable(1);
+  EXPECT_EQ(force(2), "uur");
+  EXPECT_TRUE(mentions(text(2), {"too few"}));
 }
 
 TEST_F(NodesInit, AFailedWriteFailsTheCall) {

@@ -1,5 +1,9 @@
-// The scans for long locks, and how long `redlock replace` waits for their repair.
-#include "admin/nodes/repair_wait.h"
+// Which entries of the index count as long locks, and when they stop a command.
+#include "admin/locks/long_locks.h"
+
+#include <algorithm>
+#include <numeric>
+
 #include "tests/admin/nodes/nodes_driver.h"
 
 namespace redlock::admin {
@@ -7,142 +11,104 @@ namespace {
 
 class NodesLongLocks : public NodesDriver {
  protected:
-  EndangeredLocks scan() { return find_endangered_locks(shot, change, 30s); }
-  MissingCopies missing() { return count_missing_copies(shot, probe_nodes(shot, options), 30s); }
-  void pass_to(Millis time) {
-    at(time, [] {});
-    shot.run_until([time] { return now() >= time; });
-  }
-  std::string state_at(Millis time) {
-    pass_to(time);
-    return wait.is_over(shot, change) ? "over" : wait.refusal().empty() ? "waits" : wait.refusal();
+  LongLocks find() { return find_long_locks(shot, probe_nodes(shot, options), options); }
+  std::string refusal() {
+    return refusal_for_long_locks(shot, probe_nodes(shot, options), options, {30302ms, 2});
   }
 
-  using Counts = std::vector<std::size_t>;
-  // Node 0 leaves.
-  core::NodeChange change{core::NodeSet::first(3), 2, core::NodeSet::first(3) - core::NodeSet::first(1), 2};
   OneShot shot = open();
-  RepairWait wait{options, "a,b,c", true};
 };
 
-TEST_F(NodesLongLocks, EveryPageIsReadAndAnOverflowProvesNothing) {
-  nodes[2].index.overflows = true;
-  long_lock("kkk", 1h, 1);
-  long_lock("kk-", 1h, 2);
-  long_lock("k-k", 1h, 1023);
-  long_lock("kk-", 0s, 3);
-  const EndangeredLocks found = scan();
-  EXPECT_EQ(found.scan.locks, 3U);
-  EXPECT_TRUE(mentions(found.refusal("lock:", "REMEDY "), {"2 long locks", "'job-2'", "REMEDY"}));
-  EXPECT_TRUE(mentions(found.description("other:"), {"'lock:job-2'", "--prefix"}));
-  EXPECT_EQ(long_locks_text(1), "1 long lock");
+TEST_F(NodesLongLocks, ALockCountsOnceWithItsLongestKeyOnAnyNode) {
+  long_lock("k--", 1h, 0);
+  long_lock("-k-", 2h, 0);
+  long_lock("--k", core::kEndlessKeyTtl - 1h, 1023);
+  long_lock("kkk", 0s, 3);
+  const LongLocks found = find();
+  EXPECT_TRUE(found.complete);
+  ASSERT_EQ(found.count, 2U);
+  EXPECT_EQ(found.longest.at(0).name, "job-1023");
+  EXPECT_FALSE(found.longest.at(0).time_left);
+  EXPECT_EQ(found.longest.at(1).key, "lock:job-0");
+  EXPECT_EQ(found.longest.at(1).time_left, 2h);
+  EXPECT_TRUE(
+      mentions(refusal(), {"2 long locks", "'job-1023'", "no expiry", "'job-0'", "2h", "redlock break"}));
 }
 
-TEST_F(NodesLongLocks, ANodeThatMissesAPageDoesNotCount) {
-  nodes[2].index.overflows = nodes[0].hangs = true;
-  at(1ms, [] { nodes[0].hangs = false; });
-  nodes[1].delay = 100ms;
-  at(850ms, [] { nodes[1].index_error = Cause::permission; });
-  EXPECT_TRUE(mentions(scan().refusal("", ""), {label(1), "permission"}));
-  EXPECT_EQ(nodes[0].index_reads, 1);
-  EXPECT_TRUE(scan().is_complete);
-  EXPECT_TRUE(mentions(EndangeredLocks{}.refusal("", ""), {"enough"}));
-}
-
-TEST_F(NodesLongLocks, ACopyIsMissingIfTwoScansAgree) {
-  long_lock("kkk", 1h, 1);
-  long_lock("k--", 1h, 2);
-  long_lock("kk-", 30s, 3);
-  EXPECT_EQ(missing().locks, (Counts{0, 0, 0}));
-  EXPECT_EQ(nodes[0].index_reads, 1);
-  long_lock("k-k", 30001ms, 4);
-  long_lock("-kk", 1h, 5);
-  at(249ms, [] {
-    long_lock("k--", 1h, 5);
-    long_lock("kk-", 1h, 6);
-  });
-  nodes[0].index.has_agent = true;
-  const MissingCopies found = missing();
-  EXPECT_EQ(found.locks, (Counts{0, 1, 0}));
-  EXPECT_TRUE(found.has_agent);
-}
-
-TEST_F(NodesLongLocks, OnlyNodesThatWillVoteNeedCopies) {
-  long_lock("k--");
-  nodes[2].state.reading.master = false;
-  EXPECT_EQ(missing().locks, (Counts{0, 1, 0}));
-  nodes[1].on_probe = [](NodeProbe& probe) { probe.unguarded = true; };
-  EXPECT_EQ(missing().locks, (Counts{0, 0, 0}));
-  EXPECT_EQ(nodes[0].index_reads, 2);
-}
-
-TEST_F(NodesLongLocks, WithoutAnAgentThereIsNoWait) {
-  long_lock("kk-");
-  EXPECT_TRUE(mentions(state_at(0s), {"lock 'job-1'", "start", "a,b,c"}));
-}
-
-TEST_F(NodesLongLocks, TheWaitEndsMaxTtlAfterTheLastRepair) {
-  nodes[0].index.has_agent = true;
-  long_lock("kk-", 1h, 1);
-  long_lock("kk-", 1h, 2);
-  EXPECT_EQ(state_at(1s), "waits");
-  EXPECT_EQ(state_at(31008ms), "waits");
-  long_lock("--k", 1h, 1);
-  EXPECT_EQ(state_at(32s), "waits");
-  EXPECT_EQ(state_at(62008ms), "waits");
-  EXPECT_TRUE(mentions(state_at(62009ms), {"'job-2'", "run", "a,b,c"}));
-}
-
-TEST_F(NodesLongLocks, ANodeThatFailsGetsAtLeastFiveSeconds) {
-  options.max_ttl = 1s;
+TEST_F(NodesLongLocks, ALockWithAnotherPrefixCounts) {
   long_lock("kkk");
-  nodes[2].index_error = Cause::loading;
-  EXPECT_EQ(state_at(0s), "waits");
-  EXPECT_EQ(state_at(5004ms), "waits");
-  EXPECT_TRUE(mentions(state_at(5005ms), {label(2)}));
+  options.prefix = "other:";
+  EXPECT_EQ(find().longest.at(0).name, "");
+  EXPECT_TRUE(mentions(refusal(), {"1 long lock", "'lock:job-1'", "--prefix"}));
 }
 
-TEST_F(NodesLongLocks, AnIncompleteScanClearsNoLock) {
-  nodes[0].index.has_agent = true;
-  long_lock("kk-");
-  for (const Cause cause : {Cause::loading, Cause::none, Cause::loading, Cause::none}) {
-    nodes[0].index_error = nodes[1].index_error = cause;
-    EXPECT_EQ(state_at(now() + 1s), "waits");
-  }
-  change.denials = 4;
-  nodes[0].index.has_agent = false;
-  EXPECT_EQ(state_at(5s), "waits");
+TEST_F(NodesLongLocks, AKeyWithinTheAgentsMarginIsWaitedOut) {
+  long_lock("kkk", 30302ms, 1);
+  EXPECT_EQ(refusal(), "");
+  EXPECT_EQ(now(), 0ms);
+  long_lock("-k-", 32306ms, 2);  // 30 s with the largest margin
+  EXPECT_EQ(find().count, 0U);
+  EXPECT_EQ(refusal(), "");
+  EXPECT_EQ(now(), 2004ms);
+  long_lock("--k", 32308ms, 3);
+  EXPECT_EQ(find().count, 1U);
 }
 
-TEST_F(NodesLongLocks, ScansTakeAQuarterOfTheTimeAndIgnoreNewLocks) {
-  nodes[0].index.has_agent = true;
-  nodes[0].delay = 100ms;
-  long_lock("kk-");
-  EXPECT_EQ(state_at(0s), "waits");
-  long_lock("--k");
-  long_lock("kk-", 1h, 2);
-  EXPECT_EQ(state_at(399ms), "waits");
-  EXPECT_EQ(state_at(400ms), "over");
+TEST_F(NodesLongLocks, TheMarginGrowsWithMaxTtl) {
+  const Millis day = 24h;
+  EXPECT_FALSE(outlasts_quarantine(day + day / 99 + 2003ms, core::max_key_lifetime(day)));
+  EXPECT_TRUE(outlasts_quarantine(day + day / 99 + 5s, core::max_key_lifetime(day)));
 }
 
-TEST_F(NodesLongLocks, FarBelowTheLimitOneBucketOfEachVoterIsSampled) {
-  const auto sample = [&] { return sample_long_locks(shot, probe_nodes(shot, options), "lock:"); };
-  long_lock("kk-", 1h, 0);
-  nodes[0].state.reading.master = false;
-  nodes[1].on_probe = [](NodeProbe& probe) { probe.unguarded = true; };
-  EXPECT_EQ(sample().value().ratio, 0);
-  EXPECT_EQ(nodes[2].index_reads, 1);
-  nodes[2].index_error = Cause::loading;
-  EXPECT_FALSE(sample());
+TEST_F(NodesLongLocks, ALargeIndexIsReadCompletelyInSmallPages) {
+  for (std::uint64_t id = 0; id < 10'000; ++id) long_lock("-k-", 1h + Millis{static_cast<int>(id)}, id);
+  const LongLocks found = find();
+  EXPECT_EQ(found.count, 10'000U);
+  ASSERT_EQ(found.longest.size(), 10U);
+  EXPECT_TRUE(mentions(long_locks_text(found), {"'job-9999'", "9997 more"}));
+  const std::vector<int>& pages = nodes[0].index_pages;
+  EXPECT_EQ(std::accumulate(pages.begin(), pages.end(), 0), 1024);
+  EXPECT_LT(std::ranges::max(pages), 100);
 }
 
-TEST_F(NodesLongLocks, NearTheLimitSixteenBucketsOfTheFullestNodeAreSampled) {
-  for (std::uint64_t i = 0; i < 800; ++i) long_lock("-k-", 1h, i / 16 * core::IndexRange::kBuckets + i % 16);
-  const LongLockUsage usage = sample_long_locks(shot, probe_nodes(shot, options), "lock:").value();
-  EXPECT_NEAR(usage.ratio, 0.512, 1e-6);
-  EXPECT_EQ(usage.largest_group, "job");
-  EXPECT_EQ(nodes[0].index_reads, 1);
-  EXPECT_EQ(nodes[1].index_reads, 16);
+TEST_F(NodesLongLocks, AnEmptyIndexTakesFourPages) {
+  EXPECT_EQ(refusal(), "");
+  EXPECT_EQ(nodes[0].index_pages, (std::vector{2, 16, 128, 878}));
+}
+
+TEST_F(NodesLongLocks, EachNodeThatAnswersMustSendItsIndex) {
+  nodes[1].index_error = Cause::permission;
+  EXPECT_TRUE(mentions(refusal(), {label(1), "permission", "redlock:index1:*"}));
+  EXPECT_EQ(nodes[1].index_pages.size(), 1U);
+  long_lock("k--");
+  const LongLocks found = find();
+  EXPECT_EQ(found.count, 1U);
+  EXPECT_FALSE(found.complete);
+  EXPECT_TRUE(mentions(found.error, {label(1)}));
+}
+
+TEST_F(NodesLongLocks, TheNodesThatAnswerMustMeetEveryMajority) {
+  make_unreadable(0);
+  EXPECT_TRUE(find().complete);
+  EXPECT_EQ(refusal(), "");
+  nodes[1].state.reading.master = false;
+  EXPECT_FALSE(find().complete);
+  EXPECT_TRUE(mentions(refusal(), {"too few"}));
+  EXPECT_EQ(witnesses_among(4), 2U);
+}
+
+TEST_F(NodesLongLocks, ADatabaseWithoutTablesHasNoIndex) {
+  nodes[0].on_probe = [](NodeProbe& probe) { probe.unguarded = true; };
+  nodes[1].lacks_tables = true;
+  nodes[0].index_error = nodes[1].index_error = Cause::other;
+  EXPECT_TRUE(find().complete);
+}
+
+TEST_F(NodesLongLocks, StatusReadsTheIndexOnlyIfItCountsLocks) {
+  long_lock("kkk");
+  EXPECT_EQ(status(options, {.count_locks = false})->long_locks.count, 0U);
+  EXPECT_TRUE(nodes[0].index_pages.empty());
+  EXPECT_EQ(status(options)->long_locks.count, 1U);
 }
 
 }  // namespace

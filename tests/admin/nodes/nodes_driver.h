@@ -59,11 +59,10 @@ class NodesDriver : public BreakDriver {
   static void answer_mark(std::size_t n, const MarkAnswer& answer, std::size_t after = 0) {
     nodes[n].on_mark = [=] { return nodes[n].marks.size() == after ? std::optional(answer) : std::nullopt; };
   }
-  // Adds the long lock "job-ID" to the nodes that have a k in `layout`.
+  // Adds the long lock "job-ID" to the nodes that have a k in `layout`. Its key has this TTL.
   static void long_lock(std::string_view layout, Millis ttl = 1h, std::uint64_t id = 1) {
     for (std::size_t n = 0; n < layout.size(); ++n)
-      if (layout[n] == 'k')
-        nodes[n].index.entries.push_back({{1, id}, "lock:job-" + std::to_string(id), "1", ttl, ttl});
+      if (layout[n] == 'k') nodes[n].index.push_back({{1, id}, "lock:job-" + std::to_string(id), ttl});
   }
 
   static core::DeploymentSettings& settings(std::size_t n) { return nodes[n].state.reading.mark.settings; }

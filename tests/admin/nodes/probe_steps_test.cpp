@@ -77,37 +77,16 @@ TEST_F(ProbeSteps, AnEmptyNodeIsNotMarkedBeforeAMajorityHasShownItsSettings) {
   EXPECT_EQ(writes(), 0U);
 }
 
-TEST_F(ProbeSteps, OnlyASidecarWithoutAnAgentIgnoresAMissingLongLock) {
+TEST_F(ProbeSteps, ANodeThatLacksALongLockIsReady) {
   long_lock("-kk");
-  EXPECT_TRUE(run().awaits_repair());
+  EXPECT_TRUE(run().votes);
   EXPECT_TRUE(sidecar().votes);
-  nodes[1].index.has_agent = true;
-  EXPECT_TRUE(run().awaits_repair());
-  EXPECT_TRUE(sidecar().awaits_repair());
+  EXPECT_TRUE(nodes[1].index_pages.empty());
 }
 
-TEST_F(ProbeSteps, NodesThatHangMayHaveLongLocks) {
+TEST_F(ProbeSteps, ANodeIsReadyWhileTheOthersHang) {
   nodes[1].hangs = nodes[2].hangs = true;
-  EXPECT_FALSE(run().votes);
-  nodes[2].hangs = false;
-  make_unreadable(2);
-  EXPECT_FALSE(sidecar().votes);
-  nodes[1].hangs = false;
-  make_unreadable(1);
-  EXPECT_TRUE(sidecar().votes);
-}
-
-TEST_F(ProbeSteps, ASidecarChecksLongLocksAgainAfterEachSettling) {
-  nodes[1].index.has_agent = true;
-  std::stop_source stop;
-  const auto progress = [&](const Probed& found) {
-    if (now() > 5s) stop.request_stop();
-    if (!found.votes || nodes[0].settles_until) return;
-    nodes[0].settles_until = 3s;
-    long_lock("-kk");
-  };
-  EXPECT_TRUE(probe(options, {.node = urls[0], .stay = true, .stop = stop.get_token(), .progress = progress})
-                  ->awaits_repair());
+  EXPECT_TRUE(run().votes);
 }
 
 }  // namespace

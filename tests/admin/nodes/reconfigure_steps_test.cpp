@@ -78,8 +78,8 @@ TEST_F(NodesReconfigure, NodesThatMayStillRunGetANote) {
   }
 }
 
-TEST_F(NodesReconfigure, ALockThatOutlastsTheSettlingNeedsANewMajority) {
-  for (const Millis ttl : {30000ms, 30001ms}) {
+TEST_F(NodesReconfigure, ALockThatOutlastsTheSettlingPreventsAChangeOfTheNodes) {
+  for (const Millis ttl : {30000ms, 33000ms}) {
     options.max_ttl = 30s;
     start(3);
     options.nodes = urls;
@@ -87,7 +87,7 @@ TEST_F(NodesReconfigure, ALockThatOutlastsTheSettlingNeedsANewMajority) {
     long_lock("kk", ttl);
     EXPECT_EQ(run(true), ttl == 30s ? "mmmmm done" : "rrrrr");
   }
-  EXPECT_TRUE(mentions(text(0), {"'job-1'", "wait"}));
+  EXPECT_TRUE(mentions(text(0), {"'job-1'", "redlock break"}));
   EXPECT_EQ(writes(), 0U);
 }
 
@@ -101,9 +101,16 @@ TEST_F(NodesReconfigure, ALockGrantedJustBeforeTheNodesCloseKeepsThemClosed) {
   for (std::size_t n = 0; n < 5; ++n) EXPECT_TRUE(is_closed(n));
 }
 
-TEST_F(NodesReconfigure, TheScanMustMeetEveryOldMajority) {
+TEST_F(NodesReconfigure, ALongLockDoesNotPreventAChangeOfMaxTtl) {
+  long_lock("kk-");
+  nodes[2].index_error = Cause::permission;
+  options.max_ttl = 5min;
+  EXPECT_EQ(run(), "mmm done");
+}
+
+TEST_F(NodesReconfigure, AChangeOfTheNodesNeedsTheIndexOfEachNode) {
   options.nodes = urls;
-  nodes[0].index_error = nodes[1].index_error = Cause::permission;
+  nodes[1].index_error = Cause::permission;
   EXPECT_EQ(run(), "rrrrr");
   nodes[1].index_error = Cause::none;
   EXPECT_EQ(run(), "mmmmm done");

@@ -15,7 +15,6 @@ TEST_F(NodesReplace, TheNewNodeJoinsWhenTheOldNodesLeasesAreOver) {
   EXPECT_FALSE(nodes[3].marks.at(0).settles_anew);
   EXPECT_EQ(replaced.nodes, (std::vector{label(3), label(1), label(2)}));
   EXPECT_TRUE(replaced.changed);
-  EXPECT_FALSE(replaced.has_long_locks);
   EXPECT_EQ(reports.front().stage, Stage::leaving);
   EXPECT_EQ(reports.at(2).stage, Stage::waiting);
   EXPECT_EQ(reports.at(2).left, 30302ms);
@@ -150,33 +149,47 @@ TEST_F(NodesReplace, TheOldNodeMayHaveNoAddressOnThisMachine) {
   EXPECT_TRUE(joined_at(42302ms));
 }
 
-TEST_F(NodesReplace, TheOldNodeStaysUntilAnAgentHasRepairedItsLongLocks) {
-  long_lock("kk-", 30001ms);
-  EXPECT_TRUE(mentions(run(), {"'job-1'", "is " + label(0) + "," + label(1) + "," + label(2) + " "}));
-  EXPECT_EQ(writes(), 0U);
-  nodes[1].index.has_agent = true;
-  at(5s, [] { long_lock("--k", 30001ms); });
-  EXPECT_EQ(run(), "done");
-  EXPECT_TRUE(joined_at(35302ms));
-  EXPECT_TRUE(replaced.has_long_locks);
-  EXPECT_EQ(reports.front().stage, Stage::leaving);
-  EXPECT_EQ(reports.front().long_locks, 1U);
-}
-
-TEST_F(NodesReplace, LongLocksAreCheckedAgainBeforeTheNewNodeJoins) {
-  nodes[1].index.has_agent = true;
-  at(5s, [] { long_lock("kk-", 1s); });
-  EXPECT_TRUE(mentions(run(), {"'job-1'", "restart"}));
-  EXPECT_FALSE(copy_on(1).list.find(name(3)));
-  EXPECT_EQ(reports.back().stage, Stage::joining);
-}
-
-TEST_F(NodesReplace, ADeadNodeMayHaveHadTheSecondCopy) {
+TEST_F(NodesReplace, ALongLockOnAnyNodePreventsTheReplacement) {
+  for (const char* layout : {"kkk", "k--", "--k"}) {
+    long_lock(layout);
+    EXPECT_TRUE(is_refused({"'job-1'", "redlock break"})) << layout;
+  }
   make_unreadable(0);
-  old_is_off = nodes[1].index.has_agent = true;
-  wants_reports = false;
+  old_is_off = true;
   long_lock("-k-");
-  EXPECT_TRUE(mentions(run(), {"'job-1'", "restart"}));
+  EXPECT_TRUE(is_refused({"'job-1'"}));
+}
+
+TEST_F(NodesReplace, AnIndexThatCannotBeReadPreventsTheReplacement) {
+  nodes[2].index_error = Cause::permission;
+  EXPECT_TRUE(is_refused({label(2), "redlock:index1:*"}));
+}
+
+TEST_F(NodesReplace, StaleEntriesAndKeysOnTheNewNodeDoNotCount) {
+  long_lock("kkk", 0s, 1);
+  long_lock("kkk", 30s, 2);
+  long_lock("---k", 1h, 3);
+  EXPECT_EQ(run(), "done");
+  EXPECT_TRUE(joined_at(30302ms));
+}
+
+TEST_F(NodesReplace, AKeyWithinTheAgentsMarginOnlyDelaysTheReplacement) {
+  long_lock("kk-", 32302ms);  // it keeps this TTL, as if it were extended all the time
+  EXPECT_EQ(run(), "done");
+  EXPECT_TRUE(joined_at(34302ms));
+}
+
+TEST_F(NodesReplace, LongLocksAreCheckedAgainOnceTheOldNodeHasLeft) {
+  nodes[3].on_mark = [] {
+    long_lock("kk-");
+    return std::nullopt;
+  };
+  EXPECT_TRUE(mentions(run(), {"'job-1'", "stopped voting"}));
+  EXPECT_TRUE(mentions(run(), {"'job-1'"}));
+  EXPECT_FALSE(copy_on(1).list.find(name(3)));
+  nodes[0].index.clear();
+  nodes[1].index.clear();
+  EXPECT_EQ(run(), "done");
 }
 
 TEST_F(NodesReplace, OutdatedSettingsFindTheCurrentNodes) {

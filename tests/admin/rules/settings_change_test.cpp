@@ -92,5 +92,17 @@ TEST_F(SettingsChange, TheWorstOfTheRememberedConfigurationsDecides) {
       << "a majority is worse than more nodes";
 }
 
+TEST_F(SettingsChange, TheNodesMayChangeUnlessEveryMarkAndListHasTheSameOnes) {
+  const auto changes = [](const std::vector<Verification>& nodes) { return may_change_nodes(nodes, {}); };
+  EXPECT_FALSE(changes({node(0), node(1, 20s), node(2)}));
+  EXPECT_FALSE(changes({{}, {}, {}}));
+  EXPECT_TRUE(changes({node(0), node(1), node(2), {}}));
+  EXPECT_TRUE(changes({node(0), node(1), {}}));
+  EXPECT_TRUE(changes({without_list(3), without_list(1), without_list(3)}));
+  Verification closed = node(0);
+  closed.reading.mark.settings.deployment = Deployment(kBeingReconfigured);
+  EXPECT_TRUE(changes({closed, node(1), node(2)}));
+}
+
 }  // namespace
 }  // namespace redlock::core

@@ -11,6 +11,7 @@ import urllib.request
 from collections.abc import Callable
 from typing import Any
 
+from long_locks import store_long_lock
 from server_features import full_access
 from support import LIMIT, Node, ProgramTest, eventually, free_port, main
 
@@ -179,20 +180,12 @@ class Exporter(ProgramTest):
         self.assertIn(f" http://[::1]:{port}/metrics\n", line)
         self.assertEqual(self.scrape(f"http://[::1]:{port}/metrics").value(PREFIX + "quorum"), 2)
 
-    def test_many_long_locks_show_here_and_in_status_and_doctor(self) -> None:
-        """Fills only the buckets of the index that are sampled."""
-        buckets = [f"redlock:index1:{number}" for number in range(16)]
+    def test_stored_long_locks_are_counted(self) -> None:
+        _, url = self.serve()
+        self.assertEqual(self.scrape(url).value(PREFIX + "long_locks"), 0)
         node = self.cluster.nodes[-1]
-        self.addCleanup(node.command, "DEL", *buckets)
-        for count, warns in ((55, False), (62, True)):
-            for bucket in buckets:
-                node.command("SET", bucket, "".join(f"{'9' * 13} {i + 1:032x} {1:040} lock:done:{i}\n" for i in range(count)))
-            self.assertEqual("63%" in self.redlock("status").stdout, warns)
-            self.assertEqual("long_lock_usage" in self.redlock("--json", "status").stdout, warns)
-            findings = self.redlock("--json", "doctor").stdout
-            self.assertEqual(("many-long-locks" in findings, "done*" in findings), (warns, warns))
-        usage = self.scrape(self.serve()[1]).value(PREFIX + "long_lock_usage_ratio")
-        self.assertAlmostEqual(usage, 62 * 1024 / 100_000)
+        self.addCleanup(node.command, "DEL", *store_long_lock([node], "lock:report"))
+        self.eventually(url, lambda metrics: metrics.value(PREFIX + "long_locks") == 1, "the long lock is counted")
 
     def test_a_nearly_full_node_shows_here_and_in_doctor(self) -> None:
         node = self.cluster.nodes[-1]

@@ -120,7 +120,7 @@ class Run(NewNodesTest):
 
 
 class Services(NewNodesTest):
-    max_ttl = "30s"  # the default. The agent also reads 15 times in this time, to find overdue locks
+    max_ttl = "30s"  # the default
 
     def follows_the_majority(self, *arguments: str) -> None:
         self.needs(arguments[0])

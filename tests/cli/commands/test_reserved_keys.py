@@ -37,6 +37,10 @@ class ReservedKeys(ProgramTest):
         for key in sorted(keys):
             self.assert_reserved(key)
 
+    def test_the_keys_of_older_agents_are_reserved(self) -> None:
+        for key in ("redlock:agent", "redlock:long1:7", "redlock:index1:7"):
+            self.assert_reserved(key)
+
     def test_no_lock_has_the_row_of_a_hashed_key(self) -> None:
         self.assert_reserved("redlock:" + "0a" * 28)
 
