@@ -18,6 +18,7 @@ from shared.processes import Process, environment, output
 MAX_TTL_MS = 600_000
 TTL_MS = 540_000
 TTL = ("--ttl", f"{TTL_MS}ms")
+CLIENT_PASSWORD = "a password for tests"
 
 
 def is_listening(port: int) -> bool:
@@ -37,8 +38,11 @@ class Programs:
         settings = ["--nodes", self.nodes, "--max-ttl", f"{self.max_ttl_ms}ms"]
         return [str(self.cli), *settings, "--node-timeout", "5s", "--connect-timeout", "20s", *arguments]
 
+    def run(self, *arguments: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run(self._line(*arguments), env=environment(), capture_output=True, text=True, timeout=LIMIT)
+
     def call(self, *arguments: str, code: int = 0) -> str:
-        done = subprocess.run(self._line(*arguments), env=environment(), capture_output=True, text=True, timeout=LIMIT)
+        done = self.run(*arguments)
         assert done.returncode == code, f"{arguments} exits with {done.returncode}, not {code}: {done.stdout}{done.stderr}"
         return done.stdout
 
@@ -57,11 +61,16 @@ class Programs:
         """The agent is killed afterwards, so it releases nothing."""
         port = free_port()
         isolated = ["env", "-i", *(f"{name}={value}" for name, value in environment().items())]
-        agent = Process([*isolated, *self._line("agent", "--listen", f"127.0.0.1:{port}")], self.directory / "agent.log")
+        password_file = self.directory / "client-password"
+        password_file.touch(mode=0o600)
+        password_file.write_text(CLIENT_PASSWORD, encoding="utf-8")
+        line = self._line("agent", "--listen", f"127.0.0.1:{port}", "--client-password-file", str(password_file))
+        agent = Process([*isolated, *line], self.directory / "agent.log")
         agent.start()
         agent.wait_ready(lambda: is_listening(port))
         with closing(resp.Client(port)) as connection:
             try:
+                assert connection.ask("AUTH", CLIENT_PASSWORD) == "OK"
                 yield connection
             finally:
                 agent.kill()

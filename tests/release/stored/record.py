@@ -83,9 +83,10 @@ def through_agent(format_: int, programs: Programs, agent: resp.Client) -> Itera
         take = "redis.call(ARGV[2], KEYS[1], ARGV[3], ARGV[4]) return redis.call('pexpire', KEYS[1], ARGV[1])"
         ask("EVAL", f"if redis.call('exists', KEYS[1]) == 1 then return 0 end {take}", 1, name, TTL_MS, *command)
         yield {"kind": name, "name": name}
-    for name, expiry in LONG_LOCKS.items():
-        ask("SET", name, "me", "NX", *expiry)
-        yield {"kind": "long", "name": name, "expires": bool(expiry)}
+    if format_ <= 7:  # agents after version 0.8 refuse long locks
+        for name, expiry in LONG_LOCKS.items():
+            ask("SET", name, "me", "NX", *expiry)
+            yield {"kind": "long", "name": name, "expires": bool(expiry)}
     yield {"kind": "incr", "name": "incr", "fence": ask("INCR", "incr"), "has_marker": format_ >= 5}
     if format_ >= 6:
         request = ["REDLOCK.REQUEST", "resumed", "the-id", str(TTL_MS), "RESUME", ""]

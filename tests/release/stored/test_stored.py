@@ -4,6 +4,7 @@ usage: test_stored.py CLI ADOPTER [unittest's arguments]
 """
 
 import json
+import re
 import sys
 import tempfile
 import time
@@ -25,11 +26,12 @@ from shared.stores import STORES
 
 HERE = Path(__file__).resolve().parent
 CLI, ADOPTER = Path(sys.argv.pop(1)), Path(sys.argv.pop(1))
-AGE_S = 180  # after max_ttl/4, the refresh of a long lock is overdue
+AGE_S = 180
 LEFT_MS = TTL_MS - AGE_S * 1000
 # With the clock set back, only the stored counter can make the next fencing token larger. The limit is max_ttl/4.
 SET_BACK_S = 60
 CONTENDED, UNAVAILABLE = 75, 69
+FIRST_FORMAT_WITH_INDEX = 4
 COUNTERS = ("counter", "incr")
 
 
@@ -37,7 +39,9 @@ class Fixtures(unittest.TestCase):
     store_name: str
     dump: Dump
     programs: Programs
+    spare: RedisServer
     agent: resp.Client
+    format: int
 
     @classmethod
     def setUpClass(cls) -> None:
@@ -45,6 +49,9 @@ class Fixtures(unittest.TestCase):
         store = STORES[cls.store_name](directory)
         cls.addClassCleanup(store.end)
         store.start()
+        cls.spare = RedisServer(directory)
+        cls.addClassCleanup(cls.spare.kill)
+        start_all([cls.spare])
         cls.dump, cls.programs = DUMPS[cls.store_name](store), Programs(CLI, ADOPTER, store.nodes(), directory)
 
     def for_each_format(self, check: Callable[[list[Entry]], None], age_s: int, same_server: bool = True) -> None:
@@ -52,6 +59,7 @@ class Fixtures(unittest.TestCase):
         self.assertTrue(fixtures)
         for fixture in fixtures:
             with self.subTest(format=fixture.parent.name):
+                self.format = int(fixture.parent.name.removeprefix("format"))
                 text = with_absolute_times(fixture.read_text(encoding="utf-8"), int(time.time()) - age_s)
                 self.dump.load(text, same_server)
                 check([json.loads(line[2:]) for line in text.splitlines() if line.startswith("--")])
@@ -108,6 +116,65 @@ class Fixtures(unittest.TestCase):
                         getattr(self, f"check_{entry['kind']}")(name, entry)
                         if entry["kind"] != "adopted":
                             self.programs.acquire(name)
+
+        self.for_each_format(check, AGE_S)
+
+    def index(self) -> list[str]:
+        """The stored index of long locks, without the times at which its keys or rows expire."""
+        return [re.sub(r", ?\d+\]$", "", line) for line in self.dump.lines() if re.search("redlock:index1:|index1[01]", line)]
+
+    def long_locks(self) -> dict[str, int | None]:
+        """Returns the time left of each long lock, after checking that `status` and `doctor` list the same ones."""
+        listed = self.programs.json("status").get("long_locks", {"count": 0, "complete": True, "longest": []})
+        locks = {lock["name"]: lock["time_left_ms"] for lock in listed["longest"]}
+        self.assertEqual((listed["count"], listed["complete"]), (len(locks), True))
+        findings = json.loads(self.programs.run("--json", "doctor").stdout)["findings"]
+        said = "".join(finding["what"] for finding in findings if finding["id"].startswith("long-locks"))
+        self.assertCountEqual(re.findall(r"'([\w-]+)' \(", said), locks)
+        return locks
+
+    def changes_of_the_nodes(self) -> list[tuple[Programs, list[str]]]:
+        more = replace(self.programs, nodes=f"{self.programs.nodes},{self.spare.url()}")
+        changes = [(more, ["init", "--reconfigure", "--yes"])]
+        if isinstance(self.dump, RedisDump):  # `replace` refuses every database
+            changes.append((self.programs, ["replace", self.programs.nodes.split(",redis")[0], self.spare.url()]))
+        return changes
+
+    def test_long_locks(self) -> None:
+        def check(entries: list[Entry]) -> None:
+            if self.format < FIRST_FORMAT_WITH_INDEX:
+                return self.assertEqual(self.long_locks(), {})
+            index, locks = self.index(), self.long_locks()
+            self.assertCountEqual(locks, [entry["name"] for entry in entries if entry["kind"] == "long"])
+            self.assertEqual(len(index), 2 * len(self.programs.json("status")["nodes"]))
+            self.assertIsNone(locks["no-expiry"])
+            self.assertAlmostEqual(locks["one-hour"] or 0, (3600 - AGE_S) * 1000, delta=120_000)
+            for programs, line in self.changes_of_the_nodes():
+                refused = programs.run(*line)
+                self.assertNotEqual(refused.returncode, 0, line)
+                for fact in ("'no-expiry'", "'one-hour'", "redlock break"):
+                    self.assertIn(fact, refused.stdout + refused.stderr, line)
+            self.assertEqual(self.spare.call("DBSIZE"), 0)
+            with self.with_agent():
+                self.assertTrue(self.agent.ask("EVAL", EXTEND, "1", "one-hour", "me", "7200000").text.startswith("MAXTTL"))
+                self.answers("OK", "SET", "no-expiry", "you", "XX", "KEEPTTL")
+                self.assertCountEqual(self.long_locks(), locks)
+                self.answers(1, "EVAL", EXTEND, 1, "one-hour", "me", MAX_TTL_MS)
+                eventually(lambda: list(self.long_locks()) == ["no-expiry"], "the extension has made a lock ordinary")
+            self.programs.call("break", "--yes", "--now", "no-expiry")
+            self.programs.acquire("no-expiry")
+            self.assertEqual(self.long_locks(), {})
+            self.assertEqual(self.index(), index)
+
+        self.for_each_format(check, AGE_S)
+
+    def test_a_larger_max_ttl_keeps_long_locks(self) -> None:
+        def check(_: list[Entry]) -> None:
+            if self.format >= FIRST_FORMAT_WITH_INDEX:
+                raised, index = replace(self.programs, max_ttl_ms=2 * MAX_TTL_MS), self.index()
+                raised.call("init", "--reconfigure", "--yes")
+                self.assertEqual(raised.json("status", code=UNAVAILABLE)["long_locks"]["count"], 2)
+                self.assertEqual(self.index(), index)
 
         self.for_each_format(check, AGE_S)
 
@@ -207,13 +274,18 @@ class Fixtures(unittest.TestCase):
         self.answers(1, "ZREM", name, "me")
 
     def check_long(self, name: str, entry: Entry) -> None:
-        """Format 3 stores at most max_ttl. The agent must apply the full TTL although no client asks it for the lock."""
-        eventually(lambda: self.inspect(name)["time_left_ms"] > 5 * MAX_TTL_MS, "the keys have their full TTL", interval=0.2)
+        """The keys of format 3 last for at most max_ttl, because its agents refreshed them."""
+        if self.format >= FIRST_FORMAT_WITH_INDEX:
+            self.assertGreater(self.inspect(name)["time_left_ms"], 5 * MAX_TTL_MS)
         if entry["expires"]:
             self.assertAlmostEqual(self.agent.ask("TTL", name), 3600 - AGE_S, delta=120)
         else:
             self.answers(-1, "TTL", name)
-        self.check_string(name, entry)
+        self.refused(name)
+        self.answers(None, "SET", name, "you", "NX", "PX", 1000)
+        self.answers("me", "GET", name)
+        self.answers(0, "EVAL", RELEASE, 1, name, "you")
+        self.answers(1, "EVAL", RELEASE, 1, name, "me")
 
 
 class Redis(Fixtures):
