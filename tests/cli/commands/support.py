@@ -230,6 +230,10 @@ class ProgramTest(MessageTest):
     def path(self, name):
         return os.path.join(self.directory, name)
 
+    def on_socket(self) -> tuple[str, str]:
+        """The options of an agent that logs in to its nodes, and so would need a client password on a TCP port."""
+        return ("--listen", f"unix:{self.path('agent.sock')}")
+
     def env(self, **changes):
         return environment(**{"REDLOCK_NODES": self.cluster.urls(), **changes})
 

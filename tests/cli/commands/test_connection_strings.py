@@ -112,7 +112,7 @@ class ConnectionStrings(ProgramTest):
     def test_the_old_server_of_an_agent(self) -> None:
         old = Cluster(1, "--requirepass", KEY)
         self.addCleanup(old.close)
-        self.start("--nodes", self.cluster.urls(":admin@"), "agent", "--listen", f"127.0.0.1:{free_port()}", "--also",
+        self.start("--nodes", self.cluster.urls(":admin@"), "agent", *self.on_socket(), "--also",
                    f"127.0.0.1:{old.nodes[0].port},password={KEY},abortConnect=false")
         eventually(lambda: "name=redlock" in old.nodes[0].command("CLIENT", "LIST"), "the agent has logged in")
 

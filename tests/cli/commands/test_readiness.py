@@ -182,7 +182,7 @@ class ReadinessTest(NewNodesTest):
         return bool(token) and all(self.succeeds(*long_timeout, *step, "job", token) for step in steps)
 
     def ready_agent(self) -> str:
-        _, address = self.serving("agent", "--listen", "127.0.0.1:0")
+        _, address = self.serving("agent", *self.on_socket())
         becomes(address, 200, "3 of 3")
         return address
 
@@ -240,7 +240,7 @@ class Reports(ReadinessTest):
         self.assertNotIn("refused", self.findings(user=DOCTOR))
 
     def test_an_agent_with_a_read_only_user_is_not_ready(self) -> None:
-        _, address = self.serving("agent", "--listen", "127.0.0.1:0", "--nodes", self.cluster.urls(DOCTOR))
+        _, address = self.serving("agent", *self.on_socket(), "--nodes", self.cluster.urls(DOCTOR))
         becomes(address, 503, "NOPERM")
 
     def test_doctor_names_the_commands_that_the_lock_user_lacks(self) -> None:
@@ -263,7 +263,7 @@ class Reports(ReadinessTest):
     def test_the_agent_logs_once_why_it_is_not_ready(self) -> None:
         log = Path(self.path("log"))
         with log.open("w") as file:
-            self.start("agent", "--listen", "127.0.0.1:0", "--health", "127.0.0.1:0", "--max-ttl", "60s", stderr=file)
+            self.start("agent", *self.on_socket(), "--health", "127.0.0.1:0", "--max-ttl", "60s", stderr=file)
         eventually(lambda: "not ready" in log.read_text(), "the reason is logged")
         checks = self.nodes[0].calls("pexpire")
         eventually(lambda: self.nodes[0].calls("pexpire") > checks + 1, "the agent has checked again")
@@ -285,11 +285,12 @@ class LatePasswordFile(ReadinessTest):
         self.needs("exporter")
         for node in self.nodes:
             node.command("CONFIG", "SET", "requirepass", "choose-a-password")
-        listen = ("--listen", "127.0.0.1:0")
-        services = [
-            self.serving(*arguments, "--nodes", self.cluster.urls())[1]
-            for arguments in (("agent", *listen), ("exporter", *listen), ("probe", label(self.nodes[0]), "--user", "locker"))
-        ]
+        lines = (
+            ("agent", *self.on_socket()),
+            ("exporter", "--listen", "127.0.0.1:0"),
+            ("probe", label(self.nodes[0]), "--user", "locker"),
+        )
+        services = [self.serving(*arguments, "--nodes", self.cluster.urls())[1] for arguments in lines]
         for address, reason in zip(services, ("NOAUTH", "0 of 3", "authentication"), strict=True):
             becomes(address, 503, reason)
         Path(self.path("password")).write_text("choose-a-password\n")
@@ -297,7 +298,7 @@ class LatePasswordFile(ReadinessTest):
             becomes(address, 200)
 
     def test_nodes_without_a_password_do_not_need_the_file(self) -> None:
-        becomes(self.serving("agent", "--listen", "127.0.0.1:0", "--nodes", self.cluster.urls())[1], 200)
+        becomes(self.serving("agent", *self.on_socket(), "--nodes", self.cluster.urls())[1], 200)
 
 
 if __name__ == "__main__":

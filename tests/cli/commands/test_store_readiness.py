@@ -101,7 +101,7 @@ class StoreFaults(ReadinessTest):
         self.init()
         if store.has_server:
             self.store_urls = store.add_clerk()
-        _, agent = self.serving("agent", "--listen", "127.0.0.1:0")
+        _, agent = self.serving("agent", *self.on_socket())
         becomes(agent, 200)
         inject(store)
         becomes(agent, 200 if works else 503)

@@ -57,7 +57,7 @@ class Units(ProgramTest):
 
     def test_the_agent_starts_although_its_metrics_port_is_busy(self) -> None:
         busy, socket_path = f"127.0.0.1:{self.cluster.nodes[0].port}", self.path("agent.sock")
-        own = {"127.0.0.1:19638": busy, "127.0.0.1:6380": "127.0.0.1:0", "unix:/run/redlock/agent.sock": f"unix:{socket_path}"}
+        own = {"127.0.0.1:19638": busy, "unix:/run/redlock/agent.sock": f"unix:{socket_path}"}
         arguments = settings("redlock-agent.service")["ExecStart"].split()[1:]
         self.assertLessEqual(set(own), set(arguments))
         agent = self.start(*PATIENT, *(own.get(word, word) for word in arguments))
