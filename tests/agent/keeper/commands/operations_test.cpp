@@ -84,7 +84,7 @@ TEST_F(CommandOrder, AFreeLockThatIsRefusedIsTriedForASecondAndThenGivesAnError)
   refused = "take b";
   for (int look = 0; look < 4; ++look) events.emplace("look b", [this] { host.stop(300ms, 300ms); });
   EXPECT_EQ(ask("b", "SETNX b me =0; PTTL b"),
-            "take b, look b, take b, look b, take b, look b, take b, look b, -> NOQUORUM");
+            "take b, look b, take b, look b, take b, look b, take b, look b, peek b, -> NOQUORUM");
 }
 
 TEST_F(CommandOrder, AReservedLockThatIsRefusedTwiceIsReportedAsHeld) {
