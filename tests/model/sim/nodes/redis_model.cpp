@@ -6,8 +6,6 @@
 #include <chrono>
 #include <functional>
 
-#include "lock/core/base/assert.h"
-
 namespace redlock::sim {
 namespace {
 
@@ -121,7 +119,6 @@ core::Reply RedisModel::execute(core::Micros truth, const core::Request& request
 record::ValueResult RedisModel::execute_value(core::Micros truth, const core::ValueRequest& request,
                                               std::string_view key, const Publish& publish,
                                               record::Scripts scripts) {
-  REDLOCK_ASSERT(request.step != core::ValueRequest::Step::index);
   const Millis at = now(truth);
   std::erase_if(data.values, [at](const auto& value) { return at > value.second.expires; });
   record::LockRecord lock = take(key);

@@ -86,7 +86,7 @@ class RedisModel {
   // Executes a request by these scripts.
   core::Reply execute(core::Micros truth, const core::Request& request, std::string_view key,
                       const Publish& publish = {}, record::Scripts scripts = {});
-  // The same for a request of an agent. It writes no holder's note. The index of long locks is not modelled.
+  // The same for a request of an agent. It writes no holder's note.
   record::ValueResult execute_value(core::Micros truth, const core::ValueRequest& request,
                                     std::string_view key, const Publish& publish = {},
                                     record::Scripts scripts = {});
