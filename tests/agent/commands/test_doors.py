@@ -42,7 +42,7 @@ class ProtectedNodes(AgentTest):
         for options in (
             ("--nodes", self.cluster.urls(f":{NODE_PASSWORD}@")),
             ("--nodes", f"127.0.0.1:{self.cluster.nodes[0].port},password={NODE_PASSWORD}"),
-            ("--user", "locker"),
+            ("--nodes", self.cluster.urls("user-without-password:@")),
             ("--password-file", password_file),
             ("--password-command", f"echo {NODE_PASSWORD}"),
             ("--config", self.file("redlock.conf", "password-file = password\n")),
@@ -52,11 +52,15 @@ class ProtectedNodes(AgentTest):
         for variable, value in (
             ("REDLOCK_PASSWORD", NODE_PASSWORD),
             ("REDLOCK_PASSWORD_FILE", password_file),
-            ("REDLOCK_PASSWORD_FILE", self.path("appears-later")),
             ("REDLOCK_PASSWORD_COMMAND", f"echo {NODE_PASSWORD}"),
         ):
             with self.subTest(variable=variable, value=value):
                 self.assert_refused(**{variable: value})
+
+    def test_a_password_file_counts_before_it_appears(self) -> None:
+        late = support.environment(REDLOCK_NODES=self.cluster.urls(), REDLOCK_PASSWORD_FILE=self.path("appears-later"))
+        result = self.expect(self.redlock("agent", "--listen", "127.0.0.1:0", env=late), 64)
+        self.assert_mentions(result.stderr.splitlines()[-1], "--client-password-file", "unix:")
 
     def test_other_kinds_of_access_close_it_too(self) -> None:
         address = f"127.0.0.1:{self.cluster.nodes[0].port}"
