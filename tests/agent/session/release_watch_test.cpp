@@ -44,7 +44,7 @@ TEST_F(SessionReleaseWatch, AWaiterQueuesBehindAForeignHolderAndIsWokenWithin100
   EXPECT_EQ(try_lock("waiter"), "nil");
 }
 
-TEST_F(SessionReleaseWatch, ALockIsNotPolledWithoutASubscriberOrBeyondItsTtl) {
+TEST_F(SessionReleaseWatch, ALockIsNotPolledBeyondTheTtlThatTheWaiterGot) {
   try_lock("holder");
   try_lock("waiter");
   pass(15s);
@@ -53,12 +53,22 @@ TEST_F(SessionReleaseWatch, ALockIsNotPolledWithoutASubscriberOrBeyondItsTtl) {
   requests_of(first);
   pass(5s);
   EXPECT_EQ(requests_of(first), 0);
+}
 
-  try_lock("waiter");
+TEST_F(SessionReleaseWatch, WithoutASubscriberTheAgentPollsSlowlyAndTellsTheOtherAgents) {
   ask(rival, "UNSUBSCRIBE");
+  EXPECT_EQ(ask(me, "REDLOCK.ACQUIRE n 30000 SHARED"), "token");
+  const std::string token = me.last.text;
+  try_lock("waiter");
+  pass(500ms);
   requests_of(first);
-  pass(5s);
-  EXPECT_EQ(requests_of(first), 0);
+  pass(3s);
+  EXPECT_EQ(requests_of(first), 3 * kNodes);
+  EXPECT_EQ(ask(me, "REDLOCK.RELEASE n " + token), "1");
+  announced.clear();
+  pass(1s);
+  ASSERT_FALSE(announced.empty());
+  EXPECT_TRUE(announced.front().ends_with("redisson_lock__channel:{n}0"));
 }
 
 }  // namespace

@@ -85,7 +85,9 @@ class SessionDriver : public keeper::KeeperDriver {
   keeper::Operations operations{first.keeper->nodes, first.locks()};
   OwnCommands own;
   SignalWaits signals{first.keeper->nodes, operations};
-  Channels channels{*first.keeper, signals, [](std::string_view /*notice*/) {}};
+  std::vector<std::string> announced;  // for other agents
+  Channels channels{*first.keeper, signals,
+                    [this](std::string_view notice) { announced.emplace_back(notice); }};
   test::OwnLoop loop;
   net::UvHost idle_host{loop, net::configure({.nodes = {"redis://127.0.0.1:1"}}).value()};  // never started
   Scans scans{first.keeper->nodes, operations, idle_host, {}, false};

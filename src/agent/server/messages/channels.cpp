@@ -40,7 +40,7 @@ Channels::Channels(keeper::Keeper& keeper, SignalWaits& signals,
       gap_alarm_(keeper.nodes),
       releases_(
           keeper, [this](const std::string& channel) { return by_name_.contains(channel); },
-          std::bind_front(&Channels::deliver, this)) {}
+          std::bind_front(&Channels::publish, this)) {}
 
 std::optional<std::string> Channels::refusal(std::uint64_t client, By by, const Arguments& args) const {
   const auto found = subscribers_.find(client);

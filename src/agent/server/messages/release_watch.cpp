@@ -10,7 +10,9 @@
 namespace redlock::agent {
 namespace {
 
-// A holder that is a client of an agent usually publishes its release. A foreign one never does.
+// The short interval is for a subscriber of this agent that waits behind a foreign holder, which never
+// publishes its release. Without such a subscriber, the client has only tried once, or a load balancer has
+// sent its subscription to another agent.
 constexpr Millis kReleasePollInterval{1000};
 constexpr Millis kForeignReleasePollInterval{100};
 constexpr Millis kMaxReleaseWatch = std::chrono::hours(24);  // for a stored lock without expiry
@@ -44,9 +46,7 @@ void ReleaseWatch::poll_later(const std::string& name, Watch& watch) {
 }
 
 void ReleaseWatch::poll(const std::string& name) {
-  if (core::passed(watches_.at(name).until, keeper_.nodes.now()) ||
-      std::ranges::none_of(unlock_channels(name), has_subscribers_))
-    return void(watches_.erase(name));
+  if (core::passed(watches_.at(name).until, keeper_.nodes.now())) return void(watches_.erase(name));
   keeper_.locks.read(stored_name(name), std::bind_front(&ReleaseWatch::on_read, this, name));
 }
 
@@ -55,10 +55,11 @@ void ReleaseWatch::on_read(const std::string& name, const expected<keeper::Seen,
   if (found == watches_.end()) return;
   if (seen && seen->state.kind != KeyState::Kind::held) {
     watches_.erase(found);
-    for (const std::string& channel : unlock_channels(name)) deliver_({channel, kUnlockMessage});
+    for (const std::string& channel : unlock_channels(name)) publish_({channel, kUnlockMessage});
     return;
   }
-  if (seen) {
+  found->second.interval = kReleasePollInterval;
+  if (seen && std::ranges::any_of(unlock_channels(name), has_subscribers_)) {
     found->second.interval = release_poll_interval(seen->state);
     // The read stands for a try of the sleeping client, which would otherwise starve behind the wait queue.
     keeper_.locks.polling().on_refusal(stored_name(name), !seen->state.value || seen->waiting > 0);

@@ -1,7 +1,7 @@
 // Wakes the waiters of Redisson and its ports. Their script finds another owner in a hash and returns the
 // lock's PTTL, and they then sleep for that long or until the holder publishes its release. But programs that
 // use the library publish nothing, databases carry no messages between agents, and any message may be lost.
-// So the agent polls such a lock for its subscribers, and sends them the message itself.
+// So the agent polls such a lock, and publishes the message itself.
 //
 // Reporting a shorter PTTL, or waking them while the lock is held, would end the timed waits of
 // node-redisson early.
@@ -20,12 +20,12 @@ namespace redlock::agent {
 class ReleaseWatch {
  public:
   using HasSubscribers = std::function<bool(const std::string& channel)>;
-  using Deliver = std::function<void(const keeper::Message&)>;
+  using Publish = std::function<void(const keeper::Message&)>;
 
-  ReleaseWatch(keeper::Keeper& keeper, HasSubscribers has_subscribers, Deliver deliver)
-      : keeper_(keeper), has_subscribers_(std::move(has_subscribers)), deliver_(std::move(deliver)) {}
+  ReleaseWatch(keeper::Keeper& keeper, HasSubscribers has_subscribers, Publish publish)
+      : keeper_(keeper), has_subscribers_(std::move(has_subscribers)), publish_(std::move(publish)) {}
 
-  // Watches the lock until it is free, its channel has no subscriber, or `state.left` has passed.
+  // Watches the lock until it is free or `state.left` has passed.
   void start(const std::string& name, const KeyState& state);
 
  private:
@@ -42,7 +42,7 @@ class ReleaseWatch {
 
   keeper::Keeper& keeper_;
   const HasSubscribers has_subscribers_;
-  const Deliver deliver_;
+  const Publish publish_;
   std::unordered_map<std::string, Watch> watches_;  // by the name of the lock
 };
 
