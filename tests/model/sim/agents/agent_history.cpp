@@ -94,16 +94,6 @@ void check_availability(AgentHistory& history, std::vector<std::string>& violati
   }
 }
 
-// A revived value may be back, as if its holder had taken the lock once more. The model allows that only
-// while the lock is free, so it excuses no violation of rule A1.
-std::vector<verify::Command> with_revivals(std::vector<verify::Command> commands, const GroundTruth& truth) {
-  for (const GroundTruth::Revival& revival : truth.revivals())
-    for (const std::string& owner : revival.owners)
-      commands.push_back(
-          {verify::Command::Kind::take, "older data", revival.name, owner, {}, {}, revival.at, revival.at});
-  return commands;
-}
-
 }  // namespace
 
 std::vector<std::string> AgentHistory::violations(const Swarm& swarm, const GroundTruth& truth,
@@ -115,20 +105,13 @@ std::vector<std::string> AgentHistory::violations(const Swarm& swarm, const Grou
     const bool is_refusal = command.answer == Command::Answer::foreign ||
                             (command.kind == Command::Kind::take && command.answer == Command::Answer::no);
     if (is_refusal) exemptions.count(Exemption::stray_keys, 0);
-    if (command.kind != Command::Kind::release) continue;
-    exemptions.count(Exemption::failed_release, 0);
-    exemptions.count(Exemption::revived_lock, 0);
+    if (command.kind == Command::Kind::release) exemptions.count(Exemption::failed_release, 0);
   }
   for (const verify::Hold& hold : library.holds())
     commands.push_back(
         {Command::Kind::hold, hold.who, hold.name, {}, {}, hold.end() - hold.granted, hold.granted});
   verify::Excused excused;
   std::vector<std::string> found = verify::breaches(commands, &excused);
-  if (const std::size_t without_revivals = found.size(); without_revivals > 0 && !truth.revivals().empty()) {
-    excused = {};
-    found = verify::breaches(with_revivals(commands, truth), &excused);
-    exemptions.count(Exemption::revived_lock, without_revivals - found.size(), 0);
-  }
   exemptions.count(Exemption::stray_keys, excused.refusals, 0);
   exemptions.count(Exemption::failed_release, excused.returns, 0);
   for (std::string& violation : compare_with_durable_redis(*this, swarm, truth))

@@ -29,8 +29,15 @@ void Process::send(core::Node node, client::RequestTag tag, const core::Request&
   o.cap = timeout_cap;
   if (withhold(core::index(node), o)) return;
   Link& link = links_[core::position(node)];
+  if (link.is_behind(world_.queue.now())) link.unheard_at = truth();
   if (core::is_vote(request) && !std::exchange(link.has_unsent_votes, true)) client_->before_votes(node);
   ask(node, std::move(o));
+}
+
+int Process::count_unheard_nodes(Micros since) const {
+  return static_cast<int>(std::ranges::count_if(links_, [&](const Link& link) {
+    return link.unheard_at >= since || link.is_behind(world_.queue.now());
+  }));
 }
 
 bool Process::withhold(int node, const Outstanding& what) {

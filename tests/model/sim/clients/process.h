@@ -90,6 +90,8 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   // The simulation's own time at the current call of the client.
   [[nodiscard]] core::Micros truth() const { return world_.queue.now() + lag_; }
   // Whether its clocks stood still at any time after `since`.
+  // The number of nodes that have failed a request since this time, or were behind with their answers.
+  [[nodiscard]] int count_unheard_nodes(core::Micros since) const;
   [[nodiscard]] bool was_frozen(core::Micros since) const { return frozen_until_ > since; }
   // The time for which the process has run: `truth()` less all its pauses.
   [[nodiscard]] core::Micros own_time() const { return truth() - stolen_; }
@@ -168,7 +170,8 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
     std::vector<Vote> votes;
     std::optional<core::Micros> clock_read_at;
     std::size_t unsent = 0;  // how many requests at the end of `outstanding` are not sent yet
-    core::Micros next_due = core::Micros::max();  // no request times out before this
+    core::Micros next_due = core::Micros::max();    // no request times out before this
+    core::Micros unheard_at = core::Micros::min();  // see count_unheard_nodes()
     client::Silence silence;
     client::RoleWatch role;
     bool is_leaving = false;  // it reconnects at the end of this loop iteration
@@ -181,6 +184,10 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
     int voter = 0;          // the node whose server answers here; another one if this address is an alias
     std::optional<core::SlotWatch> slot;
     std::optional<core::ClusterMembers> members;
+
+    [[nodiscard]] bool is_behind(core::Micros now) const {
+      return !votes.empty() || (!outstanding.empty() && outstanding.front().wanted < now);
+    }
   };
   // An event that the process's event loop has not handled yet.
   struct Readable {

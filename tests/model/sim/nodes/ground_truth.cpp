@@ -58,12 +58,6 @@ void GroundTruth::on_request(std::size_t node, int process, const std::string& k
   copy.writer = is_unchanged ? before.writer : process;
   if (copy.token != before.token && before.end > world_.queue.now() + core::Millis{20})
     lock.released_by[before.token] = process;
-  copy.is_stale = copy.token == before.token && before.is_stale;
-  if (copy.is_stale && copy.end > before.end + core::Millis{20} &&
-      count_copies(lock, copy.token) >= core::quorum_of(world_.swarm.nodes)) {
-    copy.is_stale = false;
-    note_revival(key, copy.token);
-  }
   if (!servers_[node]->may_vote() || servers_[node]->may_be_distrusted())
     lock.met_settling[process] = world_.queue.now();
   if (copy.token == before.token && copy.token != Token{})
@@ -94,20 +88,22 @@ void GroundTruth::check_majority(LockFacts& lock) {
   if (is_unattended) lock.unattended = now;
 }
 
-bool GroundTruth::has_met_keys(const LockFacts& lock, int process, core::Micros since) const {
-  if (!lock.met_keys.contains(process)) return false;
-  return std::ranges::any_of(lock.met_keys.at(process), [&](const auto& of_token) {
-    const auto nodes =
-        std::ranges::count_if(of_token.second, [&](const auto& of_node) { return of_node.second >= since; });
-    return nodes >= (core::is_for_poller(of_token.first) ? 1 : core::quorum_of(world_.swarm.nodes));
-  });
+int GroundTruth::count_met_keys(const LockFacts& lock, int process, core::Micros since) const {
+  if (!lock.met_keys.contains(process)) return 0;
+  int most = 0;
+  for (const auto& [token, times] : lock.met_keys.at(process)) {
+    const auto nodes = std::ranges::count_if(times, [&](const auto& time) { return time.second >= since; });
+    if (nodes > 0 && core::is_for_poller(token)) return core::quorum_of(world_.swarm.nodes);
+    most = std::max(most, static_cast<int>(nodes));
+  }
+  return most;
 }
 
 GroundTruth::Circumstances GroundTruth::since(core::Micros sent, int process, const std::string& name) {
   const std::string key = std::string(kPrefix) + name;
   const LockFacts& lock = locks_[key];
   const bool met_settling = lock.met_settling.contains(process) && lock.met_settling.at(process) >= sent;
-  Circumstances met{has_met_keys(lock, process, sent), lock.undecided >= sent, lock.unattended >= sent,
+  Circumstances met{count_met_keys(lock, process, sent), lock.undecided >= sent, lock.unattended >= sent,
                     lock.few_voters >= sent, met_settling};
   if (!world_.swarm.is_durable) return met;
   const int quorum = core::quorum_of(world_.swarm.nodes);
@@ -195,35 +191,13 @@ void GroundTruth::await_settling(core::Micros limit) {
   is_watching_ = false;
 }
 
-// ---- older data
-
-int GroundTruth::count_copies(const LockFacts& lock, Token token) const {
-  int count = 0;
-  for (int server = 0; const Copy& copy : lock.copies)
-    if (changes_.is_member(server++) && copy.token == token) ++count;
-  return count;
-}
-
 void GroundTruth::on_data_loss(std::size_t node) {
   for (auto& [key, lock] : locks_) {
     lock.copies.resize(servers_.size());
-    Copy& copy = lock.copies[node];
-    const Copy before = std::exchange(copy, stored(node, key));
-    copy.writer = before.writer;
-    copy.is_stale = before.is_stale || copy.token != before.token || copy.version < before.version;
+    const int writer = lock.copies[node].writer;
+    lock.copies[node] = stored(node, key);
+    lock.copies[node].writer = writer;
   }
-}
-
-void GroundTruth::note_revival(const std::string& key, Token token) {
-  Revival revival{key.substr(kPrefix.size()), world_.queue.now(), {}};
-  for (const auto& server : servers_) {
-    const auto& values = server->redis().data.values;
-    const auto value =
-        values.contains(token) ? keeper::read_body(values.at(token).record.body) : std::nullopt;
-    if (value) revival.owners.insert(keeper::read_contents(value->text).owner());
-  }
-  world_.trace(revival.at, "REVIVAL", key);
-  revivals_.push_back(std::move(revival));
 }
 
 }  // namespace redlock::sim

@@ -18,17 +18,11 @@ namespace redlock::sim {
 
 class GroundTruth {
  public:
-  // A key that came back with older data was lengthened, and its token has a majority.
-  struct Revival {
-    std::string name;
-    core::Micros at;
-    std::set<std::string> owners;  // in the records of that token
-  };
   // What was true of a lock at some moment of a command.
   struct Circumstances {
-    // The nodes that executed this agent's requests had the keys of one token on a majority, or a key that is
-    // kept for a polling client.
-    bool met_keys = false;
+    // The most nodes on which this agent's requests met the keys of one token. A key that is kept for a
+    // polling client counts as a majority.
+    int met_keys = 0;
     bool undecided =
         false;  // a token had too few keys on the working nodes, but a majority if the others had it
     bool unattended =
@@ -52,7 +46,6 @@ class GroundTruth {
 
   void on_death(int process) { dead_.insert(process); }
   [[nodiscard]] Circumstances since(core::Micros sent, int process, const std::string& name);
-  [[nodiscard]] const std::vector<Revival>& revivals() const { return revivals_; }
   // Whether several tokens had keys of this lock at some time in between, and none a majority. Only for slow
   // swarms.
   [[nodiscard]] bool were_votes_split(const std::string& name, core::Micros from, core::Micros to) const;
@@ -68,8 +61,7 @@ class GroundTruth {
   struct Copy {
     Token token{};  // {}: there is no key
     core::Version version{};
-    core::Micros end{0};    // in the simulation's own time
-    bool is_stale = false;  // it came back with older data
+    core::Micros end{0};  // in the simulation's own time
     int writer = -1;
   };
   // The times are the latest at which each of the circumstances was true.
@@ -84,14 +76,12 @@ class GroundTruth {
   };
 
   [[nodiscard]] Copy stored(std::size_t node, const std::string& key) const;
-  [[nodiscard]] int count_copies(const LockFacts& lock, Token token) const;
-  [[nodiscard]] bool has_met_keys(const LockFacts& lock, int process, core::Micros since) const;
+  [[nodiscard]] int count_met_keys(const LockFacts& lock, int process, core::Micros since) const;
   [[nodiscard]] std::optional<std::string> holder_of(const std::string& key) const;
   void take_sample();
   void note_split_votes(const std::string& key);
   void on_request(std::size_t node, int process, const std::string& key);
   void on_data_loss(std::size_t node);
-  void note_revival(const std::string& key, Token token);
   void check_majority(LockFacts& lock);
 
   World& world_;
@@ -100,7 +90,6 @@ class GroundTruth {
   std::map<std::string, LockFacts> locks_;                 // by key
   std::set<std::pair<std::string, core::Micros>> splits_;  // keys and times
   std::set<int> dead_;
-  std::vector<Revival> revivals_;
   std::vector<Sample> samples_;
   bool is_watching_ = false;
 };

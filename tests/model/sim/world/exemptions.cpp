@@ -22,11 +22,8 @@ struct ExemptionRule {
 constexpr std::array kExemptionRules{
     // A paused agent is late in reporting the loss of a REDLOCK.ACQUIRE lock.
     ExemptionRule{"A1 stalled-agent", "leases", 4.3, 2},
-    // A released lock is held again, because most nodes came back with older data, and its former holder
-    // extended it while they settled. That never happens before all later grants have ended.
-    ExemptionRule{"A2 revived-lock", "releases", 0.1},
-    // A lock that no client was granted is refused, because one token has its keys on a majority, or because
-    // it is kept for a polling client. Keys on a minority excuse nothing.
+    // A lock that no client was granted is refused, because one token has its keys on a majority, or may have
+    // with the nodes whose votes the agent lacks. Or the lock is kept for a polling client.
     ExemptionRule{"A2 stray-keys", "refusals", 2.4, 10},
     // A transaction or two-lock script is refused for any reason, possibly after briefly holding one lock.
     ExemptionRule{"A2 refused-script", "commands", 1.7, 20},

@@ -13,7 +13,6 @@ namespace redlock::sim {
 
 enum class Exemption : std::uint8_t {
   stalled_agent,
-  revived_lock,
   stray_keys,
   refused_script,
   failed_release,
