@@ -151,11 +151,12 @@ TEST_F(LockOfMaxTtl, ItCanBeExtendedUntilItsLastMoment) {
 TEST_F(LockOfMaxTtl, AMissingKeyIsRestoredWithTheSameEnd) {
   first.unreachable = NodeSet::first(1);
   const Token token = hold_for_max_ttl();
+  const Millis end = nodes[1].data.keys.at(kKey).expires;
   pass(25s);
   first.unreachable = {};
   pass(1100ms);
   EXPECT_EQ(keys_of(token), kNodes);
-  EXPECT_EQ(nodes[0].data.keys.at(kKey).expires, nodes[1].data.keys.at(kKey).expires);
+  EXPECT_EQ(nodes[0].data.keys.at(kKey).expires, end);
 }
 
 TEST_F(LockOfMaxTtl, ItsReplyHasADeadline) {
