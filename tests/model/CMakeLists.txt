@@ -69,8 +69,9 @@ redlock_simulation(sim_replaced_link 1 --slow --from 190172045700220) # an exten
 foreach(seed 6002677 6011055 6041968 6006089 6040987 8027753 10008366 10021527 13007430 13007994 13000736 14020393)
   redlock_simulation(sim_routine_${seed} 1 --routine --from ${seed})
 endforeach()
-# A take meets a lock of its own agent while a node hangs, and a distant node completes a majority.
-foreach(seed 7001434 7003670 9004084)
+# A take meets a lock of its own agent while a node hangs, a distant node completes a majority, and a take meets the keys
+# of rivals that fail, with or without a majority.
+foreach(seed 7001434 7003670 9004084 1799414110002916 1799414110009565)
   redlock_simulation(sim_routine_${seed} 1 --routine --agents --from ${seed})
 endforeach()
 redlock_simulation(sim_lists_agents 60 --lists --agents)

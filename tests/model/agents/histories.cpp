@@ -236,6 +236,20 @@ void failed_attempts_in_the_way(Script& s) {
   s.expect(s.ask(agent, set_nx("a", 1s)) == "error");
 }
 
+// The rival's take has a majority, but its agent does not hear of that, and is stopped. So nobody may be told
+// that the lock is taken, unless the take stays.
+void withdrawn_majority(Script& s) {
+  const int rival = s.start_agent();
+  const int agent = s.start_agent();
+  for (const int node : {0, 1, 2}) s.delay_replies(rival, node, 30ms);
+  s.send(rival, set_nx("a", 10s));
+  s.wait(5ms);
+  s.expect(s.ask(agent, set_nx("b", 10s)) == "nil");
+  s.terminate(rival);
+  s.wait(100ms);
+  s.expect(s.ask(agent, {"GET", "n"}) == "a");
+}
+
 }  // namespace
 
 std::vector<History> histories_named(std::string_view name) {
@@ -254,6 +268,7 @@ std::vector<History> histories_named(std::string_view name) {
       {"rejected-agent-after-restart", rejected_agent_after_restart},
       {"connection-ends", connection_ends},
       {"failed-attempts-in-the-way", failed_attempts_in_the_way},
+      {"withdrawn-majority", withdrawn_majority},
   };
   std::ranges::copy(queue_histories(), std::back_inserter(all));
   std::ranges::copy(stop_histories(), std::back_inserter(all));

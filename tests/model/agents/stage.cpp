@@ -81,6 +81,7 @@ class Player final : public test::NodeHost {
   static client::ClientConfig config() {
     client::ClientConfig made;
     made.node_labels = {"a", "b", "c"};
+    made.prefix = "lock:";
     return made;
   }
 
