@@ -13,7 +13,7 @@
 #include <utility>
 
 #include "agent/keeper/keeper.h"
-#include "agent/server/long_keys.h"
+#include "agent/server/base/long_keys.h"
 #include "agent/server/old_server.h"
 
 namespace redlock::agent {

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "agent/keeper/commands/limits.h"
+#include "agent/server/base/long_keys.h"
 #include "agent/server/base/ticket_text.h"
-#include "agent/server/long_keys.h"
 #include "lock/core/api/lock_request.h"
 #include "lock/core/messages/holder_note.h"
 #include "redlock/duration.h"

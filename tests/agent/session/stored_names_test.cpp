@@ -1,5 +1,5 @@
 // The names under which the nodes store long keys and holders.
-#include "agent/server/long_keys.h"
+#include "agent/server/base/long_keys.h"
 #include "tests/agent/session/session_driver.h"
 
 namespace redlock::agent {

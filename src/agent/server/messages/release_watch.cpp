@@ -5,7 +5,7 @@
 #include <chrono>
 #include <cstddef>
 
-#include "agent/server/long_keys.h"
+#include "agent/server/base/long_keys.h"
 
 namespace redlock::agent {
 namespace {
