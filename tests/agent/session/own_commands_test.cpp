@@ -111,7 +111,7 @@ TEST_F(SessionOwn, InspectDescribesTheHolder) {
   EXPECT_EQ(keeper::read_body(nodes[0].data.values.begin()->second.record.body).value().text, "backup");
   ask(me, "REDLOCK.ACQUIRE r 3000 SHARED; SET longest v NX PX 30000; SET short v NX PX 1000");
   EXPECT_EQ(ask(me, "REDLOCK.INSPECT r"), "{token '' time_left 3000 waiting 0}");
-  EXPECT_TRUE(mentions(ask(me, "REDLOCK.INSPECT longest"), {"time_left 30"}));
+  EXPECT_TRUE(mentions(ask(me, "REDLOCK.INSPECT longest"), {"time_left 30000"}));
   ask(me, "REDLOCK.INSPECT short");
   EXPECT_EQ(Millis{me.last.parts.at(3).number},
             nodes[0].keys(now()).at("lock:short").expires - nodes[0].clock.read(now()));

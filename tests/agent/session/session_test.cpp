@@ -64,7 +64,8 @@ TEST_F(SessionState, APostponedCommandKeepsItsDatabase) {
   EXPECT_EQ(ask(me, "SELECT 1; SELECT; SELECT x; SELECT " + std::to_string(LockPlace::kDatabases)),
             "OK ERR ERR ERR");
   ask(me,
-      "BLPOP s 0.1; SET a v NX PX 9000; REDLOCK.ACQUIRE b 9000; EVAL redis.call('SET',KEYS[1],1,'NX') 1 c; "
+      "BLPOP s 0.1; SET a v NX PX 9000; REDLOCK.ACQUIRE b 9000; EVAL "
+      "redis.call('SET',KEYS[1],1,'NX','PX',9000) 1 c; "
       "SELECT 2");
   pass(200ms);
   for (const char* name : {"db1:a", "db1:b", "db1:c"}) EXPECT_TRUE(is_locked(name)) << name;

@@ -1,5 +1,5 @@
-// Stores keys that are too long for a lock name under their beginning and a digest. That lets the CLI of
-// every version handle such locks, and keeps most of an access token in a key off the nodes.
+// Stores keys that are too long for a lock name under their beginning and a digest. That lets the CLI handle
+// such locks, and keeps most of an access token in a key off the nodes.
 #pragma once
 
 #include <cstddef>
