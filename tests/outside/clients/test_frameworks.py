@@ -95,7 +95,7 @@ class Frameworks(PageTest):
 
     @needs_php
     def test_laravel_scheduler(self) -> None:
-        port = self.second_deployment()
+        port = self.deploy(manual.SECOND_DEPLOYMENT)
         self.assertEqual(self.laravel(SCHEDULER % self.lines_for("php")[2]), "[true,true][false,false][false,true,true]")
         self.assertEqual(self.connect(self.redis.port).ask("DBSIZE"), 0)
         self.assertEqual(len(self.connect(port).ask("SCAN", "0", "MATCH", "framework/schedule-*")[1]), 2)
