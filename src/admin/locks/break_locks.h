@@ -20,6 +20,9 @@ struct BreakTarget {
   std::vector<std::string> holders{};
 };
 
+// Like find_locks(), but searches every node that answers, so it also finds keys on a minority.
+expected<FoundLocks, Error> find_locks_and_leftovers(const ClientOptions& options, const FindOptions& call);
+
 BreakTarget break_target(LockName name, const Inspection& seen);
 
 // Returns for each target what break_lock() would. Each lock is freed when its own holder's lease has ended,

@@ -2,7 +2,8 @@
 //
 // A held lock has a key on a quorum q of the N nodes. So any N - q + 1 nodes together have a key of every
 // held lock, and the other nodes need not be searched. The search uses the nodes that answer first. If one of
-// them fails, another takes its place, and is searched from the beginning.
+// them fails, another takes its place, and is searched from the beginning. A leftover key may be on any
+// single node, so `redlock break` searches all of them.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -14,6 +15,7 @@
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
 #include "admin/base/pattern.h"
+#include "admin/locks/break_locks.h"
 #include "lock/config/node_url_list.h"
 #include "redlock/admin.h"
 
@@ -44,13 +46,14 @@ struct SearchedNode {
 
 class Search {
  public:
-  Search(OneShot& shot, const ClientOptions& options, const FindOptions& call)
+  Search(OneShot& shot, const ClientOptions& options, const FindOptions& call, bool on_all_nodes)
       : shot_(shot),
         options_(options),
         call_(call),
         pattern_(key_pattern(options.prefix, call.pattern)),
         nodes_(options.nodes.size()),
-        needed_(nodes_.size() - nodes_.size() / 2) {}
+        needed_(nodes_.size() - nodes_.size() / 2),
+        wanted_(on_all_nodes ? nodes_.size() : needed_) {}
 
   FoundLocks run();
 
@@ -70,6 +73,7 @@ class Search {
   std::string pattern_;
   std::vector<SearchedNode> nodes_;
   std::size_t needed_;           // N - q + 1
+  std::size_t wanted_;           // so many nodes are searched, if they answer
   std::vector<std::size_t> up_;  // in the order of their answers
   std::size_t next_up_ = 0;      // the first of `up_` that was not searched yet
 };
@@ -124,8 +128,8 @@ void Search::step(std::size_t i, const std::string& from) {
 bool Search::is_over() {
   if (call_.stop.stop_requested()) return true;
   std::size_t useful = count(Phase::searching) + count(Phase::searched);
-  for (; useful < needed_ && next_up_ < up_.size(); ++useful) begin(up_[next_up_++]);
-  if (count(Phase::searched) >= needed_) return true;
+  for (; useful < wanted_ && next_up_ < up_.size(); ++useful) begin(up_[next_up_++]);
+  if (count(Phase::searched) >= wanted_) return true;
   return count(Phase::searching) == 0 && count(Phase::greeted) == 0;
 }
 
@@ -164,14 +168,23 @@ FoundLocks Search::run() {
   return result();
 }
 
-}  // namespace
-
-expected<FoundLocks, Error> find_locks(const ClientOptions& given, const FindOptions& call) {
+expected<FoundLocks, Error> search_for_locks(const ClientOptions& given, const FindOptions& call,
+                                             bool on_all_nodes) {
   const ClientOptions options = options::with_split_nodes(given);
   if (call.pattern.empty()) return invalid("the pattern is empty; use '*' to match all locks");
   auto shot = OneShot::open_read_only(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
-  return Search(*shot, options, call).run();
+  return Search(*shot, options, call, on_all_nodes).run();
+}
+
+}  // namespace
+
+expected<FoundLocks, Error> find_locks(const ClientOptions& options, const FindOptions& call) {
+  return search_for_locks(options, call, false);
+}
+
+expected<FoundLocks, Error> find_locks_and_leftovers(const ClientOptions& options, const FindOptions& call) {
+  return search_for_locks(options, call, true);
 }
 
 }  // namespace redlock::admin

@@ -86,7 +86,7 @@ expected<BulkPlan, Failure> make_plan(const ClientOptions& client, const BreakAr
     if (named.insert(one.name).second) names.push_back(one.name);
   if (arguments.pattern) {
     const auto searching = [&](std::size_t read, std::size_t keys) { show(search_text(read, keys)); };
-    const auto found = admin::find_locks(client, {*arguments.pattern, searching, stop});
+    const auto found = admin::find_locks_and_leftovers(client, {*arguments.pattern, searching, stop});
     if (!found) return unexpected<Failure>(failure(client, found.error()));
     if (auto incomplete = incomplete_search(client, *found))
       return unexpected<Failure>(std::move(*incomplete));

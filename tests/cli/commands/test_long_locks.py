@@ -3,6 +3,7 @@
 import json
 from typing import Any
 
+from health_support import label
 from long_locks import HOUR_MS, VERSION, store_long_lock
 from support import PATIENT, Node, OwnNodesTest, main
 
@@ -76,7 +77,7 @@ class LongLocks(OwnNodesTest):
                 options = self.user(*keys, "+@all")
                 self.assertFalse(self.listed(*options)["complete"])
                 self.assertEqual(list(self.findings(*options)), ["long-locks-unknown"])
-                replaced = self.redlock(*PATIENT, *options, "replace", self.cluster.nodes[0].address, new.address)
+                replaced = self.redlock(*PATIENT, *options, "replace", label(self.cluster.nodes[0]), label(new))
                 self.expect(replaced, REFUSED, "redlock:index1:*", "NOPERM")
         self.assertEqual(new.command("DBSIZE"), 0)
 
@@ -85,7 +86,7 @@ class LongLocks(OwnNodesTest):
         token, new = self.cluster.holder("report"), self.spare()
         marks = [node.command("MGET", "redlock:guard", "redlock:voters") for node in self.cluster.nodes]
         for line in (
-            ("replace", self.cluster.nodes[0].address, new.address),
+            ("replace", label(self.cluster.nodes[0]), label(new)),
             ("--nodes", f"{self.cluster.urls()},{new.url()}", "init", "--reconfigure", "--yes"),
             ("init", "--force", "--yes"),
         ):
@@ -95,14 +96,14 @@ class LongLocks(OwnNodesTest):
                 self.assert_mentions(result.stdout + result.stderr, "'report'", "redlock break")
         self.assertEqual([node.command("MGET", "redlock:guard", "redlock:voters") for node in self.cluster.nodes], marks)
         self.assertEqual(new.command("DBSIZE"), 0)
-        self.expect(self.redlock(*PATIENT, "probe", self.cluster.nodes[2].address), 0)
+        self.expect(self.redlock(*PATIENT, "probe", label(self.cluster.nodes[2])), 0)
         self.expect(self.redlock(*PATIENT, "--max-ttl", "5m", "init", "--reconfigure", "--yes"), 0)
         self.assert_held("report", str(token))
 
     def test_break_frees_them_and_their_leftovers(self) -> None:
         for selection in (("job",), ("job", "absent"), ("--match", "j*")):
-            for nodes in (self.cluster.nodes, self.cluster.nodes[:1]):
-                with self.subTest(selection=selection, nodes=len(nodes)):
+            for nodes in (self.cluster.nodes, *([node] for node in self.cluster.nodes)):
+                with self.subTest(selection=selection, nodes=[label(node) for node in nodes]):
                     store_long_lock(nodes, "lock:job")
                     self.assertEqual(self.listed()["count"], 1)
                     self.redlock(*PATIENT, "break", "--yes", "--now", *selection)
