@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "admin/nodes/full_status.h"
 #include "tests/admin/nodes/nodes_driver.h"
 
 namespace redlock::admin {
@@ -104,11 +105,11 @@ TEST_F(NodesLongLocks, ADatabaseWithoutTablesHasNoIndex) {
   EXPECT_TRUE(find().complete);
 }
 
-TEST_F(NodesLongLocks, StatusReadsTheIndexOnlyIfItCountsLocks) {
+TEST_F(NodesLongLocks, AStatusThatCountsNoLocksReadsTheIndexOnlyForTheExporter) {
   long_lock("kkk");
   EXPECT_EQ(status(options, {.count_locks = false})->long_locks.count, 0U);
   EXPECT_TRUE(nodes[0].index_pages.empty());
-  EXPECT_EQ(status(options)->long_locks.count, 1U);
+  EXPECT_EQ(full_status(options, {{.count_locks = false}, true})->status.long_locks.count, 1U);
 }
 
 }  // namespace

@@ -134,8 +134,10 @@ class Fixtures(unittest.TestCase):
         return locks
 
     def changes_of_the_nodes(self) -> list[tuple[Programs, list[str]]]:
-        more = replace(self.programs, nodes=f"{self.programs.nodes},{self.spare.url()}")
-        changes = [(more, ["init", "--reconfigure", "--yes"])]
+        changes = [(self.programs, ["init", "--force", "--yes"])]
+        if self.store_name != "sqlite":  # it must be the only node
+            more = replace(self.programs, nodes=f"{self.programs.nodes},{self.spare.url()}")
+            changes.append((more, ["init", "--reconfigure", "--yes"]))
         if isinstance(self.dump, RedisDump):  # `replace` refuses every database
             changes.append((self.programs, ["replace", self.programs.nodes.split(",redis")[0], self.spare.url()]))
         return changes
