@@ -235,7 +235,8 @@ void check_backlog(const NodeFacts& node, Findings& out) {
           "repl-backlog-ttl is " + std::to_string(*seconds) + "s, shorter than max_ttl (" +
               format_duration(out.options.max_ttl) +
               "): a promotion could go undetected, letting the node vote without being quarantined",
-          "set repl-backlog-ttl 3600");
+          out.options.max_ttl <= std::chrono::hours{1} ? "set repl-backlog-ttl 3600"
+                                                       : "set repl-backlog-ttl 0, which means no limit");
 }
 
 void check_persistence(const NodeFacts& node, Findings& out) {
