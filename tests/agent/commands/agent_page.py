@@ -36,12 +36,12 @@ class PageTest(AgentTest):
         self.assertIsNone(process.poll(), log.read_text())
         return port
 
-    def second_deployment(self, guard_off: str = "") -> int:
-        """Follows the recipe for day-long locks on the three nodes of this test. Returns the port of its agent.
+    def deploy(self, recipe: manual.Claim, guard_off: str = "") -> int:
+        """Follows the recipe for a deployment on the three nodes of this test. Returns the port of its agent.
 
         `guard_off` is the URL parameter that disables the guard. The page says to omit `init` then.
         """
-        code = manual.with_servers(manual.SECOND_DEPLOYMENT.block().code, [node.url() for node in self.cluster.nodes])
+        code = manual.with_servers(recipe.block().code, [node.url() for node in self.cluster.nodes])
         if guard_off:
-            code = re.sub(r"redlock init.*\n", "", re.sub(r"redis://[^,\s]+", lambda url: url[0] + guard_off, code))
+            code = re.sub(r"redlock init.*\n", "", re.sub(r"redis://[^,\s]+", rf"\g<0>{guard_off}", code))
         return self.type_agent(code.splitlines(), support.environment(PATH=PATH, REDLOCK_CONNECT_TIMEOUT=support.PATIENT[1]))

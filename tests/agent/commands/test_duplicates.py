@@ -19,7 +19,7 @@ class Markers(support.OwnNodesTest, PageTest):
     count = 3
 
     def test_the_commands_of_the_manual_reject_a_duplicate(self) -> None:
-        client = self.connect(self.second_deployment())
+        client = self.connect(self.deploy(manual.SECOND_DEPLOYMENT))
         block = manual.MARKERS.block()
         # redis-cli prints nil as an empty line, unless it writes to a terminal.
         self.assertEqual(self.shell(block.code), block.output.replace("(nil)", ""))
@@ -28,7 +28,7 @@ class Markers(support.OwnNodesTest, PageTest):
 
     def test_without_the_guard_a_restart_causes_no_pause_but_forgets_markers(self) -> None:
         (parameter,) = manual.inline(manual.MARKERS.page, "?guard")
-        client = self.connect(self.second_deployment(parameter))
+        client = self.connect(self.deploy(manual.SECOND_DEPLOYMENT, parameter))
         self.assertEqual([take(client, self.name, "done", DAY_MS), take(client, self.name)], ["OK", None])
         for step in (support.Node.kill, support.Node.start):
             for node in self.cluster.nodes:
@@ -37,7 +37,7 @@ class Markers(support.OwnNodesTest, PageTest):
         self.assertEqual(take(client, self.name, "again"), "OK")
 
     def test_any_connection_may_mark_a_claim_as_done_but_not_shorten_it(self) -> None:
-        first = self.connect(self.second_deployment())
+        first = self.connect(self.deploy(manual.SECOND_DEPLOYMENT))
         nodes = ",".join(f"{node.url()}/1" for node in self.cluster.nodes)
         second = self.connect(self.agent("--nodes", nodes, "--deployment", "daily", "--max-ttl", "25h")[1])
         for number, ttl in enumerate(("EX 86400", "PX 25000", "KEEPTTL")):

@@ -1,5 +1,7 @@
 """The commands of docs/use/agent.md work as printed. test_duplicates.py has those for duplicate requests."""
 
+import json
+
 from agent_client import Refusal, support, take
 from agent_page import PATH, PageTest
 from shared import manual
@@ -51,13 +53,28 @@ class SecondDeployment(support.OwnNodesTest, PageTest):
     def test_it_grants_day_long_locks_at_once_and_shares_none_with_the_first(self) -> None:
         first = self.connect(self.agent()[1])
         self.assertEqual(take(first, self.name, "first"), "OK")
-        second = self.connect(self.second_deployment())
+        second = self.connect(self.deploy(manual.SECOND_DEPLOYMENT))
         self.assertEqual(take(second, self.name, "second", DAY_MS), "OK")
         self.assertEqual([client.ask("GET", self.name) for client in (first, second)], ["first", "second"])
         self.assertRegex(str(take(first, "other", ttl=DAY_MS)), "MAXTTL")
 
+    def test_doctor_advises_the_same_server_setting_as_the_page(self) -> None:
+        self.deploy(manual.SECOND_DEPLOYMENT)
+        (setting,) = manual.inline(PAGE, "repl-backlog-ttl")
+        nodes = ",".join(f"{node.url()}/1" for node in self.cluster.nodes)
+        env = self.env(REDLOCK_NODES=nodes, REDLOCK_DEPLOYMENT="daily", REDLOCK_MAX_TTL="25h")
+
+        def findings() -> str:
+            found = json.loads(self.redlock(*support.PATIENT, "--json", "doctor", env=env).stdout)["findings"]
+            return "".join(str(finding) for finding in found if finding["id"] == "backlog-ttl")
+
+        self.assert_mentions(findings(), setting)
+        for node in self.cluster.nodes:
+            self.assertEqual(node.command("CONFIG", "SET", *setting.split()), "+OK")
+        self.assertEqual(findings(), "")
+
     def test_each_restarted_node_is_out_for_its_max_ttl(self) -> None:
-        first, second = self.connect(self.agent()[1]), self.connect(self.second_deployment())
+        first, second = self.connect(self.agent()[1]), self.connect(self.deploy(manual.SECOND_DEPLOYMENT))
         self.assertEqual(take(second, self.name, ttl=DAY_MS), "OK")
         self.restart(self.cluster.nodes[0])
         support.eventually(lambda: take(second, "with-two-nodes", ttl=DAY_MS) == "OK", "a majority still votes")
