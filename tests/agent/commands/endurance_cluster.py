@@ -3,27 +3,20 @@
 import time
 
 import support
-from agent_client import EXTEND, HASH_RELEASE, HASH_TAKE, RELEASE, Client, take
+from agent_client import EXTEND, HASH_RELEASE, HASH_TAKE, RELEASE, AgentTest, take
 from cluster_support import ClusterTest
 
 
-class Agents(ClusterTest):
+class Agents(ClusterTest, AgentTest):
     replicas = 1
+    has_client_password = True
 
-    def agent(self, env: dict[str, str]) -> int:
-        port = int(support.free_port())
-        process = self.start("agent", "--listen", f"127.0.0.1:{port}", env=env)
-        self.assertIn("can connect", process.stderr.readline())
-        return port
-
-    def connect(self, port: int) -> Client:
-        client = Client(port)
-        self.addCleanup(client.close)
-        return client
+    def env(self, **changes: str) -> dict[str, str]:
+        return super().env(REDLOCK_MAX_TTL="10s", **changes)
 
     def test_extended_lock_outlives_the_failover_of_each_slot(self) -> None:
-        env = self.new_deployment(*self.tags, REDLOCK_MAX_TTL="10s")
-        ports = [self.agent(env), self.agent(env)]
+        self.new_deployment(*self.tags)
+        ports = [self.agent()[1], self.agent()[1]]
         near, far, listener = self.connect(ports[0]), self.connect(ports[1]), self.connect(ports[1])
         self.assertEqual(take(near, self.name, ttl=10_000), "OK")
         for tag in self.tags:
@@ -34,13 +27,14 @@ class Agents(ClusterTest):
             until = time.monotonic() + 27  # the quarantine, and 5 s more
             while time.monotonic() < until:
                 self.assertEqual(near.ask("EVAL", EXTEND, "1", self.name, "me", "10000"), 1)
-                self.assertEqual([take(far, self.name), take(far, f"free-{time.monotonic()}", ttl=1000)], [None, "OK"])
+                self.assertEqual([take(far, name, ttl=1000) for name in (self.name, f"free-{time.monotonic()}")], [None, "OK"])
                 time.sleep(0.2)
         self.assertEqual(far.ask("EVAL", RELEASE, "1", self.name, "me"), 1)
         listener.ask("SUBSCRIBE", "released")
-        self.assertIsNone(near.ask("EVAL", HASH_TAKE, "1", self.name, "me", "2000"))
+        self.assertIsNone(near.ask("EVAL", HASH_TAKE, "1", self.name, "me", "10000"))
         self.assertIsInstance(near.ask("REDLOCK.FENCE", self.name, "me"), int)
-        near.ask("EVAL", HASH_RELEASE, "2", self.name, "latch", "me")
+        release = HASH_RELEASE.replace("20000", "10000")  # the latch, too, must not outlast max_ttl
+        self.assertEqual(near.ask("EVAL", release, "2", self.name, "latch", "me"), 1)
         self.assertEqual(listener.read(), ["message", "released", self.name])
 
 

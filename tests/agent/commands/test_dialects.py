@@ -22,7 +22,7 @@ def script(text: str, reply: object, *arguments: str) -> Exchange:
 
 
 TAKE = command("SET k me NX PX 25000", "OK")
-TAKE_HASH = command("HSET k me 1", 1)
+TAKE_HASH = script("redis.call('hset', KEYS[1], 'me', 1) return redis.call('expire', KEYS[1], 25)", 1)
 
 
 class Dialects(AgentTest):

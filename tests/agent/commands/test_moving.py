@@ -57,7 +57,7 @@ class MovingTest(AgentTest):
         self.assertEqual(take(moved, self.name), "OK")
         for arguments in (
             ("EVAL", HASH_TAKE, "1", "hash", "me", "20000"),
-            ("ZADD", "set", "1", "me"),
+            ("EVAL", "redis.call('zadd', KEYS[1], 1, 'me') return redis.call('expire', KEYS[1], 20)", "1", "set"),
             ("INCR", "counter"),
             ("REDLOCK.FENCE", self.name, "me"),
         ):

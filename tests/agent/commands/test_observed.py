@@ -8,6 +8,7 @@ from contextlib import closing
 
 import support
 from agent_client import AgentTest, Refusal
+from long_locks import HOUR_MS, store_long_lock
 from shared.metrics import Metrics, read_metrics
 
 LINES, PERIOD = 3, 10  # of each kind, and in so many seconds
@@ -79,6 +80,19 @@ class Observed(AgentTest):
         self.cluster.held_everywhere(self.name)
         self.expect(self.redlock("break", "--yes", "--now", self.name), 0)
         support.eventually(lambda: self.metrics(page).value("redlock_agent_locks_lost_total") == 1, "the loss is counted")
+
+    def test_doctor_names_an_old_stored_lock_without_expiry(self) -> None:
+        keys = store_long_lock(self.cluster.nodes, "lock:" + self.name)
+        note = "redlock:holder:" + self.cluster.held_everywhere(self.name)
+        for node in self.cluster.nodes:
+            self.addCleanup(node.command, "DEL", note, *keys)
+        for hours in (0, 2):
+            since = int(time.time() * 1000) - hours * HOUR_MS
+            for node in self.cluster.nodes:
+                node.command("SET", note, f"holder1\n{since}\n0\nhost\n\nhas no end\n{b'me'.hex()}", "PX", HOUR_MS)
+            self.assertIn("has no end", self.redlock(*support.PATIENT, "list").stdout)
+            findings = self.redlock(*support.PATIENT, "doctor", "--json").stdout
+            self.assertEqual(["old-locks" in findings, "lasting-keys" in findings], [hours > 0, False])
 
     def test_address_of_metrics_is_taken(self) -> None:
         taken = f"127.0.0.1:{self.cluster.nodes[0].port}"

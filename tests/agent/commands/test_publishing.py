@@ -57,6 +57,8 @@ class ThroughASentinel(Notices):
 
 
 class InACluster(ClusterTest, AgentTest):
+    has_client_password = True
+
     def test_messages_arrive_in_order(self) -> None:
         self.new_deployment(*self.tags)
         near, far = self.linked_agents()
