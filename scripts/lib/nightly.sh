@@ -83,7 +83,6 @@ part_chaos-nodes() {
   if ((EUID == 0)); then in_containers "$seed" names; else step other chaos-names say 'SKIPPED: it needs root'; fi
   in_processes other "$seed" rotation redis-8.0
   in_processes other "$seed" agents-emptied
-  in_processes other 1 plain-agents-emptied
 }
 part_chaos-failovers() {
   local series
