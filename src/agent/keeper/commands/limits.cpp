@@ -30,10 +30,13 @@ std::optional<std::string> refusal_of_ttl(const client::ClientConfig& config, co
                                           Millis ttl) {
   if (ttl <= config.max_ttl) return std::nullopt;
   const std::string asked = ttl == kEndless ? "no TTL" : "a TTL of " + format_duration(ttl);
-  const char* const cure = ttl == kEndless ? "set a TTL in the same command or script" : "use a shorter TTL";
+  const char* const cure = ttl == kEndless ? "set a TTL in the same command or script. For a longer one,"
+                                           : "use a shorter TTL, or";
   return "MAXTTL " + quoted_key(name) + " would have " + asked + ", but max_ttl limits every lock to " +
          format_duration(config.max_ttl) + "; " + cure +
-         ", or raise max_ttl with 'redlock init --reconfigure', which also lengthens the quarantine";
+         " raise max_ttl on all agents and clients and run 'redlock init --reconfigure', which also "
+         "lengthens "
+         "the quarantine";
 }
 
 std::optional<std::string> refusal_of(const client::ClientConfig& config,

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "agent/keeper/jobs/read_job.h"
 #include "agent/keeper/jobs/repair_job.h"
 #include "lock/core/vote/validity.h"
 
@@ -12,6 +13,8 @@ namespace {
 // majority that includes nodes that do not answer us, or its process has died. The lock is reported as taken
 // only if such a majority is possible (rule A3).
 constexpr int kMaxObstructed = 4;
+// A lock that is taken again after so many reads have found it free changes hands faster than it can be read.
+constexpr int kMaxConfirmations = 2;
 
 constexpr const char* kMayBeTaken =
     "NOQUORUM the nodes responded too slowly; if the lock was acquired, it may stay held until it expires";
@@ -24,7 +27,7 @@ void AcquireJob::begin() {
       .since = std::chrono::floor<Millis>(nodes_.wall()), .text = change_.value, .holder = change_.holder};
   value_.add(nodes_.next_change());
   key_ttl_ = value_.plan(change_.ttl, nodes_.margin(), nodes_.config().max_ttl);
-  is_repeated_ = false;
+  is_repeated_ = awaits_leftovers_ = false;
   first_sent_ = nodes_.now();
   send(token);
 }
@@ -91,15 +94,20 @@ bool AcquireJob::on_take(const Round& round, bool last) {
   Outcome refusal;
   refusal.contested = !round.counted.where([&](Node node) { return round.at(node).found.contested; }).empty();
   const bool is_blocked = obstructed_ >= kMaxObstructed;
-  const bool may_be_held =
-      !round.blocks(round.counted - round.owned_by(round.commonest(round.request.token)));
+  const Token other = round.commonest(round.request.token);
+  const bool may_be_held = !round.blocks(round.counted - round.owned_by(other));
   const bool gives_up = verdict == TakeVerdict::held_by_another || (is_blocked && may_be_held);
   if (is_blocked && !gives_up && blocked_) blocked_();
   // The keys of other takes may outnumber those of the lock that this agent has granted.
   const bool shows_known = lock_.known && !round.owned_by(lock_.known->token).empty();
-  withdraw([this, gives_up, refusal, granted = shows_known ? lock_.known->token : Token{}] {
+  const Token granted = shows_known ? lock_.known->token : Token{};
+  const bool may_be_withdrawn = verdict == TakeVerdict::held_by_another && !is_firm(round, other);
+  withdraw([this, gives_up, may_be_withdrawn, refusal, granted] {
+    if (may_be_withdrawn && confirmations_++ < kMaxConfirmations) return confirm(refusal);
     if (gives_up) return finish(refusal);
-    lock_.leads(granted) ? repair_obstacle(granted, refusal) : restart();
+    if (lock_.leads(granted)) return repair_obstacle(granted, refusal);
+    awaits_leftovers_ = obstructed_ >= kMaxObstructed;
+    restart();
   });
   return true;
 }
@@ -111,6 +119,25 @@ void AcquireJob::repair_obstacle(Token granted, const Outcome& refusal) {
     repaired.value_or(Outcome{}).made ? finish(refusal) : restart();
   };
   include(std::make_shared<RepairJob>(lock_, RepairJob::Aim::repeat, granted, done));
+}
+
+// Whether the token that has a majority is known not to be a take that its agent could still withdraw. A key
+// that is contested although nobody waits has no record, so it is no take at all.
+bool AcquireJob::is_firm(const Round& take, Token holder) const {
+  const auto is_foreign = [&](Node node) {
+    return take.at(node).found.contested && take.at(node).found.waiting == 0;
+  };
+  return lock_.knows(holder) || lock_.was_reported(holder) ||
+         !take.owned_by(holder).where(is_foreign).empty();
+}
+
+// Another take has a majority, but its agent withdraws it if too few votes arrive in time. A read either
+// rules that out, or finds the lock free (rule A2).
+void AcquireJob::confirm(const Outcome& refusal) {
+  include(std::make_shared<ReadJob>(lock_, [this, refusal](const expected<Seen, std::string>& seen) {
+    const bool is_free = seen && seen->state.kind == KeyState::Kind::missing && !seen->state.is_reserved;
+    is_free ? restart() : finish(refusal);
+  }));
 }
 
 // Returns the nodes that certainly do not have our key. The answers do not show that if the take was
@@ -203,6 +230,9 @@ void AcquireJob::reclaim(Token token) {
 }
 
 void AcquireJob::fail(std::string error) {
+  if (awaits_leftovers_)
+    error = "NOQUORUM " + quoted_key(lock_.name()) +
+            " is free, but the keys of failed attempts are in the way until they expire; try again";
   if (attempt_ && !is_seen_) withdraw({});
   JobFor::fail(std::move(error));
 }

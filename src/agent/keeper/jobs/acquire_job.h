@@ -28,6 +28,8 @@ class AcquireJob final : public JobFor<Outcome> {
   bool on_take(const Round& round, bool last);
   [[nodiscard]] NodeSet untouched(const Round& take) const;
   void repair_obstacle(Token granted, const Outcome& refusal);
+  [[nodiscard]] bool is_firm(const Round& take, Token holder) const;
+  void confirm(const Outcome& refusal);
   void win();
   void withdraw(std::function<void()> withdrawn);
   void send_withdrawal();
@@ -50,6 +52,8 @@ class AcquireJob final : public JobFor<Outcome> {
   std::function<void()> withdrawn_;
   Token obstacle_;      // the token that was in the way of the latest attempts
   int obstructed_ = 0;  // the number of attempts in a row that `obstacle_` blocked
+  int confirmations_ = 0;
+  bool awaits_leftovers_ = false;  // during the pause after an attempt that keys without a majority blocked
 };
 
 }  // namespace redlock::keeper

@@ -2,6 +2,7 @@
 // agent is known to have written since. Between jobs, this class sets the key again on nodes that lack it.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <deque>
 #include <functional>
@@ -24,6 +25,8 @@ struct LockContext {
   std::function<void(const std::string& name)> idle{};  // called when a Lock has no job and no `known`
   std::size_t known_bytes = 0;
   bool is_stopping = false;  // see Locks::stop()
+  // Holders that reads have reported, whose takes can therefore not be withdrawn. Each token has one place.
+  std::array<Token, 1024> firm_tokens{};
 };
 
 // The agent's latest write. Its epoch lets the agent write again in one round, until another agent has a
@@ -77,6 +80,9 @@ class Lock : public std::enable_shared_from_this<Lock> {
   void on_ended(Token token) {
     if (knows(token)) forget();
   }
+  // Call this when a read reports the token as the holder. The agent may forget that at any time.
+  void on_reported(Token token) { place_of(token) = token; }
+  [[nodiscard]] bool was_reported(Token token) const { return place_of(token) == token; }
   // Call this after changing `known` outside a job.
   void plan();
 
@@ -97,6 +103,9 @@ class Lock : public std::enable_shared_from_this<Lock> {
   void begin_next();
   void care();
   void count();
+  [[nodiscard]] Token& place_of(Token token) const {
+    return context_.firm_tokens.at(static_cast<std::size_t>(token.low % context_.firm_tokens.size()));
+  }
 
   LockContext& context_;
   const std::string name_;

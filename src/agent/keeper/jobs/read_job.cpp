@@ -144,6 +144,7 @@ void ReadJob::answer(Seen seen) {
         known->token != seen.state.token || (known->confirmed && known->value.id() != seen.state.change);
     if (is_outdated) lock_.forget();
   }
+  if (seen.state.kind == KeyState::Kind::held) lock_.on_reported(seen.state.token);
   finish(std::move(seen));
 }
 

@@ -51,7 +51,8 @@ TEST(CommandLimits, TheRefusalOfATtlHasItsOwnCodeAndNamesBothCures) {
   for (const Millis ttl : {Millis{50s}, kEndless}) {
     const std::string refusal = refusal_of_ttl(config, "n", ttl).value();
     EXPECT_EQ(code_of(refusal), WireError::max_ttl);
-    EXPECT_TRUE(test::mentions(refusal, {"'n'", "45s", "TTL", "max_ttl", "--reconfigure", "quarantine"}));
+    EXPECT_TRUE(
+        test::mentions(refusal, {"'n'", "45s", "TTL", "max_ttl", "agents", "--reconfigure", "quarantine"}));
     EXPECT_EQ(test::mentions_fact(refusal, "50s"), ttl != kEndless);
   }
 }

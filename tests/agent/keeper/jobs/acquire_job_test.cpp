@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "tests/agent/keeper/jobs/job_driver.h"
+#include "tests/support/mentions.h"
 
 namespace redlock::keeper {
 namespace {
@@ -129,6 +130,36 @@ TEST_F(AcquireJobTest, KeysThatCannotHaveAMajorityAreAwaitedForASecondAndThenAnE
   EXPECT_EQ(keys_of(token), 0);
   set_keys("1", kThird, 900ms);
   EXPECT_TRUE(acquire().ends_with(": made"));
+}
+
+TEST_F(AcquireJobTest, TheErrorForKeysWithoutAMajoritySaysThatTheLockIsFree) {
+  split();
+  const auto refused = KeeperDriver::make(first, {Change::Kind::take, "n", "a", 10s});
+  ASSERT_FALSE(refused);
+  EXPECT_TRUE(test::mentions(refused.error(), {"NOQUORUM", "'n'", "free", "expire"}));
+}
+
+TEST_F(AcquireJobTest, ATakeThatCouldStillBeWithdrawnIsMadeFirmBeforeItCausesARefusal) {  // A2
+  const auto rival_takes = [this](Token rival) {
+    token = rival;
+    store("012", kTaken, {.text = "b"});
+  };
+  rival_takes(kRival);
+  EXPECT_EQ(acquire(), "take read write: refused");
+  EXPECT_EQ(nodes[0].data.values.at(kRival).record.version, kSeen);
+  EXPECT_EQ(acquire(), "take: refused");
+  rival_takes(kThird);
+  before(2, [this] { wipe("012"); });
+  EXPECT_EQ(acquire(), "take read ... take: made");
+  EXPECT_EQ(acquire(), "take: refused") << "the agent has granted this one itself";
+}
+
+TEST_F(AcquireJobTest, ALockThatChangesHandsFasterThanItIsReadIsRefused) {
+  for (const std::size_t round : {1U, 3U, 5U}) {
+    before(round, [this] { token = kRival, store("012", kTaken, {.text = "b"}); });
+    before(round + 1, [this] { wipe("012"); });
+  }
+  EXPECT_EQ(acquire(), "take read ... take read ... take: refused");
 }
 
 // Further takes would keep the holder's release waiting.
