@@ -2,10 +2,9 @@
 and the holders of resumable requests move to whichever agent answers."""
 
 import asyncio
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Awaitable, Callable
 from contextlib import ExitStack, closing
-from itertools import count
 from typing import Any
 
 from ..agents import Agent, agent_killed
@@ -19,6 +18,7 @@ HANDLERS = 4
 DELIVERIES = 3
 HOLDERS = 6
 TTL_MS = 10_000
+CLAIM_MS = 4_000
 
 
 class Pool:
@@ -56,27 +56,44 @@ async def during_restarts(c: Any, agents: list[Agent], clients: int, client: Cal
 
 
 class Handlers:
-    def __init__(self, c: Any, pool: Pool) -> None:
-        self._c, self._pool, self._numbers = c, pool, count()
-        self.processed: dict[str, list[int]] = {}  # the times of each event's grants
-        self.failed_claims: Counter[str] = Counter()
-        self.failed_markers: Counter[str] = Counter()
+    """A handler claims an event briefly, and then replaces the claim with a marker that lasts for max_ttl."""
 
-    async def deliver(self, event: str) -> None:
-        grants = self.processed.setdefault(event, [])
-        reply = await self._pool.send("SET", event, "working", "NX", "PX", TTL_MS)
-        self.failed_claims[event] += isinstance(reply, Exception)
+    def __init__(self, c: Any, pool: Pool) -> None:
+        self._c, self._pool = c, pool
+        self.events: list[str] = []
+        self.protected_until_us: dict[str, int] = {}  # of each event that was processed
+        self.counts: Counter[str] = Counter()
+
+    async def deliver(self, event: str) -> object:
+        sent_us = self._c.now_us()
+        reply = await self._pool.send("SET", event, "working", "NX", "PX", CLAIM_MS)
+        self.counts["failed claims"] += isinstance(reply, Exception)
         if reply == "OK":
-            grants.append(self._c.now_us())
-            reply = await self._pool.send("SET", event, "done", "EX", 86400)
-            self.failed_markers[event] += reply != "OK"
+            if (early_us := self.protected_until_us.get(event, 0) - self._c.now_us()) > 0:
+                self._c.problem(f"{event} was processed again {early_us} us before its claim or marker ended")
+            self._protect(event, sent_us + CLAIM_MS * 1000)
+            sent_us, marker_ms = self._c.now_us(), round(self._c.settings.max_ttl_s * 1000)
+            reply = await self._pool.send("SET", event, "done", "PX", marker_ms)
+            self.counts["markers" if reply == "OK" else "failed markers"] += 1
+            if reply == "OK":
+                self._protect(event, sent_us + marker_ms * 1000)
         if isinstance(reply, RedisError) and not str(reply).startswith("NOQUORUM"):
             self._c.problem(f"{event} was refused: {reply}")
+        return reply
+
+    def _protect(self, event: str, until_us: int) -> None:
+        self.protected_until_us[event] = max(until_us, self.protected_until_us.get(event, 0))
 
     async def run(self, _: int, restarts: Any) -> None:
+        """Each event is delivered twice at once, and again when only its marker can reject it."""
+        recent: deque[tuple[int, str]] = deque()
         while not restarts.done():
-            event = f"event:{next(self._numbers)}"
+            self.events.append(event := f"event:{len(self.events)}")
             await asyncio.gather(*(self.deliver(event) for _ in range(DELIVERIES - 1)), asyncio.sleep(0.2))
+            recent.append((self._c.now_us() + CLAIM_MS * 1100, event))
+            while recent and recent[0][0] < self._c.now_us():
+                if await self.deliver(recent.popleft()[1]) is None:
+                    self.counts["late rejections"] += 1
 
 
 async def duplicate_events(c: Any) -> None:
@@ -84,18 +101,13 @@ async def duplicate_events(c: Any) -> None:
         with closing(Pool(agents)) as pool:
             handlers = Handlers(c, pool)
             await during_restarts(c, agents, HANDLERS, handlers.run)
-            await asyncio.sleep(1.1 * TTL_MS / 1000)  # only markers can reject the last delivery
-            events = list(handlers.processed)
-            for first in range(0, len(events), HANDLERS * DELIVERIES):
-                some = events[first:][: HANDLERS * DELIVERIES]
-                await asyncio.gather(*map(handlers.deliver, some))
-                await asyncio.gather(*(pool.send("DEL", event) for event in some))
-    for event, grants in handlers.processed.items():
-        failures = handlers.failed_markers[event]
-        if not 1 <= len(grants) <= 1 + failures:
-            c.problem(f"{event} was processed {len(grants)} times, at {grants} us, after {failures} failed markers")
-    if handlers.failed_claims.total() == 0 or handlers.failed_markers.total() > len(handlers.processed) / 4:
-        c.problem(f"{handlers.failed_claims.total()} claims and {handlers.failed_markers.total()} markers failed")
+            await asyncio.sleep(1.1 * CLAIM_MS / 1000)  # a claim that has failed may have taken effect
+            for event in handlers.events:
+                if event not in handlers.protected_until_us and await handlers.deliver(event) != "OK":
+                    c.problem(f"{event} could not be processed after the restarts")
+    counts = handlers.counts
+    if not counts["failed claims"] or not counts["late rejections"] or counts["failed markers"] > len(handlers.events) / 4:
+        c.problem(f"{len(handlers.events)} events had {dict(counts)}")
 
 
 async def hold(c: Any, agents: list[Agent], rival: Pool, number: int, restarts: Any) -> None:
