@@ -39,7 +39,7 @@ endif()
 
 # The scripts on the nodes, and the simulator's model of them alongside a real server.
 redlock_test(scripts_test GROUP main SECONDS 40 LABELS redis FOLDERS redis/scripts redis/scripts/load NEEDS clock_shim
-  LINK redlock_fixtures redlock_sim_world)
+  LINK redlock_fixtures redlock_sim_world redlock_storage_redis)
 target_compile_definitions(scripts_test PRIVATE REDLOCK_TRANSCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/redis/scripts/transcripts"
   REDLOCK_CLOCK_SHIM="$<TARGET_FILE:clock_shim>")
 # The server's clock decides which keys expire, so the seed does not fix this run.

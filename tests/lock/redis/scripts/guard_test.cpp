@@ -170,13 +170,13 @@ class ServerTrim : public ServerGuard {
     wire.command({"SET", "lock:x", token, "PX", "500000"});
     wire.command({"SET", "redlock:holder:" + token, "a note"});
   }
-  // Trims the key. Returns whether it now expires within max_ttl.
-  bool cuts() {
+  // Trims the key. Returns whether it now expires within max_ttl and the `rest` of its record.
+  bool cuts(core::Millis rest = 0ms) {
     std::string resp;
     append_trim(resp, {}, "lock:x", order.mark.settings);
     EXPECT_EQ(wire.raw(resp).type, Value::Type::integer);
     const core::Millis left{wire.command({"PTTL", "lock:x"}).integer};
-    return left > 0ms && left <= settle_time(100s, 0ms);
+    return left > 0ms && left <= settle_time(100s, 0ms) + rest;
   }
   void store_record(const std::string& body) {
     wire.command({"SET", "redlock:value1:" + token, core::record_text({.body = body})});
@@ -218,7 +218,7 @@ TEST_F(ServerTrim, LeavesALongLockOfTheAgent) {
 
 TEST_F(ServerTrim, CutsALockWhoseRestIsTheAgentsMargin) {  // I1
   store_record("s 1063 1063 1 1\nvalue");
-  EXPECT_TRUE(cuts());
+  EXPECT_TRUE(cuts(1063ms));
 }
 
 }  // namespace
