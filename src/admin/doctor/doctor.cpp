@@ -49,6 +49,7 @@ std::vector<Finding> run_checks(const ClientOptions& options, const std::vector<
     return node.probe.state == GuardState::ready || node.probe.state == GuardState::off;
   };
   out.majority_votes = std::ranges::count_if(nodes, votes) > std::ssize(nodes) / 2;
+  out.has_long_locks = has_long_locks(nodes);
   check_options(out);
   if (out.mode == options::Mode::development) {  // redundancy and durability do not matter there
     for (const NodeFacts& node : nodes)

@@ -42,6 +42,7 @@ class Findings {
   std::vector<NodeUrl> urls;
   const options::Mode mode = options::mode_of(options);
   bool majority_votes = true;
+  bool has_long_locks = false;
 
  private:
   void put(Finding finding) {

@@ -88,4 +88,8 @@ void add_replica_facts(const ClientOptions& options, OneShot& shot, std::vector<
 // finding, it is listed once.
 std::vector<Finding> run_checks(const ClientOptions& options, const std::vector<NodeFacts>& nodes);
 
+inline bool has_long_locks(const std::vector<NodeFacts>& nodes) {
+  return !nodes.empty() && nodes.front().long_locks.count > 0;
+}
+
 }  // namespace redlock::admin

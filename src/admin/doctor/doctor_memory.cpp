@@ -251,7 +251,11 @@ void check_persistence(const NodeFacts& node, Findings& out) {
   const std::string what =
       append == "yes" ? "the node may lose recently granted locks if it restarts (appendfsync " + sync + ")"
                       : "the node loses all its locks if it restarts (appendonly " + append + ")";
-  if (out.options.guard.enabled)
+  if (out.options.guard.enabled && out.has_long_locks)
+    out.add(Severity::note, "persistence", node,
+            what + "; the quarantine protects ordinary locks, but not the stored long locks",
+            "do not restart the node until the long locks have ended");
+  else if (out.options.guard.enabled)
     out.add(
         Severity::note, "persistence", node,
         what +

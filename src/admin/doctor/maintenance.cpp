@@ -187,12 +187,19 @@ std::vector<MaintenanceCost> forecast(const ClientOptions& options, const std::v
   const Outage planned = worst_outage(ServerEvent::planned_failover, options, nodes);
   const Outage failover = worst_outage(ServerEvent::failover, options, nodes);
   const Millis ttl = *options::with_default_ttl(options).default_ttl;
-  const auto cost_of = [&](std::string_view event, const Outage& outage) {
+  const auto cost_for_leases = [&](std::string_view event, const Outage& outage) {
     if (!outage.stops_locking)
       return with_spare_node(event, ttl, outage, std::max(restart.quarantine, failover.quarantine));
     MaintenanceCost cost =
         without_spare_node(event, ttl, outage, outage.needs_grace ? options.guard.grace : Millis{0});
     cost.remedy += "; " + redundancy_advice(outage, options, nodes);
+    return cost;
+  };
+  const auto cost_of = [&](std::string_view event, const Outage& outage) {
+    MaintenanceCost cost = cost_for_leases(event, outage);
+    if (!has_long_locks(nodes)) return cost;
+    cost.what += "; the stored long locks can be lost and granted twice";
+    cost.remedy.insert(0, "postpone maintenance until the long locks have ended; ");
     return cost;
   };
   std::vector costs{cost_of("restart", restart)};

@@ -23,6 +23,10 @@ struct BreakTarget {
 // Like find_locks(), but searches every node that answers, so it also finds keys on a minority.
 expected<FoundLocks, Error> find_locks_and_leftovers(const ClientOptions& options, const FindOptions& call);
 
+// Whether a key outlasts the quarantine. If the lock is free, such a key is left over from a long lock. Other
+// keys of a free lock soon disappear by themselves.
+bool has_lasting_key(const Inspection& seen, const ClientOptions& options);
+
 BreakTarget break_target(LockName name, const Inspection& seen);
 
 // Returns for each target what break_lock() would. Each lock is freed when its own holder's lease has ended,

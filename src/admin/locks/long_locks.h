@@ -15,7 +15,7 @@
 namespace redlock::admin {
 
 inline constexpr std::string_view kLongLockCure =
-    "let them expire, release them, or stop their holders and free them with 'redlock break'";
+    "let them expire, release them, or stop their holders and free them with 'redlock break NAME'";
 
 // Whether a key with this TTL is that of a long lock, rather than an ordinary one with an agent's margin.
 bool outlasts_quarantine(core::Millis key_ttl, core::Millis quarantine);

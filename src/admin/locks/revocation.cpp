@@ -5,6 +5,7 @@
 
 #include "admin/base/unanswered.h"
 #include "admin/base/verdict.h"
+#include "admin/locks/long_locks.h"
 
 namespace redlock::admin {
 namespace {
@@ -24,6 +25,12 @@ void add_once(std::vector<std::string>& all, const std::string& one) {
 }
 
 }  // namespace
+
+bool has_lasting_key(const Inspection& seen, const ClientOptions& options) {
+  return std::ranges::any_of(seen.nodes, [&](const NodeKey& key) {
+    return key.time_left && outlasts_quarantine(*key.time_left, core::max_key_lifetime(options.max_ttl));
+  });
+}
 
 BreakTarget break_target(LockName name, const Inspection& seen) {
   BreakTarget target{std::move(name)};

@@ -1,7 +1,8 @@
-// What the exporter needs beyond the public result of status_with_masters().
+// What the CLI needs beyond the public result of status_with_masters().
 #pragma once
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "redlock/slots.h"
@@ -17,5 +18,8 @@ struct FullStatusOptions : StatusOptions {
 };
 
 expected<FullStatus, Error> full_status(const ClientOptions& given, const FullStatusOptions& call);
+
+// Names some of these locks, and the cure. There must be one.
+std::string long_locks_warning(const LongLocks& locks);
 
 }  // namespace redlock::admin

@@ -105,4 +105,10 @@ expected<FullStatus, Error> full_status(const ClientOptions& given, const FullSt
   return found;
 }
 
+std::string long_locks_warning(const LongLocks& locks) {
+  return "the nodes store " + long_locks_text(locks) +
+         "; such locks outlast the quarantine, so before you restart or replace a node, " +
+         std::string(kLongLockCure);
+}
+
 }  // namespace redlock::admin

@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "admin/locks/break_locks.h"
-#include "admin/locks/long_locks.h"
 #include "cli/acquire/refusal.h"
 #include "cli/break/bulk_report.h"
 #include "cli/break/dialog.h"
@@ -45,13 +44,8 @@ std::optional<Failure> obstacle(const ClientOptions& client, admin::Inspection s
   return failure(client, error, seen.name);
 }
 
-// The keys of a free lock soon disappear by themselves, unless they are left over from a long lock.
 bool has_nothing_to_break(const ClientOptions& client, const admin::Inspection& seen) {
-  const auto stays = [&](const admin::NodeKey& key) {
-    return key.time_left &&
-           admin::outlasts_quarantine(*key.time_left, core::max_key_lifetime(client.max_ttl));
-  };
-  return seen.verdict == admin::Verdict::free && std::ranges::none_of(seen.nodes, stays);
+  return seen.verdict == admin::Verdict::free && !admin::has_lasting_key(seen, client);
 }
 
 void add_to_plan(const ClientOptions& client, const LockName& name, admin::Inspection seen, BulkPlan& plan) {

@@ -9,7 +9,7 @@
 #include <cstdlib>
 #include <utility>
 
-#include "admin/locks/long_locks.h"
+#include "admin/nodes/full_status.h"
 #include "cli/display/lock_table.h"
 #include "cli/display/table.h"
 #include "cli/system/advice.h"
@@ -129,11 +129,8 @@ std::string summary(const admin::Status& status, bool colored, bool is_developme
 std::string long_lock_warnings(const admin::LongLocks& locks, std::size_t width, bool colored) {
   std::string text;
   if (locks.count > 0)
-    text += indented(fmt::format("{}: the nodes store {}; such locks outlast the quarantine, so before you "
-                                 "restart or replace a node, {}",
-                                 painted("warning", Paint::yellow, colored), admin::long_locks_text(locks),
-                                 admin::kLongLockCure),
-                     width);
+    text +=
+        indented(painted("warning", Paint::yellow, colored) + ": " + admin::long_locks_warning(locks), width);
   if (!locks.error.empty()) text += indented("could not check for long locks on " + locks.error, width);
   return text;
 }

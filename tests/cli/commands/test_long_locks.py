@@ -46,6 +46,17 @@ class LongLocks(OwnNodesTest):
         for text in (self.redlock(*PATIENT, "status").stdout, finding["what"] + finding["remedy"]):
             self.assert_mentions(text, "2 long locks", "'a b%41'", "'other:job'", "--prefix", "release", "redlock break")
 
+    def test_doctor_calls_no_restart_safe_while_they_exist(self) -> None:
+        def advice() -> tuple[str, str]:
+            report = json.loads(self.redlock(*PATIENT, "--json", "doctor").stdout)
+            [persistence] = [finding for finding in report["findings"] if finding["id"] == "persistence"]
+            return persistence["remedy"], report["maintenance"][0]["remedy"]
+
+        self.assertNotIn("long locks", "".join(advice()))
+        store_long_lock(self.cluster.nodes, "lock:job")
+        for remedy in advice():
+            self.assert_mentions(remedy, "long locks")
+
     def test_stale_entries_do_not_count_even_for_a_read_only_user(self) -> None:
         for name in ("released", "taken", "ordinary", "hash", "held"):
             store_long_lock(self.cluster.nodes, f"lock:{name}")
