@@ -54,7 +54,8 @@ class NewNodesTest(OwnNodesTest):
 
     def needs(self, command: str) -> None:
         """Asks for a port that is taken. Only a build that has the command gets as far as to notice that."""
-        result = self.redlock("--nodes", f"127.0.0.1:{free_port()}", command, "--listen", label(self.nodes[0]))
+        line = ("--nodes", f"127.0.0.1:{free_port()}", command, "--listen", label(self.nodes[0]))
+        result = self.redlock(*line, env=super().env())  # with a login, an agent would first demand a client password
         if "already in use" not in result.stderr:
             self.assert_mentions(result.stderr, f"{command}: ", "rebuild")
             self.skipTest(f"the CLI was built without '{command}'")
