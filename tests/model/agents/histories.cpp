@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <iterator>
 #include <map>
+#include <set>
 
 #include "tests/model/agents/script.h"
 
@@ -23,8 +24,15 @@ int holder_without_node_2(Script& s, core::Millis ttl) {
 // An agent that has seen slow nodes, and so does not take 150 ms for a timeout.
 int patient_holder_without_node_2(Script& s, core::Millis ttl) {
   const int agent = s.start_agent();
-  for (const int node : {0, 1, 2}) s.server(node).slow_down(59s, 180ms);
-  s.wait(59500ms);
+  const core::Micros slow_until = s.now() + 20s;
+  for (const int node : {0, 1, 2}) s.server(node).slow_down(20s, 180ms);
+  // Unlike commands, the library's calls leave the agent's margin as it is.
+  while (s.now() + 1s < slow_until) {
+    s.expect(s.await(s.acquire(agent)) == "held");
+    s.release(agent);
+    s.wait(200ms);
+  }
+  s.wait(slow_until + 200ms - s.now());
   s.reject_new_keys(2);
   s.expect(s.ask(agent, set_nx("a", ttl)) == "OK");
   return agent;
@@ -170,6 +178,46 @@ void promise_before_repair(Script& s) {
   s.expect(s.ask(other, {"GET", "n"}) == "a");
 }
 
+// The take has nodes 1 and 2, but its agent withdraws it because node 2 answers late. Before the withdrawal
+// arrives, another agent extends the lock.
+void adopted_take(Script& s) {
+  const int agent = s.start_agent();
+  const int other = s.start_agent();
+  s.execute(0, core::AcquireRequest{kStranger, 10s});
+  s.delay_replies(agent, 2, 30ms);
+  const auto take = s.send(agent, set_nx("a", 10s));
+  s.wait(1500us);
+  for (const int node : {0, 1, 2}) s.delay_requests(agent, node, 25ms);
+  s.expect(s.ask(other, {"PEXPIRE", "n", "10000"}) == "1");
+  s.expect(s.await(take) == "OK");
+}
+
+// An overwrite keeps the TTL that a read reports, so node 2 must not lower it.
+void missed_extension(Script& s) {
+  const int other = s.start_agent();
+  const int agent = holder(s, 2s);
+  s.server(2).rejects = [](int /*process*/, const auto& /*request*/) { return true; };
+  s.expect(s.ask(agent, {"PEXPIRE", "n", "20000"}) == "1");
+  s.stop_agent(agent);
+  s.server(2).rejects = nullptr;
+  s.server(0).switch_off();
+  s.expect(s.ask(other, {"TTL", "n"}) == "20");
+}
+
+// Further takes would occupy node 2, and keep the holder's next command waiting.
+void take_meets_own_lock(Script& s) {
+  const int agent = holder_without_node_2(s, 20s);
+  s.server(1).switch_off();
+  std::set<Token> takes;
+  s.server(2).rejects = [&takes](int /*process*/, const core::Request& request) {
+    if (const auto value = core::value_request(request); value && value->version == core::kFirstVersion)
+      takes.insert(value->token);
+    return false;
+  };
+  s.expect(s.ask(agent, set_nx("b", 1s)) == "nil" && takes.size() == 1);
+  s.server(2).rejects = nullptr;
+}
+
 // ---- restarts
 
 // The exception of rule A6. Only the agent that wrote the lock can tell it from a later one with that value.
@@ -264,6 +312,9 @@ std::vector<History> histories_named(std::string_view name) {
       {"stale-queue-entry", stale_queue_entry},
       {"forgotten-release", forgotten_release},
       {"promise-before-repair", promise_before_repair},
+      {"adopted-take", adopted_take},
+      {"missed-extension", missed_extension},
+      {"take-meets-own-lock", take_meets_own_lock},
       {"release-without-proof", release_without_proof, 1},
       {"rejected-agent-after-restart", rejected_agent_after_restart},
       {"connection-ends", connection_ends},
@@ -277,11 +328,12 @@ std::vector<History> histories_named(std::string_view name) {
   return all;
 }
 
-bool run_histories(const std::vector<History>& histories) {
+bool run_histories(const std::vector<History>& histories, bool prints_trace) {
   std::size_t passed = 0;
   for (const History& history : histories) {
-    Script script(history.nodes);
+    Script script(history.nodes, prints_trace);
     history.play(script);
+    for (const std::string& line : script.trace()) std::puts(line.c_str());
     for (const int line : script.failed_lines)
       std::printf("%s: the expectation in line %d fails\n", history.name, line);
     if (script.failed_lines.empty()) ++passed;

@@ -21,6 +21,6 @@ std::vector<History> ttl_histories();
 // Returns all of them for the name "histories".
 std::vector<History> histories_named(std::string_view name);
 // Prints the expectations that fail. Returns true if there are none.
-bool run_histories(const std::vector<History>& histories);
+bool run_histories(const std::vector<History>& histories, bool prints_trace);
 
 }  // namespace redlock::agents

@@ -30,7 +30,7 @@ std::string text_of(const keeper::Reply& reply) {
 
 }  // namespace
 
-Script::Script(int nodes) : world_(1, faultless(nodes), false) {
+Script::Script(int nodes, bool keeps_trace) : world_(1, faultless(nodes), keeps_trace) {
   for (int i = 0; i < nodes; ++i)
     servers_.push_back(std::make_unique<sim::Server>(world_, i, sim::SkewedClock{1h, 0}));
 }

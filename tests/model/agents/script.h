@@ -22,7 +22,7 @@ class Script {
   using Pending = std::shared_ptr<std::string>;
   static constexpr const char* kKey = "lock:n";
 
-  explicit Script(int nodes);
+  Script(int nodes, bool keeps_trace);
   Script(const Script&) = delete;
   Script& operator=(const Script&) = delete;
   ~Script() { stop_agents(); }
@@ -71,6 +71,8 @@ class Script {
   void wait(core::Micros time) { world_.queue.run_until(world_.queue.now() + time); }
   void wait_until(const std::function<bool()>& condition, int line = __builtin_LINE());
   void expect(bool condition, int line = __builtin_LINE());
+
+  [[nodiscard]] std::vector<std::string> trace() const { return world_.trace.lines(); }
 
   std::vector<int> failed_lines;
 

@@ -3,6 +3,7 @@
 //
 //   search_agents DEVIATIONS [--break MUTANT]     with a mutant, the model checker must find a fault
 //   search_agents HISTORY [--break MUTANT]        runs one history (histories.h) instead, or all "histories"
+//   search_agents HISTORY --trace                 also prints its events
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
@@ -104,7 +105,8 @@ int main(int argc, char** argv) {
   must_find = std::ranges::count(arguments, "--break") > 0;
   if (must_find && !activate_mutant(arguments.back())) return 64;
 #endif
-  if (!max) return agents::run_histories(histories) == must_find ? 1 : 0;
+  const bool prints_trace = std::ranges::count(arguments, "--trace") > 0;
+  if (!max) return agents::run_histories(histories, prints_trace) == must_find ? 1 : 0;
   agents::Search search{*max};
   if (!search.try_rare_run()) return must_find ? 0 : 1;
   for (const agents::Play& play : agents::plays())

@@ -48,6 +48,7 @@ void stop_before_release(Script& s) {
 void stop_before_shortening(Script& s) {
   const int agent = s.start_agent();
   const int other = holder(s, 30s);
+  s.expect(s.ask(agent, {"GET", "n"}) == "a");  // the first read takes a second round
   s.send(agent, {"PEXPIRE", "n", "100"});
   s.wait(2500us);
   s.begin_to_stop(agent);

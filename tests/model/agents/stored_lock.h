@@ -20,7 +20,7 @@ inline void store_long_lock(sim::RedisModel& node, core::Micros truth, core::Mil
       "s " + std::to_string(rest.count()) + " " + std::to_string(slack.count()) + " 0 1 4294967297\na";
   const core::Millis end = now + kMaxTtl + rest;
   node.data.keys["lock:n"] = {kOwner, end};
-  node.data.values[kOwner] = {{{}, now + kMaxTtl, {{}, 2}, body}, end + core::max_key_lifetime(kMaxTtl)};
+  node.data.values[kOwner] = {{{}, now + kMaxTtl, {{}, 4}, body}, end + core::max_key_lifetime(kMaxTtl)};
 }
 
 }  // namespace redlock::agents

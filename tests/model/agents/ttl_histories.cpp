@@ -83,7 +83,7 @@ void stored_lock_outlasts_settling(Script& s) {
   s.expect(s.ask(agent, {"GET", "n"}) == "a" && waiter->empty());
 }
 
-// Node 2 misses the first extension. The second one shortens nothing on the other nodes.
+// Node 2 misses the first extension, and learns of it through a read.
 void stored_lock_becomes_ordinary(Script& s) {
   s.store_long_lock(1h);
   const int agent = s.start_agent();
@@ -91,10 +91,14 @@ void stored_lock_becomes_ordinary(Script& s) {
   s.expect(s.ask(agent, {"EXPIRE", "n", "10"}) == "1");
   s.wait(10ms);
   s.expect(s.ttl(0) < 11s && s.ttl(1) < 11s && s.ttl(2) > 59min);
+  s.stop_agents();
   s.server(2).rejects = nullptr;
-  s.expect(s.ask(agent, {"EXPIRE", "n", "20"}) == "1");
+  const int other = s.start_agent();
+  s.delay_replies(other, 0, 20ms);
+  s.expect(s.ask(other, {"GET", "n"}) == "a" && s.ttl(2) < 31s);
+  s.expect(s.ask(other, {"EXPIRE", "n", "20"}) == "1");
   s.wait(19s);
-  s.expect(s.ask(agent, set_nx("b", 1s)) == "nil");
+  s.expect(s.ask(other, set_nx("b", 1s)) == "nil");
   s.wait(12s);
   for (const int node : {0, 1, 2}) s.expect(s.ttl(node) == 0ms);
 }
