@@ -75,7 +75,6 @@ foreach(seed 7001434 7003670 9004084 1799414110002916 1799414110009565)
   redlock_simulation(sim_routine_${seed} 1 --routine --agents --from ${seed})
 endforeach()
 redlock_simulation(sim_lists_agents 60 --lists --agents)
-redlock_simulation(sim_release_without_proof 1 --durable --from 7182043) # the exception of rule A6
 redlock_simulation(sim_cluster_agents 60 --cluster --agents)
 set(seeds 30)
 if(REDLOCK_ALL_TESTS)

@@ -77,8 +77,7 @@ class DurableKey {
       kept_until_ = Micros{0};
       return true;
     }
-    const bool is_plain =
-        command.next == value_ && command.ttl <= swarm_.max_ttl && command.ttl >= longest_ttl_;
+    const bool is_plain = command.next == value_ && command.ttl >= longest_ttl_;
     longest_ttl_ = std::max(longest_ttl_, command.ttl);
     needs_agent_ = needs_agent_ || !is_plain;
     if (command.next != value_ && swarm_.value_type == 'h') return false;  // a new count is not repeated
@@ -160,20 +159,10 @@ class DurableKey {
     return sample.at < std::min(former_end, passed_on + swarm_.max_ttl + margin_for(swarm_.max_ttl));
   }
 
-  // Whether the lock was written so shortly before the release that, by the time the nodes are back, clock
-  // drift and rounding could hide the order.
-  [[nodiscard]] bool is_within_drift_of_release(const GroundTruth::Sample& sample) const {
-    const Micros released = release_->command.sent;
-    const Micros first_peek = sample.at - sample.up_for + swarm_.reconnect_max + kBacklogPass;
-    return released - granted_.answered < (first_peek - released) / 100 + 2ms;
-  }
-
   std::optional<std::string> on_kept_after_release(const GroundTruth::Sample& sample) {
-    // Another agent's extension keeps a short lock, whose age the releasing agent cannot prove.
-    const bool is_kept_short_lock = granted_.ttl <= swarm_.max_ttl && extension_ != nullptr &&
-                                    extension_->command.who != release_->command.who;
-    const bool lacks_proof = !release_->met.reached && release_->command.who != granted_.who &&
-                             (is_kept_short_lock || is_within_drift_of_release(sample));
+    // Another agent's extension keeps a lock whose age the releasing agent cannot prove.
+    const bool is_kept = extension_ != nullptr && extension_->command.who != release_->command.who;
+    const bool lacks_proof = !release_->met.reached && release_->command.who != granted_.who && is_kept;
     if (swarm_.is_durable && !lacks_proof &&
         (release_->met.reached_copies || !has_died(*release_, sample.at)))
       return describe("keeps", sample, "has released it");
