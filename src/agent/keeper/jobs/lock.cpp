@@ -102,12 +102,18 @@ void Lock::on_written(const Round& round, Node node) {
   if (known->version != std::max(round.request.version, kSeen)) return;
   known->free.remove(node);
   if (!round.owned_by({}).has(node)) known->blocked.remove(node);
-  if (round.granted().has(node)) return known->lacking.remove(node);
+  // A node should have the key before it votes again, since a rolling restart empties the next one right
+  // then.
+  const bool settles = round.settling.has(node);
+  if (answer.reply.kind == core::ReplyKind::granted && (settles || round.counted.has(node)))
+    return known->lacking.remove(node);
   known->lacking.add(node);
   const auto& record = answer.found.record;
   const bool was_deleted = record && record->outlasts_key(std::chrono::floor<Millis>(answer.reply.node_time));
   const bool is_outdated = round.version_at(node) > known->version;
-  if (round.owned_by({}).has(node) && !is_outdated && !was_deleted) known->free.add(node);
+  const bool is_missing =
+      round.owned_by({}).has(node) || (settles && answer.reply.kind == core::ReplyKind::missing);
+  if (is_missing && !is_outdated && !was_deleted) known->free.add(node);
   if (known->free.has(node) && std::exchange(is_probing_, false)) next_repair_ = nodes().now();
   if ((round.counted - round.owned_by({}) - round.owned_by(known->token)).has(node)) known->blocked.add(node);
   if (jobs_.empty()) plan();

@@ -45,8 +45,8 @@ TEST_F(BetweenJobs, ANodesAnswerShowsWhetherItsKeyMayBeSet) {
       {[this] { store("2", kRivalsWrite, {Value::Kind::released}); }, "lacking"},
       {[this] { promise("2"); }, "lacking"},
       {[this] { set_keys("2", kRival); }, "lacking blocked"},
-      {[this] { settling = of("2"); }, "lacking"},
-      {[this] { settling = of("2"), wipe("2"); }, "lacking"},
+      {[this] { settling = of("2"); }, ""},
+      {[this] { settling = of("2"), wipe("2"); }, "lacking free"},
       {[this] { settling = of("2"), set_keys("2", kRival); }, "lacking"},
       {[this] { on_reply = [](int, auto& reply) { reply.reply.reject(Cause::mismatch); }; }, "lacking"}};
   for (const Millis ttl : {10s, 30s})
