@@ -11,7 +11,7 @@ nightly=(sweep fuzz chaos-nodes chaos-failovers mutants search newest-redis data
 sweep_scenarios() { # SEED
   local scenario status=0 from=(--from $(($1 * 1000000))) programs=build/dev/tests/model
   for scenario in '' --{several,ring,lists,agents,libraries,resumes,durable,cluster,one-shard,replicas,isolation,development} \
-    --{deletions,restarts,cohorts,adoptions,slow,contention,turns,overload,flood,routine,upkeep} '--routine --agents' \
+    --{deletions,restarts,cohorts,adoptions,slow,contention,turns,overload,flood,routine,upkeep} '--'{routine,cluster}' --agents' \
     '--restarts --'{ttls,agents,cluster,lists,several}; do
     # shellcheck disable=SC2086  # up to two options
     scripts/sweep --minutes 1 "${from[@]}" $scenario "$programs/sim_run" && continue
