@@ -9,7 +9,7 @@
 // src/storage has the records that the nodes keep for the agent.
 //
 // src/cli/agent starts the server. To follow a command, begin at Session::execute() in server/session.cpp,
-// and go on with keeper/commands/operations.h. docs/internals/agent-protocol.md has the rules.
+// and go on with keeper/operations/operations.h. docs/internals/agent-protocol.md has the rules.
 #pragma once
 
 #include <cstdint>

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "agent/keeper/commands/operations.h"
+#include "agent/keeper/operations/operations.h"
 #include "tests/agent/keeper/keeper_driver.h"
 
 namespace redlock::keeper {

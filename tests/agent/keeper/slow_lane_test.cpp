@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "agent/keeper/commands/operations.h"
+#include "agent/keeper/operations/operations.h"
 #include "tests/agent/keeper/keeper_driver.h"
 
 namespace redlock::keeper {

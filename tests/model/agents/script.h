@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/keeper/commands/operations.h"
 #include "agent/keeper/keeper.h"
+#include "agent/keeper/operations/operations.h"
 #include "tests/model/sim/clients/process.h"
 
 namespace redlock::agents {

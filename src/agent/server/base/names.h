@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "agent/keeper/commands/operations.h"
+#include "agent/keeper/operations/operations.h"
 #include "lock/core/base/fields.h"
 
 namespace redlock::agent {

@@ -1,6 +1,6 @@
 // BLPOP and BRPOP: wait for a *signal*, the list with one element by which a lock library announces a
-// release. The signal is on the nodes (agent/keeper/commands/operations.h). This class tries to take it when
-// an agent says that it is there, and now and then in case that notice was lost.
+// release. The signal is on the nodes (agent/keeper/operations/operations.h). This class tries to take it
+// when an agent says that it is there, and now and then in case that notice was lost.
 #pragma once
 
 #include <cstdint>

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "agent/keeper/commands/operations.h"
+#include "agent/keeper/operations/operations.h"
 #include "tests/agent/keeper/bare_nodes.h"
 #include "tests/agent/keeper/commands/command_text.h"
 

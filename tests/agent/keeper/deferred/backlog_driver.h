@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "agent/keeper/commands/backlog.h"
+#include "agent/keeper/operations/backlog.h"
 #include "tests/agent/keeper/deferred/scripted_store.h"
 #include "tests/agent/keeper/program_driver.h"
 

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "agent/keeper/commands/deferred_change.h"
+#include "agent/keeper/operations/deferred_change.h"
 #include "tests/agent/keeper/deferred/scripted_store.h"
 #include "tests/agent/keeper/keeper_driver.h"
 

@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/keeper/commands/operations.h"
 #include "agent/keeper/keeper.h"
+#include "agent/keeper/operations/operations.h"
 #include "tests/model/sim/agents/agent_crowd.h"
 #include "tests/model/sim/agents/agent_history.h"
 #include "tests/model/sim/agents/library_workload.h"

@@ -9,9 +9,9 @@
 #include <optional>
 #include <string>
 
-#include "agent/keeper/commands/operations.h"
 #include "agent/keeper/keeper.h"
 #include "agent/keeper/locks/requests.h"
+#include "agent/keeper/operations/operations.h"
 #include "tests/model/sim/agents/library_history.h"
 #include "tests/model/sim/clients/process.h"
 #include "tests/support/verify/one_redis.h"

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/keeper/commands/operations.h"
+#include "agent/keeper/operations/operations.h"
 #include "tests/model/sim/clients/observer.h"
 #include "tests/model/sim/clients/process.h"
 #include "tests/model/sim/routine/routine_checker.h"

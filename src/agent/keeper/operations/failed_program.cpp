@@ -1,4 +1,4 @@
-#include "agent/keeper/commands/failed_program.h"
+#include "agent/keeper/operations/failed_program.h"
 
 #include <algorithm>
 #include <utility>

@@ -23,10 +23,10 @@
 #include <unordered_map>
 #include <vector>
 
-#include "agent/keeper/commands/backlog.h"
 #include "agent/keeper/commands/claims.h"
 #include "agent/keeper/commands/program.h"
 #include "agent/keeper/nodes/nodes.h"
+#include "agent/keeper/operations/backlog.h"
 
 namespace redlock::keeper {
 

@@ -1,14 +1,11 @@
-#include "agent/keeper/commands/operations.h"
+#include "agent/keeper/operations/operations.h"
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <utility>
 
 #include "agent/keeper/commands/limits.h"
 #include "agent/keeper/commands/signal_program.h"
-#include "agent/keeper/commands/watched_read.h"
-#include "agent/keeper/jobs/job.h"
+#include "agent/keeper/operations/operation.h"
 #include "agent/keeper/state/contents.h"
 #include "lock/core/api/lock_request.h"
 
@@ -21,8 +18,6 @@ using Kind = KeyState::Kind;
 // locks.
 constexpr int kMaxRuns = 400;
 constexpr int kMaxCostlyRuns = 40;  // of a script or transaction
-// If the nodes refuse a lock that then reads as free, a program tries to acquire it at least this often.
-constexpr int kMinRefusals = 2;
 // The most programs that run in one loop iteration, and the most time for them. Then the loop serves renewals
 // and other clients.
 constexpr int kRunsAtOnce = 128;
@@ -30,11 +25,6 @@ constexpr Micros kTurn{2'000};
 // A key that comes with the change of another lock, and lasts no longer than this, may be over before the
 // reply.
 constexpr Millis kMomentary{100};
-
-// Stands for a lock that another agent keeps for a client that polls.
-KeyState placeholder() {
-  return {.kind = Kind::held, .left = Millis{1}};
-}
 
 bool takes(const Change& change) {
   return change.kind == Change::Kind::take;
@@ -45,39 +35,6 @@ bool is_same(const Change& one, const Change& other) {
 }
 
 }  // namespace
-
-struct Operations::Operation {
-  Program program;
-  Done done;
-  std::uint64_t number = 0;
-  Instant arrived{};  // only for Program::Use::watches
-  std::set<std::string> names{};
-  std::size_t blocked_in = 0;  // the number of queues in which this operation is not yet the first
-  int runs = 0;
-  int refusals = 0;
-  Instant first_refusal{};
-  bool trusts_memory = true;
-  bool has_caught_up = false;  // with the backlog
-  States states{};             // what the nodes have said
-
-  // ---- while the nodes are asked
-  std::size_t missing = 0;  // how many answers are outstanding
-  std::optional<std::string> error{};
-  bool is_refused = false;
-  Reply reply{};
-  std::map<std::string, Change> made{};  // changes that were made, by lock name, with their token and id
-  std::vector<Change> in_doubt{};        // extensions and releases that were sent and got an error
-  std::optional<Instant> good_until{};
-
-  // ---- what the latest run needs after its takes
-  Micros now{0};                        // the time that it has seen
-  std::vector<std::string> premises{};  // locks to read again
-  bool is_confirming = false;           // they are being read
-  std::vector<Change> second{};         // extensions or releases
-  bool is_second = false;               // they were sent
-  std::vector<Change> signals{};
-  std::vector<Message> messages{};
-};
 
 Operations::Operations(Nodes& nodes, Store& store)
     : nodes_(nodes), store_(store), backlog_(nodes, store, slow_) {
@@ -197,69 +154,6 @@ void Operations::confirm(const Shared& one) {
                       !std::ranges::all_of(changes, is_made);
   }
   on_all_made(one);
-}
-
-// ---- what the nodes say
-
-const expected<KeyState, std::string>* Operations::said(const Operation& one, const std::string& name) const {
-  const auto queue = queues_.find(name);
-  const bool is_first = queue != queues_.end() && queue->second.operations.front().get() == &one;
-  const bool may_reuse = is_first && one.runs <= 3 && one.made.empty();
-  return may_reuse && one.number <= queue->second.said_for ? &queue->second.said : nullptr;
-}
-
-void Operations::hear(const std::string& name, std::uint64_t asked_for,
-                      expected<KeyState, std::string> said) {
-  const auto queue = queues_.find(name);
-  if (queue == queues_.end()) return;
-  queue->second.said_for = queue->second.operations.size() > 1 ? asked_for : 0;
-  if (queue->second.said_for != 0) queue->second.said = std::move(said);
-}
-
-// A lock that was refused but reads as free is not reported as held (rule A3), unless it is reserved.
-void Operations::see(Operation& one, const std::string& name,
-                     const expected<KeyState, std::string>& found) const {
-  if (!found) {
-    one.error = found.error();
-    return;
-  }
-  KeyState& state = one.states[name];
-  const bool is_elusive =
-      state.kind == Kind::taken && found->kind == Kind::missing && one.refusals >= kMinRefusals;
-  state = is_elusive && found->is_reserved ? placeholder() : *found;
-  if (is_elusive && !found->is_reserved && core::passed(one.first_refusal + Job::kRoundTimeout, nodes_.now()))
-    one.error = "NOQUORUM " + quoted_key(name) + " is free, but other attempts are in the way; try again";
-}
-
-void Operations::look(const Shared& one, const std::vector<std::string>& names) {
-  if (names.size() > core::kMaxNames)
-    one->error = "ERR a script can read at most " + std::to_string(core::kMaxNames) + " keys";
-  ++one->missing;  // for this loop, since a read may end at once
-  for (const std::string& name : names) {
-    if (!one->error) one->error = refusal_of(nodes_.config(), name);
-    if (one->error) break;
-    const auto* const known = said(*one, name);
-    ++one->missing;
-    if (known != nullptr && (!*known || known->value().kind != Kind::taken)) {
-      on_looked(one, name, *known);
-      continue;
-    }
-    store_.look(name, [this, one, name, asked_for = operations_](expected<KeyState, std::string> found) {
-      on_looked(one, name, found);
-      hear(name, asked_for, std::move(found));
-    });
-  }
-  if (--one->missing == 0) advance(one);
-}
-
-void Operations::on_looked(const Shared& one, const std::string& name,
-                           const expected<KeyState, std::string>& found) {
-  const auto end = [this, one, name](const expected<KeyState, std::string>& state) {
-    see(*one, name, state);
-    if (--one->missing == 0) make_ready(one);
-  };
-  if (found || one->program.use != Program::Use::watches) return end(found);
-  continue_watched_read(nodes_, store_, name, found.error(), one->arrived + kMaxWatchedRead, end);
 }
 
 // ---- changes

@@ -1,4 +1,4 @@
-#include "agent/keeper/commands/backlog.h"
+#include "agent/keeper/operations/backlog.h"
 
 #include <algorithm>
 #include <chrono>

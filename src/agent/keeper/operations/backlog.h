@@ -17,8 +17,8 @@
 #include <utility>
 #include <vector>
 
-#include "agent/keeper/commands/deferred_change.h"
-#include "agent/keeper/commands/failed_program.h"
+#include "agent/keeper/operations/deferred_change.h"
+#include "agent/keeper/operations/failed_program.h"
 
 namespace redlock::keeper {
 

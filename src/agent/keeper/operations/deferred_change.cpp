@@ -1,4 +1,4 @@
-#include "agent/keeper/commands/deferred_change.h"
+#include "agent/keeper/operations/deferred_change.h"
 
 #include <algorithm>
 #include <chrono>
