@@ -39,6 +39,7 @@ appendonly yes
 appendfsync always
 save ""
 maxmemory-policy noeviction
+repl-backlog-ttl 0
 aclfile /run/redis/users.acl
 {{ with .Values.redis.extraConfig }}{{ trim . }}
 {{ end }}
