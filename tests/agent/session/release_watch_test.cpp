@@ -10,11 +10,11 @@ class SessionReleaseWatch : public SessionDriver {
 
   // Returns the lock's PTTL if it has another owner.
   std::string try_lock(const std::string& owner) {
-    send(me, {"EVAL",
-              "if redis.call('exists', KEYS[1]) == 1 and redis.call('hexists', KEYS[1], ARGV[1]) == 0 then "
-              "return redis.call('pttl', KEYS[1]) end "
-              "redis.call('hincrby', KEYS[1], ARGV[1], 1) redis.call('pexpire', KEYS[1], 20000)",
-              "1", "n", owner});
+    const std::string script =
+        "if redis.call('exists', KEYS[1]) == 1 and redis.call('hexists', KEYS[1], ARGV[1]) == 0 then "
+        "return redis.call('pttl', KEYS[1]) end "
+        "redis.call('hincrby', KEYS[1], ARGV[1], 1) redis.call('pexpire', KEYS[1], 20000)";
+    send(me, {"EVAL", script, "1", "n", owner});
     return ask(me);
   }
 };
