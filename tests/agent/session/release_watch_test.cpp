@@ -71,5 +71,21 @@ TEST_F(SessionReleaseWatch, WithoutASubscriberTheAgentPollsSlowlyAndTellsTheOthe
   EXPECT_TRUE(announced.front().ends_with("redisson_lock__channel:{n}0"));
 }
 
+TEST_F(SessionReleaseWatch, ManyLocksThatWereOnlyTriedCauseABoundedNumberOfReads) {
+  for (int i = 0; i < 1500; ++i) {
+    const std::string name = "job" + std::to_string(i);
+    ask(me, "SET " + name + " theirs NX PX 30000");
+    run(first,
+        [&] { channels.wake_when_free(name, {.kind = KeyState::Kind::held, .value = "", .left = 30s}); });
+  }
+  pass(1500ms);
+  int reads = 0;
+  before_request = [&](const client::test::Sent& sent) { reads += sent.node == core::node_at(0) ? 1 : 0; };
+  pass(8s);
+  before_request = nullptr;
+  EXPECT_GE(reads, 1500);
+  EXPECT_LE(reads, 8 * 500);
+}
+
 }  // namespace
 }  // namespace redlock::agent

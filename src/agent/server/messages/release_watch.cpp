@@ -10,11 +10,11 @@
 namespace redlock::agent {
 namespace {
 
-// The short interval is for a subscriber of this agent that waits behind a foreign holder, which never
-// publishes its release. Without such a subscriber, the client has only tried once, or a load balancer has
-// sent its subscription to another agent.
 constexpr Millis kReleasePollInterval{1000};
-constexpr Millis kForeignReleasePollInterval{100};
+constexpr Millis kForeignReleasePollInterval{100};  // such a holder never publishes its release
+// Without a subscriber at this agent, the client has probably tried only once, or a load balancer has sent
+// its subscription to another agent. All such locks together are read at most this often per interval.
+constexpr std::size_t kMaxPollsWithoutSubscriber = 500;
 constexpr Millis kMaxReleaseWatch = std::chrono::hours(24);  // for a stored lock without expiry
 constexpr std::size_t kMaxReleaseWatches = 20'000;
 constexpr const char* kUnlockMessage = "0";
@@ -58,7 +58,8 @@ void ReleaseWatch::on_read(const std::string& name, const expected<keeper::Seen,
     for (const std::string& channel : unlock_channels(name)) publish_({channel, kUnlockMessage});
     return;
   }
-  found->second.interval = kReleasePollInterval;
+  found->second.interval =
+      kReleasePollInterval * static_cast<int>(1 + watches_.size() / kMaxPollsWithoutSubscriber);
   if (seen && std::ranges::any_of(unlock_channels(name), has_subscribers_)) {
     found->second.interval = release_poll_interval(seen->state);
     // The read stands for a try of the sleeping client, which would otherwise starve behind the wait queue.
