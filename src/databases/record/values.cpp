@@ -97,7 +97,7 @@ struct ValueExecution {
     if (is_repeated && (request.rest == Millis{0} || lock.key->expires >= end))
       return reply(ReplyKind::granted);
     // The node may have forgotten this lock's release. Then the key must expire before the node votes again.
-    // A record with a rest must also keep its age, by which a delayed release recognizes it.
+    // A record with a rest must also keep its age, which agents of version 0.8 use for delayed releases.
     const bool raises = lock.key && (end > lock.key->expires || request.rest > Millis{0});
     if (raises && request.unconfirmed && context.settling) return found();
     // A client without records may have extended the key. More than that is left over from an earlier

@@ -89,9 +89,9 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   [[nodiscard]] const ClockPair& clocks() const { return clocks_; }
   // The simulation's own time at the current call of the client.
   [[nodiscard]] core::Micros truth() const { return world_.queue.now() + lag_; }
-  // Whether its clocks stood still at any time after `since`.
   // The number of nodes that have failed a request since this time, or were behind with their answers.
   [[nodiscard]] int count_unheard_nodes(core::Micros since) const;
+  // Whether its clocks stood still at any time after `since`.
   [[nodiscard]] bool was_frozen(core::Micros since) const { return frozen_until_ > since; }
   // The time for which the process has run: `truth()` less all its pauses.
   [[nodiscard]] core::Micros own_time() const { return truth() - stolen_; }
