@@ -9,7 +9,7 @@ endif()
 # ---- without a server
 
 # The layers without input and output have their own executable, so that mutants of the core compile nothing else.
-redlock_test(core_test GROUP quick LABELS computes FOLDERS core/* client client/calls client/nodes
+redlock_test(core_test GROUP quick LABELS computes FOLDERS core/* client client/calls client/flow client/links client/votes
   ../admin/rules LINK redlock_client redlock_rules redlock_verify)
 redlock_test(threads_test GROUP quick LABELS threads FOLDERS os net api/blocking LINK redlock::lock redlock_external::hiredis)
 redlock_test(unit_test GROUP quick FOLDERS config redis LINK redlock::redlock redlock_external::hiredis)

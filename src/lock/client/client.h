@@ -20,14 +20,14 @@
 #include "lock/client/calls/adoptions.h"
 #include "lock/client/calls/holder_notes.h"
 #include "lock/client/calls/sessions.h"
+#include "lock/client/context/context.h"
 #include "lock/client/entrance.h"
 #include "lock/client/interface/guest.h"
 #include "lock/client/multi/multi_calls.h"
-#include "lock/client/nodes/context.h"
-#include "lock/client/nodes/node_guard.h"
-#include "lock/client/nodes/unproven_votes.h"
 #include "lock/client/observe/observed_calls.h"
 #include "lock/client/observe/observed_nodes.h"
+#include "lock/client/votes/node_guard.h"
+#include "lock/client/votes/unproven_votes.h"
 
 namespace redlock::client {
 

@@ -1,4 +1,4 @@
-// Connects the clients' guards to the model, as src/lock/client/nodes/node_guard.cpp connects them to real
+// Connects the clients' guards to the model, as src/lock/client/votes/node_guard.cpp connects them to real
 // nodes. The real core::Guard gets what its client reads from the nodes, and the real core::judge_vote()
 // decides whether their votes count. All nodes are listed, and have the clients' settings.
 #include "tests/model/search/model.h"

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "agent/keeper/nodes/nodes.h"
-#include "lock/client/nodes/send_window.h"
+#include "lock/client/flow/send_window.h"
 
 namespace redlock::keeper {
 

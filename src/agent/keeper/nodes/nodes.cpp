@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "agent/keeper/state/drift.h"
+#include "lock/client/context/reporter.h"
 #include "lock/client/loop/scheduler.h"
-#include "lock/client/nodes/reporter.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/core/vote/quorum.h"
 #include "lock/core/vote/validity.h"

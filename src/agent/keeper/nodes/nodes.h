@@ -12,7 +12,7 @@
 #include "agent/keeper/nodes/round.h"
 #include "lock/client/client.h"
 #include "lock/client/loop/slots.h"
-#include "lock/client/nodes/node_states.h"
+#include "lock/client/votes/node_states.h"
 #include "lock/core/guard/clock_watch.h"
 
 namespace redlock::keeper {

@@ -13,7 +13,7 @@
 #include "databases/sql/access/connections.h"
 #include "databases/sql/access/tables.h"
 #include "databases/sql/driver/driver.h"
-#include "lock/client/nodes/role_watch.h"
+#include "lock/client/links/role_watch.h"
 #include "lock/core/base/time.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/net/link/host_context.h"

@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
+#include "lock/client/context/context.h"
 #include "lock/client/loop/slots.h"
-#include "lock/client/nodes/context.h"
 #include "lock/core/lease/release.h"
 #include "lock/core/messages/action.h"
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
+#include "lock/client/context/context.h"
 #include "lock/client/loop/slots.h"
-#include "lock/client/nodes/context.h"
 #include "lock/core/lease/extend.h"
 #include "lock/core/messages/action.h"
 

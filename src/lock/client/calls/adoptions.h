@@ -14,8 +14,8 @@
 #include "lock/client/by_token/token_extensions.h"
 #include "lock/client/calls/admission.h"
 #include "lock/client/calls/sessions.h"
+#include "lock/client/context/context.h"
 #include "lock/client/loop/slots.h"
-#include "lock/client/nodes/context.h"
 
 namespace redlock::client {
 

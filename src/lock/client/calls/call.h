@@ -5,9 +5,9 @@
 #include <string>
 
 #include "lock/client/calls/call_spec.h"
+#include "lock/client/flow/backlog.h"
 #include "lock/client/interface/types.h"
 #include "lock/client/loop/slots.h"
-#include "lock/client/nodes/backlog.h"
 
 namespace redlock::client {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "lock/client/calls/session_slot.h"
-#include "lock/client/nodes/context.h"
+#include "lock/client/context/context.h"
 #include "lock/core/base/time.h"
 #include "lock/core/messages/holder_note.h"
 

@@ -12,8 +12,8 @@
 #include <string>
 
 #include "lock/client/calls/session_slot.h"
+#include "lock/client/context/reporter.h"
 #include "lock/client/interface/types.h"
-#include "lock/client/nodes/reporter.h"
 #include "lock/core/base/time.h"
 #include "lock/core/messages/action.h"
 

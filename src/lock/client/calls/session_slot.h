@@ -9,9 +9,9 @@
 #include <string_view>
 
 #include "lock/client/calls/call.h"
+#include "lock/client/flow/backlog.h"
 #include "lock/client/interface/reports.h"
 #include "lock/client/interface/types.h"
-#include "lock/client/nodes/backlog.h"
 #include "lock/core/base/node.h"
 #include "lock/core/base/time.h"
 #include "lock/core/guard/guard_facts.h"

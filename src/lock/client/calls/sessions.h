@@ -16,8 +16,8 @@
 #include "lock/client/calls/holder_notes.h"
 #include "lock/client/calls/lock_log.h"
 #include "lock/client/calls/session_slot.h"
+#include "lock/client/context/context.h"
 #include "lock/client/loop/slots.h"
-#include "lock/client/nodes/context.h"
 #include "lock/core/queue/arrival_clock.h"
 
 namespace redlock::client {

@@ -7,7 +7,7 @@
 
 #include "lock/client/calls/local_queues.h"
 #include "lock/client/calls/sessions.h"
-#include "lock/client/nodes/context.h"
+#include "lock/client/context/context.h"
 
 namespace redlock::client {
 

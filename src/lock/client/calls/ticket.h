@@ -13,9 +13,9 @@
 #include <utility>
 #include <vector>
 
+#include "lock/client/flow/backlog.h"
 #include "lock/client/interface/types.h"
 #include "lock/client/loop/name_index.h"
-#include "lock/client/nodes/backlog.h"
 
 namespace redlock::client {
 

@@ -40,7 +40,7 @@ class Attempt {
   Attempt(const Setup& setup, Token token, Round round, Instant t0, Actions& out);
 
   // Call this before on_reply(). The client asks no node for the lock that it expects to settle
-  // (lock/client/nodes/node_states.h). If the reply shows that this node has still to be asked, sends the
+  // (lock/client/votes/node_states.h). If the reply shows that this node has still to be asked, sends the
   // request again and returns true.
   [[nodiscard]] bool asks_after_dry_run(Node node, Round round, const Reply& reply, Actions& out) const;
   // Ignores replies of other rounds, and all replies once the attempt is decided.

@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-#include "lock/client/nodes/role_watch.h"
+#include "lock/client/links/role_watch.h"
 #include "lock/core/base/time.h"
 #include "lock/net/discovery/sentinel_query.h"
 #include "lock/net/discovery/server_query.h"

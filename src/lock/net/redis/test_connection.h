@@ -8,7 +8,7 @@
 #include <functional>
 #include <optional>
 
-#include "lock/client/nodes/silence.h"
+#include "lock/client/links/silence.h"
 #include "lock/core/base/time.h"
 #include "lock/net/discovery/handshake.h"
 #include "lock/net/link/host_context.h"

@@ -20,8 +20,8 @@
 
 #include "lock/client/client.h"
 #include "lock/client/interface/host.h"
-#include "lock/client/nodes/role_watch.h"
-#include "lock/client/nodes/silence.h"
+#include "lock/client/links/role_watch.h"
+#include "lock/client/links/silence.h"
 #include "lock/core/guard/verification_schedule.h"
 #include "lock/core/vote/rtt.h"
 #include "lock/redis/replication/chosen_master.h"

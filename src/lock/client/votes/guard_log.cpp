@@ -1,4 +1,4 @@
-#include "lock/client/nodes/guard_log.h"
+#include "lock/client/votes/guard_log.h"
 
 #include <chrono>
 

@@ -1,7 +1,7 @@
 // What the guard of a client sends to the nodes, and when: lists, marks, verifications and trims. Tags such
 // as `// I1` name rules of docs/internals/protocol.md.
 #include "redlock/observer.h"
-#include "tests/lock/client/nodes/node_guard_driver.h"
+#include "tests/lock/client/votes/node_guard_driver.h"
 
 namespace redlock::client::test {
 namespace {

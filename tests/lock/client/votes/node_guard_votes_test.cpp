@@ -1,6 +1,6 @@
 // Which votes count once the guard, the marks and the list of nodes are combined. Tags such as `// S12` name
 // rules of docs/internals/protocol.md.
-#include "tests/lock/client/nodes/node_guard_driver.h"
+#include "tests/lock/client/votes/node_guard_driver.h"
 #include "tests/lock/core/printing.h"
 
 namespace redlock::client::test {

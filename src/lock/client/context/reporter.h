@@ -8,7 +8,7 @@
 #include "lock/client/interface/host.h"
 #include "lock/client/interface/reports.h"
 #include "lock/client/interface/types.h"
-#include "lock/client/nodes/node_states.h"
+#include "lock/client/votes/node_states.h"
 #include "lock/core/base/time.h"
 #include "lock/core/session.h"
 #include "lock/core/vote/votes.h"

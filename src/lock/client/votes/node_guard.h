@@ -12,7 +12,7 @@
 #include "lock/client/interface/host.h"
 #include "lock/client/interface/types.h"
 #include "lock/client/loop/scheduler.h"
-#include "lock/client/nodes/guard_log.h"
+#include "lock/client/votes/guard_log.h"
 #include "lock/core/base/time.h"
 #include "lock/core/guard/development.h"
 #include "lock/core/guard/guard.h"

@@ -1,4 +1,4 @@
-#include "lock/client/nodes/unproven_votes.h"
+#include "lock/client/votes/unproven_votes.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,5 +1,5 @@
 // How often a client looks for the successor of a server that refuses writes.
-#include "lock/client/nodes/role_watch.h"
+#include "lock/client/links/role_watch.h"
 
 #include <gtest/gtest.h>
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "lock/client/nodes/node_guard.h"
+#include "lock/client/votes/node_guard.h"
 #include "tests/lock/client/node_host.h"
 #include "tests/lock/core/shorthand.h"
 #include "tests/support/mentions.h"

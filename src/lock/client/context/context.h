@@ -3,16 +3,16 @@
 
 #include <string>
 
+#include "lock/client/context/quarantine_wait.h"
+#include "lock/client/context/reporter.h"
+#include "lock/client/context/subscriptions.h"
+#include "lock/client/flow/backlog.h"
+#include "lock/client/flow/send_window.h"
+#include "lock/client/flow/silent_nodes.h"
 #include "lock/client/interface/host.h"
 #include "lock/client/interface/types.h"
 #include "lock/client/loop/scheduler.h"
-#include "lock/client/nodes/backlog.h"
-#include "lock/client/nodes/node_states.h"
-#include "lock/client/nodes/quarantine_wait.h"
-#include "lock/client/nodes/reporter.h"
-#include "lock/client/nodes/send_window.h"
-#include "lock/client/nodes/silent_nodes.h"
-#include "lock/client/nodes/subscriptions.h"
+#include "lock/client/votes/node_states.h"
 #include "lock/core/messages/action.h"
 
 namespace redlock::client {

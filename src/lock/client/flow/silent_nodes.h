@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "lock/client/loop/scheduler.h"
-#include "lock/client/nodes/node_states.h"
+#include "lock/client/votes/node_states.h"
 #include "lock/core/vote/votes.h"
 #include "redlock/error.h"
 

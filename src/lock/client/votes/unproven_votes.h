@@ -10,7 +10,7 @@
 
 #include "lock/client/interface/types.h"
 #include "lock/client/loop/scheduler.h"
-#include "lock/client/nodes/held_vote.h"
+#include "lock/client/votes/held_vote.h"
 #include "lock/core/guard/replica_proof.h"
 
 namespace redlock::client {

@@ -1,5 +1,5 @@
 // A connection counts as dead only if nothing arrives on it while the node answers on another one.
-#include "lock/client/nodes/silence.h"
+#include "lock/client/links/silence.h"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "tests/lock/client/nodes/node_guard_driver.h"
+#include "tests/lock/client/votes/node_guard_driver.h"
 
 namespace redlock::client::test {
 namespace {

@@ -1,4 +1,4 @@
-#include "lock/client/nodes/context.h"
+#include "lock/client/context/context.h"
 
 #include <variant>
 

@@ -1,4 +1,4 @@
-#include "lock/client/nodes/node_guard.h"
+#include "lock/client/votes/node_guard.h"
 
 #include <string_view>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "lock/client/nodes/reporter.h"
+#include "lock/client/context/reporter.h"
 
 #include <chrono>
 

@@ -1,4 +1,4 @@
-#include "lock/client/nodes/backlog.h"
+#include "lock/client/flow/backlog.h"
 
 #include <algorithm>
 #include <chrono>

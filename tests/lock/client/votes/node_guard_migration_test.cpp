@@ -1,5 +1,5 @@
 // Which replies of the only node renew a vote while its slot migrates (rule C8 in docs/internals/cluster.md).
-#include "tests/lock/client/nodes/node_guard_driver.h"
+#include "tests/lock/client/votes/node_guard_driver.h"
 #include "tests/lock/core/printing.h"
 
 namespace redlock::client::test {

@@ -1,4 +1,4 @@
-#include "lock/client/nodes/send_window.h"
+#include "lock/client/flow/send_window.h"
 
 #include <algorithm>
 #include <cstdint>

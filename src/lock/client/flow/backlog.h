@@ -14,8 +14,8 @@
 #include <functional>
 #include <map>
 
+#include "lock/client/flow/send_window.h"
 #include "lock/client/loop/scheduler.h"
-#include "lock/client/nodes/send_window.h"
 #include "lock/core/acquire/deadline.h"
 
 namespace redlock::client {

@@ -1,6 +1,6 @@
 // How many requests may be in flight (rule L14). The simulator's floods and routine operation test the whole;
 // these tests show each rule of the window alone.
-#include "lock/client/nodes/send_window.h"
+#include "lock/client/flow/send_window.h"
 
 #include <gtest/gtest.h>
 

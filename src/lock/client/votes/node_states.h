@@ -3,7 +3,7 @@
 // counts is decided by the check that follows that vote.
 #pragma once
 
-#include "lock/client/nodes/role_watch.h"
+#include "lock/client/links/role_watch.h"
 #include "lock/core/base/node.h"
 #include "lock/core/base/time.h"
 #include "lock/core/guard/clock_watch.h"

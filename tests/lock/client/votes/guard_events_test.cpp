@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "redlock/observer.h"
-#include "tests/lock/client/nodes/guard_events.h"
+#include "tests/lock/client/votes/guard_events.h"
 #include "tests/support/mentions.h"
 
 namespace redlock::client::test {
