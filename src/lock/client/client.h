@@ -23,6 +23,7 @@
 #include "lock/client/context/context.h"
 #include "lock/client/entrance.h"
 #include "lock/client/interface/guest.h"
+#include "lock/client/interface/node_events.h"
 #include "lock/client/multi/multi_calls.h"
 #include "lock/client/observe/observed_calls.h"
 #include "lock/client/observe/observed_nodes.h"
@@ -31,7 +32,7 @@
 
 namespace redlock::client {
 
-class Client {
+class Client final : public NodeEvents {
  public:
   Client(Host& host, ClientConfig config);
   Client(const Client&) = delete;
@@ -82,10 +83,6 @@ class Client {
   // How often a node has confirmed that it removed a key of this client, or has none.
   [[nodiscard]] std::uint64_t confirmed_removals() const { return releases_.confirmed(); }
   [[nodiscard]] bool awaits_releases() const { return releases_.awaits_results(); }
-  // Whether tries fail, or soon will, until a silent node answers.
-  [[nodiscard]] bool refuses_tries() const { return context_.silent.is_refusing(); }
-  // Whether a grant of this node is waiting for the proof that a replica follows.
-  [[nodiscard]] bool awaits_replicas(core::Node node) const { return unproven_.has_votes_of(node); }
   // Call this before the host passes the first event.
   void set_guard_hooks(GuardHooks hooks) { guard_.set_hooks(std::move(hooks)); }
 
@@ -111,44 +108,33 @@ class Client {
     guard_.trim(node, key, reply);
   }
 
-  // ---- events, from the host ----
-  // Returns the reply to a request that must not be sent, because this client could not count the vote and
-  // its key would only get in the way of others (rule I1).
-  [[nodiscard]] std::optional<core::Reply> withheld(core::Node node, const core::Request& request) const;
-  void on_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text);
-  void on_identified(core::Node node, core::ServerId server) { guard_.on_identified(node, server); }
-  // Delivers the answer to NodeInterface::verify(). `found` is null if the node did not answer.
-  void on_verified(core::Node node, const core::Verification* found);
-  void on_order_result(core::Node node, core::OrderResult result);
-  // Delivers the answer to NodeInterface::write_voters(): the list that the node has now. It is null if the
-  // node did not answer, or refused.
-  void on_voters(core::Node node, const std::string* stored) { guard_.on_voters(node, stored); }
-  // Delivers the answer to NodeInterface::read_clock(): only the times are set. It is null if the node did
-  // not answer.
-  void on_clock_read(core::Node node, const core::Reading* reading);
-  void on_check(core::Node node, const core::Reading& reading);
-  void before_votes(core::Node node) {
+  // ---- NodeEvents ----
+  void on_identified(core::Node node, core::ServerId server) override { guard_.on_identified(node, server); }
+  void on_node_up(core::Node node) override;
+  void on_node_down(core::Node node) override;
+  void on_subscribed(core::Node node, bool listening) override;
+  [[nodiscard]] std::optional<core::Reply> withheld(core::Node node,
+                                                    const core::Request& request) const override;
+  void before_votes(core::Node node) override {
     if (unproven_.needs_proof(node)) unproven_.before_votes(node);
   }
-  void after_votes(core::Node node) {
+  void after_votes(core::Node node) override {
     if (unproven_.needs_proof(node)) unproven_.after_votes(node);
   }
-  // Delivers the answer to NodeInterface::prompt_replicas(). Its reading has failed if the connection ended.
-  void on_prompt_answer(core::Node node, const core::PromptAnswer& answer);
-  // Handles a hand-over message: another client released `key`, and the node gave it to a call of this
-  // client. `reading` is the guard check (what the node reports about itself) that came with the message, or
-  // null. Its field `sent` is not set, because the message answers no request. The message may overtake
-  // replies that the node sent earlier. It may also arrive late, twice or never.
+  void on_check(core::Node node, const core::Reading& reading) override;
+  void on_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text) override;
   void on_hand_over(core::Node node, std::string_view key, const core::HandOverMessage& hand_over,
-                    const core::Reading* reading);
-  // Reports whether the client is now subscribed to hand-over messages of this node.
-  void on_subscribed(core::Node node, bool listening);
-  // Reports that a deployment's only node has freed a lock early, as a database with lock=session does when
-  // the connection ends. If the client holds this lock, the lease is lost. `why` becomes part of the user's
-  // error.
-  void on_lost(core::Node node, std::string_view key, Token token, std::string_view why);
-  void on_node_up(core::Node node);
-  void on_node_down(core::Node node);
+                    const core::Reading* reading) override;
+  void on_lost(core::Node node, std::string_view key, Token token, std::string_view why) override;
+  void on_verified(core::Node node, const core::Verification* found) override;
+  void on_order_result(core::Node node, core::OrderResult result) override;
+  void on_voters(core::Node node, const std::string* stored) override { guard_.on_voters(node, stored); }
+  void on_clock_read(core::Node node, const core::Reading* reading) override;
+  void on_prompt_answer(core::Node node, const core::PromptAnswer& answer) override;
+  [[nodiscard]] bool refuses_tries() const override { return context_.silent.is_refusing(); }
+  [[nodiscard]] bool awaits_replicas(core::Node node) const override { return unproven_.has_votes_of(node); }
+
+  // ---- events from the host's loop ----
   void on_wake();
   // The host calls this at the end of a loop iteration if the client asked for it with
   // wake_at_iteration_end().

@@ -2,8 +2,8 @@
 // timers, and a NodeInterface for each node. There are implementations for libuv, the simulator and unit
 // tests.
 //
-// Replies to NodeInterface::send(): the host answers each request by calling Client::on_reply, but never from
-// inside send():
+// Replies to NodeInterface::send(): the host answers each request by calling NodeEvents::on_reply, but never
+// from inside send():
 //   - at most once with {unknown, timed_out}, if the node did not reply within its timeout (at most
 //     `timeout_cap`);
 //   - exactly once with a final reply. This is the node's own reply, however late; or {unknown, disconnected}
@@ -16,20 +16,21 @@
 // passed.
 //
 // Broken connections: the host first delivers final replies to all requests that were sent on the connection,
-// and to those that it could not send after the break. Only then may it call Client::on_node_up for the next
-// connection. The removal of keys relies on this order: if a node is not connected, the client waits for
+// and to those that it could not send after the break. Only then may it call NodeEvents::on_node_up for the
+// next connection. The removal of keys relies on this order: if a node is not connected, the client waits for
 // on_node_up to send the removal again.
 //
 // Guard checks: if the guard is on, each write that asks a node for votes ends with a check. This is a group
 // of commands that reads whether the node may have forgotten locks. The host holds the votes back until it
-// has the replies to the check. It then calls Client::on_check, and delivers the votes directly after that.
-// If core::VerificationSchedule says so, the check is a whole verification. Then the host calls
-// Client::on_verified before Client::on_check.
+// has the replies to the check. It then calls NodeEvents::on_check, and delivers the votes directly after
+// that. If core::VerificationSchedule says so, the check is a whole verification. Then the host calls
+// NodeEvents::on_verified before NodeEvents::on_check.
 //
-// Replicas: a host whose nodes may have replicas calls Client::before_votes before it queues the first vote
-// of a write, and Client::after_votes before it writes. The client may call prompt_replicas() inside both.
+// Replicas: a host whose nodes may have replicas calls NodeEvents::before_votes before it queues the first
+// vote of a write, and NodeEvents::after_votes before it writes. The client may call prompt_replicas() inside
+// both.
 //
-// Withheld requests: the host does not send a request for which Client::withheld returns a reply, and
+// Withheld requests: the host does not send a request for which NodeEvents::withheld returns a reply, and
 // delivers that reply instead. It asks in send(), and again for stored requests once the first connection is
 // verified.
 //
@@ -81,22 +82,23 @@ class NodeInterface {
   // `key` is the prefix and the lock's name. It is valid only during the call.
   virtual void send(const RequestTag& tag, const core::Request& request, std::string_view key,
                     core::Micros timeout_cap) = 0;
-  // Reads the facts about the node that the guard needs. The link answers through Client::on_verified, and
-  // never from inside the call. After it has reported a timeout, it may still deliver the late answer. The
-  // client uses this only if the guard is on.
+  // Reads the facts about the node that the guard needs. The link answers through NodeEvents::on_verified,
+  // and never from inside the call. After it has reported a timeout, it may still deliver the late answer.
+  // The client uses this only if the guard is on.
   virtual void verify() = 0;
-  // Reads the node's clock. The link answers once through Client::on_clock_read, and never from inside the
-  // call. If reading it costs as much as a verification, the link may verify the node instead.
+  // Reads the node's clock. The link answers once through NodeEvents::on_clock_read, and never from inside
+  // the call. If reading it costs as much as a verification, the link may verify the node instead.
   virtual void read_clock() = 0;
   // Sends the prompt and reads the replicas' offsets, after the earlier votes and their check. The link
-  // answers once through Client::on_prompt_answer, however late, and never from inside the call. Only masters
-  // with a minimum of replicas get this request.
+  // answers once through NodeEvents::on_prompt_answer, however late, and never from inside the call. Only
+  // masters with a minimum of replicas get this request.
   virtual void prompt_replicas(core::Prompt /*prompt*/) {}
   // Makes the node settle, or stores a new mark on it, as `order` says. The link answers once through
-  // Client::on_order_result, and never from inside the call. The client uses this only if the guard is on.
+  // NodeEvents::on_order_result, and never from inside the call. The client uses this only if the guard is
+  // on.
   virtual void carry_out(const core::GuardOrder& order) = 0;
   // Replaces the node's list of the nodes that vote (lock/core/guard/voters.h). The link answers once through
-  // Client::on_voters, and never from inside the call. Only nodes that report a list get this request.
+  // NodeEvents::on_voters, and never from inside the call. Only nodes that report a list get this request.
   virtual void write_voters(const core::Voters::Write& /*write*/) {}
   // Cuts a key's TTL to max_ttl, if the node is marked with our settings and the key is provably a lease.
   // Keys live too long after a node's clock was set back. The client does not wait for an answer.
@@ -124,8 +126,8 @@ class Host {
   // Subscribes to hand-over messages on every node, and renews subscriptions that end. In such a message, the
   // node tells a waiting client that it got a lock. `waiter` is this client's id in the wait queues, and a
   // part of the name of the Redis channel for its messages. The client calls this once, when its first call
-  // joins a queue. The host reports through Client::on_subscribed on which nodes it is subscribed, and passes
-  // the messages to Client::on_hand_over.
+  // joins a queue. The host reports through NodeEvents::on_subscribed on which nodes it is subscribed, and
+  // passes the messages to NodeEvents::on_hand_over.
   virtual void subscribe(core::Waiter waiter) = 0;
   // Asks the host to call Client::on_wake at the time `at`. `at` has one value for CLOCK_BOOTTIME and one for
   // CLOCK_MONOTONIC_RAW (lock/core/base/time.h). The host wakes the client as soon as either clock has

@@ -86,7 +86,7 @@ class NodeGuard {
   // renewal if the slot is migrating, and no other client can get its vote before `end` (C8).
   [[nodiscard]] core::Reply check_redirected(core::Node node, const core::Reply& reply,
                                              core::Instant end) const;
-  // See Client::withheld().
+  // See NodeEvents::withheld().
   [[nodiscard]] std::optional<core::Reply> withheld(core::Node node) const;
   // Returns the vote that a hand-over message stands for: the node gave its key to a waiting call. `reading`
   // is the check that came with the message, or null. The message names the last heartbeat that the node got

@@ -16,7 +16,7 @@
 #include "redlock/options.h"
 
 namespace redlock::client {
-class Client;
+class NodeEvents;
 }
 
 namespace redlock::net {
@@ -49,7 +49,7 @@ struct HostContext : HostConfig, StreamContext {
   }
 
   IterationEnd* iteration_end = nullptr;
-  client::Client* client = nullptr;  // the links report their events to it
+  client::NodeEvents* client = nullptr;  // the links report their events to it
   // How often the client asks the Sentinels whether the master has changed. After a failover, the client may
   // request locks from the old master until it asks again. The new master must not vote before these locks
   // have expired, so it settles longer by GuardOptions::grace. This interval must be well below that grace.
@@ -57,7 +57,7 @@ struct HostContext : HostConfig, StreamContext {
   bool warned_of_database = false;  // see lock/redis/other_databases.h
   redis::Encoder encoder;
   RandomPool random;
-  // The replies to requests that were not sent (Client::withheld). They are delivered at the end of the
+  // The replies to requests that were not sent (NodeEvents::withheld). They are delivered at the end of the
   // iteration.
   struct Withheld {
     core::Node node;

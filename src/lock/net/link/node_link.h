@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "lock/client/client.h"
+#include "lock/client/interface/node_events.h"
 #include "lock/net/link/host_context.h"
 #include "redlock/node_url.h"
 
@@ -55,7 +55,7 @@ class NodeLink : public client::NodeInterface {
   using RequestFilter = std::function<bool(const client::RequestTag&, const core::Request&)>;
 
  protected:
-  [[nodiscard]] client::Client& client() const { return *shared_.client; }
+  [[nodiscard]] client::NodeEvents& client() const { return *shared_.client; }
   // send() calls this first. If it returns true, the request must not be sent; the host answers it.
   [[nodiscard]] bool withholds(const client::RequestTag& tag, const core::Request& request);
   // Call this when all requests on the previous connection have been answered. `server` identifies the

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "lock/client/client.h"
+#include "lock/client/interface/node_events.h"
 #include "lock/net/redis/barrier.h"
 
 namespace redlock::net {
