@@ -12,7 +12,6 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "lock/client/by_token/releases.h"
 #include "lock/client/by_token/token_extensions.h"
@@ -27,12 +26,11 @@
 #include "lock/client/multi/multi_calls.h"
 #include "lock/client/observe/observed_calls.h"
 #include "lock/client/observe/observed_nodes.h"
-#include "lock/client/votes/node_guard.h"
-#include "lock/client/votes/unproven_votes.h"
+#include "lock/client/votes/vote_gate.h"
 
 namespace redlock::client {
 
-class Client final : public NodeEvents {
+class Client final : public NodeEvents, private VoteGate::Listener {
  public:
   Client(Host& host, ClientConfig config);
   Client(const Client&) = delete;
@@ -84,7 +82,7 @@ class Client final : public NodeEvents {
   [[nodiscard]] std::uint64_t confirmed_removals() const { return releases_.confirmed(); }
   [[nodiscard]] bool awaits_releases() const { return releases_.awaits_results(); }
   // Call this before the host passes the first event.
-  void set_guard_hooks(GuardHooks hooks) { guard_.set_hooks(std::move(hooks)); }
+  void set_guard_hooks(GuardHooks hooks) { gate_.set_hooks(std::move(hooks)); }
 
   // ---- for a guest (guest.h) ----
   // Registers the guest. There can be only one, and it must exist as long as the host passes events.
@@ -105,34 +103,40 @@ class Client final : public NodeEvents {
   void resume(std::string_view name, bool as_successor) { admission_.resume(name, as_successor); }
   // Shortens the TTL of a key if this reply shows that it is longer than any client asks for.
   void trim(core::Node node, const std::string& key, const core::Reply& reply) {
-    guard_.trim(node, key, reply);
+    gate_.trim(node, key, reply);
   }
 
   // ---- NodeEvents ----
-  void on_identified(core::Node node, core::ServerId server) override { guard_.on_identified(node, server); }
+  void on_identified(core::Node node, core::ServerId server) override { gate_.on_identified(node, server); }
   void on_node_up(core::Node node) override;
   void on_node_down(core::Node node) override;
   void on_subscribed(core::Node node, bool listening) override;
   [[nodiscard]] std::optional<core::Reply> withheld(core::Node node,
                                                     const core::Request& request) const override;
-  void before_votes(core::Node node) override {
-    if (unproven_.needs_proof(node)) unproven_.before_votes(node);
+  void before_votes(core::Node node) override { gate_.before_votes(node); }
+  void after_votes(core::Node node) override { gate_.after_votes(node); }
+  void on_check(core::Node node, const core::Reading& reading) override { gate_.on_check(node, reading); }
+  void on_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text) override {
+    gate_.on_reply(node, tag, reply, text);
   }
-  void after_votes(core::Node node) override {
-    if (unproven_.needs_proof(node)) unproven_.after_votes(node);
-  }
-  void on_check(core::Node node, const core::Reading& reading) override;
-  void on_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text) override;
   void on_hand_over(core::Node node, std::string_view key, const core::HandOverMessage& hand_over,
                     const core::Reading* reading) override;
   void on_lost(core::Node node, std::string_view key, Token token, std::string_view why) override;
-  void on_verified(core::Node node, const core::Verification* found) override;
-  void on_order_result(core::Node node, core::OrderResult result) override;
-  void on_voters(core::Node node, const std::string* stored) override { guard_.on_voters(node, stored); }
-  void on_clock_read(core::Node node, const core::Reading* reading) override;
-  void on_prompt_answer(core::Node node, const core::PromptAnswer& answer) override;
+  void on_verified(core::Node node, const core::Verification* found) override {
+    gate_.on_verified(node, found);
+  }
+  void on_order_result(core::Node node, core::OrderResult result) override {
+    gate_.on_order_result(node, result);
+  }
+  void on_voters(core::Node node, const std::string* stored) override { gate_.on_voters(node, stored); }
+  void on_clock_read(core::Node node, const core::Reading* reading) override {
+    gate_.on_clock_read(node, reading);
+  }
+  void on_prompt_answer(core::Node node, const core::PromptAnswer& answer) override {
+    gate_.on_prompt_answer(node, answer);
+  }
   [[nodiscard]] bool refuses_tries() const override { return context_.silent.is_refusing(); }
-  [[nodiscard]] bool awaits_replicas(core::Node node) const override { return unproven_.has_votes_of(node); }
+  [[nodiscard]] bool awaits_replicas(core::Node node) const override { return gate_.awaits_replicas(node); }
 
   // ---- events from the host's loop ----
   void on_wake();
@@ -144,25 +148,31 @@ class Client final : public NodeEvents {
   [[nodiscard]] bool allows(core::Millis ttl) const;
   void resume(const Backlog::Item& item);
   void detach_one(CallId lease);
-  void record_verdict(core::Node node, const core::NodeVerdict& verdict, const core::Reading& reading);
-  void run_guard_commands();
-  void judge_and_deliver(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text,
-                         bool needs_proof);
-  void deliver_proven_votes();
-  void deliver(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text);
-  // Which of the held-back votes that are still undecided are delivered as not counted.
-  enum class Discard : std::uint8_t { none, stale, all };
-  void deliver_early_votes(Discard discard);
-  [[nodiscard]] bool is_awaited(const HeldVote& vote);
+
+  // ---- VoteGate::Listener
+  void on_arrived(core::Node node, RequestTag& tag, const core::Reply& reply) override;
+  void on_judged(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text) override;
+  void invalidate_leases() override;
+  void note_check(core::Node node, const core::Reading& reading) override;
+  void note_verification(core::Node node, const core::Verification* found) override;
+  [[nodiscard]] bool is_extension(RequestTag tag) override {
+    return tag.machine == Machine::session && sessions_.holds(tag);
+  }
+  [[nodiscard]] std::optional<core::Instant> end_of_extension(RequestTag tag) override {
+    return sessions_.end_of_extension(tag);
+  }
+  [[nodiscard]] bool is_awaited(const HeldVote& vote) override;
+  [[nodiscard]] bool is_in_use(core::Instant now) const override {
+    return !quiet() || !core::passed(in_use_until_, now);
+  }
 
   // Each of these members may use those declared before it, but not those declared after it. Only
-  // `sessions_` reports to a later one, through an interface.
+  // `gate_` and `sessions_` report to later ones, through an interface.
   Context context_;
   Scheduler& scheduler_ = context_.scheduler;
   const ClientConfig& config_ = context_.config;
-  NodeGuard guard_{context_.host, scheduler_, config_};         // has votes judged, and makes nodes settle
-  UnprovenVotes unproven_{context_.host, scheduler_, config_};  // holds grants until a replica follows
-  Releases releases_{context_};                                 // removes keys that are no longer needed
+  VoteGate gate_{context_.host, scheduler_, config_, context_.states, *this};  // decides which votes count
+  Releases releases_{context_};           // removes keys that are no longer needed
   TokenExtensions extensions_{context_};  // extends locks for callers that know only the token
   HolderNotes notes_{context_};           // tells other people who holds a lock
   Sessions sessions_{context_, releases_, notes_, admission_};  // drives requests and leases
@@ -174,7 +184,6 @@ class Client final : public NodeEvents {
   Entrance entrance_{context_, admission_, adoptions_, multi_, observed_};  // accepts calls, and starts them
   std::optional<ObservedNodes> nodes_;  // reports the state of the nodes to the user's observer
   core::Instant in_use_until_{};        // the client counts as in use until then
-  std::vector<HeldVote> early_votes_;   // held back until the list of voting nodes is known
   Guest* guest_ = nullptr;
 };
 
