@@ -1,6 +1,7 @@
 // Connects the clients' guards to the model, as src/lock/client/votes/node_guard.cpp connects them to real
 // nodes. The real core::Guard gets what its client reads from the nodes, and the real core::judge_vote()
 // decides whether their votes count. All nodes are listed, and have the clients' settings.
+#include "lock/core/guard/replica_proof.h"
 #include "tests/model/search/model.h"
 
 namespace redlock::search {
@@ -168,8 +169,11 @@ core::Reply Model::counted(State& state, int client, int n, const Answer& answer
   const core::CheckResult check = state.guards[at(client)].checked(
       core::node_at(n), reading(bounds_.nodes, n, answer.observed, now(state)), now(state), commands);
   command(state, client, commands);
-  return without_settling_time(core::judge_vote(reply, core::Guarded{.check = check, .may_renew = true}),
-                               reply);
+  return without_settling_time(
+      core::judge_vote(reply, core::Guarded{.proof = core::ReplicaProof().proof_of_latest(true),
+                                            .check = check,
+                                            .may_renew = true}),
+      reply);
 }
 
 // Delivers a hand-over message to the client, as Client::on_hand_over does in the library. Returns whether
@@ -185,7 +189,7 @@ bool Model::hear_message(State& state, int client, int n, const HandOverMessage&
   event.reply.kind = ReplyKind::granted;
   if (reads(client)) event.reply.share = core::Share::reader;
   core::GuardCommands commands;
-  core::Guarded known{.is_hand_over = true};
+  core::Guarded known{.proof = core::ReplicaProof().proof_of_latest(true), .is_hand_over = true};
   if (const auto t0 = session.t0_of(event.round); t0 && message.observed.read) {
     auto checked = reading(bounds_.nodes, n, message.observed, now(state));
     checked.sent = *t0;

@@ -5,6 +5,7 @@
 
 #include "lock/client/interface/host.h"
 #include "lock/core/messages/reply.h"
+#include "lock/core/vote/judge.h"
 
 namespace redlock::client {
 
@@ -14,6 +15,7 @@ struct HeldVote {
   core::Reply reply;
   core::Instant asked;
   std::string text;
+  core::Proof proof = core::Proof::missing();
 };
 
 }  // namespace redlock::client

@@ -179,7 +179,8 @@ core::NodeVerdict NodeGuard::verdict(core::Node node, const core::Reading& readi
 
 core::Guarded NodeGuard::evidence(core::Node node, const core::CheckResult& check, bool is_extension) const {
   const Listing listing = voters_.unlisted().has(node) ? Listing::unlisted : Listing::listed;
-  return {.check = check,
+  return {.proof = core::Proof::missing(),
+          .check = check,
           .settings = settings(node, is_extension),
           .reclaim_time = core::max_key_lifetime(config_.max_ttl),
           .listing = undecided() ? Listing::undecided : listing};
@@ -215,12 +216,15 @@ std::optional<core::Reply> NodeGuard::withheld(core::Node node) const {
                      .standing = core::Standing::rejected()};
 }
 
-core::Reply NodeGuard::check_vote(core::Node node, const core::Reply& reply, bool is_extension) const {
+core::Reply NodeGuard::check_vote(core::Node node, const core::Reply& reply, core::Proof proof,
+                                  Asker asker) const {
   if (!reply.is_vote()) return reply;
   if (!config_.guard.on) return check_unguarded_vote(node, reply);
   const auto duplicate = reject_duplicate_vote(node);
-  if (duplicate) return core::judge_vote(reply, core::Guarded{.duplicate = duplicate});
-  core::Guarded known = evidence(node, checks_[node], is_extension);
+  if (duplicate) return core::judge_vote(reply, core::Guarded{.proof = proof, .duplicate = duplicate});
+  core::Guarded known = evidence(node, checks_[node], asker == Asker::holder);
+  known.proof = proof;
+  known.is_for_agent = asker == Asker::agent;
   if (known.check.only_settles)
     known.may_renew = list_follows_vote_.has(node) && voters_.allows_renewal(node) &&
                       marks_.decide(voters_, true) == Decision::serve;
@@ -245,7 +249,8 @@ core::Reply NodeGuard::check_redirected(core::Node node, const core::Reply& repl
 // `t0` instead: when the call sent the heartbeat that the message names. The node had that heartbeat before
 // it made the check, so the verdict is safe. Only the estimate of the node's clock is less exact.
 core::Reply NodeGuard::check_hand_over(core::Node node, const core::HandOverMessage& message,
-                                       const core::Reading* reading, std::optional<core::Instant> t0) {
+                                       const core::Reading* reading, std::optional<core::Instant> t0,
+                                       core::Proof proof) {
   core::Reply vote{ReplyKind::granted};
   vote.fencing = message.fencing;
   vote.skipped = message.skipped;
@@ -253,11 +258,12 @@ core::Reply NodeGuard::check_hand_over(core::Node node, const core::HandOverMess
   if (!config_.guard.on) return check_unguarded_vote(node, vote);
   const core::Instant now = scheduler_.now();
   age_lists(now);
-  core::Guarded known;  // without a check, the node is unverified
+  core::Guarded known{.proof = proof};  // without a check, the node is unverified
   if (reading != nullptr && t0 && !undecided()) {
     core::Reading checked = *reading;
     checked.sent = *t0;
     known = evidence(node, guard_.checked(node, checked, now, commands_), false);
+    known.proof = proof;
   }
   if (voters_.unlisted().has(node))
     known.listing = voters_.fresh().has(node) ? Listing::unlisted : Listing::outdated;

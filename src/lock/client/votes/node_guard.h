@@ -4,6 +4,7 @@
 // node settle. It knows nothing about calls and leases.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
@@ -71,7 +72,7 @@ class NodeGuard {
   // True if it is not known yet whether this reply counts, because too few nodes have reported the list of
   // voting nodes, or because a node is being reclaimed.
   [[nodiscard]] static bool must_wait(const core::Reply& reply) {
-    return reply.is_vote() && reply.standing == core::Standing{};
+    return reply.is_vote() && reply.is_unjudged();
   }
   [[nodiscard]] bool undecided() const;
   [[nodiscard]] bool lacks_lists() const;  // the first of those two reasons
@@ -79,9 +80,10 @@ class NodeGuard {
   // follow it. To judge them again later, pass what lists_as_of() returned then.
   void age_lists(core::Instant as_of);
   [[nodiscard]] core::Instant lists_as_of() const { return lists_as_of_; }
+  enum class Asker : std::uint8_t { contender, holder, agent };
   // Returns `reply`, judged by the latest check of the node.
-  [[nodiscard]] core::Reply check_vote(core::Node node, const core::Reply& reply,
-                                       bool is_extension = false) const;
+  [[nodiscard]] core::Reply check_vote(core::Node node, const core::Reply& reply, core::Proof proof,
+                                       Asker asker = Asker::contender) const;
   // For the reply of a slot that has redirected a holder's extension or the check behind it. Returns a
   // renewal if the slot is migrating, and no other client can get its vote before `end` (C8).
   [[nodiscard]] core::Reply check_redirected(core::Node node, const core::Reply& reply,
@@ -92,7 +94,8 @@ class NodeGuard {
   // is the check that came with the message, or null. The message names the last heartbeat that the node got
   // from the call. `t0` is when the call sent this heartbeat, or none if that is no longer known.
   [[nodiscard]] core::Reply check_hand_over(core::Node node, const core::HandOverMessage& message,
-                                            const core::Reading* reading, std::optional<core::Instant> t0);
+                                            const core::Reading* reading, std::optional<core::Instant> t0,
+                                            core::Proof proof);
   // Returns a text for error messages that says why a vote does not count. Empty if `cause` says enough.
   [[nodiscard]] std::string why_uncounted(core::Node node, Cause cause) const;
   // Shortens the TTL of a key if it is longer than any client requests.

@@ -78,11 +78,6 @@ void UnprovenVotes::on_clock_stopped() {
 
 // ---- votes ------------------------------------------------------------------------------------------------
 
-bool UnprovenVotes::must_hold(core::Node node, bool starts_lease) const {
-  const core::ReplicaProof& proof = proofs_[node];
-  return proof.judge(proof.grant(starts_lease)) != core::ReplicaProof::Verdict::accepted;
-}
-
 void UnprovenVotes::hold(HeldVote vote, bool starts_lease) {
   const core::Node node = vote.node;
   const core::ReplicaProof::Grant grant = proofs_[node].grant(starts_lease);
@@ -106,6 +101,7 @@ std::vector<HeldVote> UnprovenVotes::take_decided(const std::function<bool(const
     if (one.is_disconnected) {
       decided.push_back(without_proof(one.vote, {core::ReplyKind::unknown, Cause::disconnected}));
     } else if (verdict == Verdict::accepted) {
+      one.vote.proof = proofs_[node].proof(one.grant);
       decided.push_back(std::move(one.vote));
     } else if (verdict == Verdict::rejected || (is_due && one.is_late && !is_awaited(one.vote))) {
       decided.push_back(given_up(one.vote));

@@ -33,15 +33,17 @@ class UnprovenVotes {
   void on_node_down(core::Node node);
 
   // ---- votes
-  // Whether a grant that the node's latest check has confirmed must be passed to hold().
-  [[nodiscard]] bool must_hold(core::Node node, bool starts_lease) const;
+  // For the votes that came with the node's latest check. Pass those that lack it to hold().
+  [[nodiscard]] core::Proof proof(core::Node node, bool starts_lease) const {
+    return proofs_[node].proof_of_latest(starts_lease);
+  }
   [[nodiscard]] bool needs_proof(core::Node node) const { return needing_.has(node); }
   void hold(HeldVote vote, bool starts_lease);
   [[nodiscard]] bool has_votes_of(core::Node node) const {
     return std::ranges::any_of(waiting_, [node](const Waiting& one) { return one.vote.node == node; });
   }
-  [[nodiscard]] bool accepts_hand_over(core::Node node, const core::Reading& check) const {
-    return proofs_[node].accepts_hand_over(check);
+  [[nodiscard]] core::Proof proof_of_hand_over(core::Node node, const core::Reading& check) const {
+    return proofs_[node].proof_of_hand_over(check);
   }
   // Returns the replies to deliver now, and prompts the replicas for the other votes. A vote that has timed
   // out is soon given up unless `is_awaited` is true for it.

@@ -10,27 +10,26 @@ bool is_for_vote(RequestTag tag) {
   return tag.machine != Machine::release && (tag.machine != Machine::guest || tag.round != Guest::kNoVote);
 }
 
-// Only such a vote must wait for a replica (S18). Any answer to the guest may be one: after an error, a
-// client of the agent reads the lock to learn whether it has got it.
-bool may_grant(RequestTag tag, const core::Reply& vote) {
-  if (vote.kind == core::ReplyKind::granted) return !vote.rejected() || vote.renewable();
-  return tag.machine == Machine::guest && vote.is_vote() && !vote.rejected();
-}
-
 }  // namespace
 
 // ---- votes -----------------------------------------------------------------------------------------------
 
 void VoteGate::on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text) {
-  judge(node, tag, reply, text, unproven_.needs_proof(node));
+  judge(node, tag, reply, text, std::nullopt);
 }
 
 void VoteGate::judge(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text,
-                     bool needs_proof) {
-  if (!is_for_vote(tag)) return deliver(node, tag, reply, text);
+                     std::optional<core::Proof> earlier) {
+  using enum NodeGuard::Asker;
+  if (!is_for_vote(tag)) return deliver(node, tag, reply, text, core::Proof::missing());
   const bool is_guests = tag.machine == Machine::guest;
   const bool is_extension = listener_.is_extension(tag);
-  core::Reply checked = guard_.check_vote(node, reply, is_extension);
+  const bool starts_lease = tag.machine == Machine::session && !is_extension;
+  const core::Proof proof = earlier ? *earlier : unproven_.proof(node, starts_lease);
+  core::Reply checked = guard_.check_vote(node, reply, proof,
+                                          is_guests      ? agent
+                                          : is_extension ? holder
+                                                         : contender);
   if (is_extension && checked.cause == Cause::no_owner)
     if (const auto end = listener_.end_of_extension(tag))
       checked = guard_.check_redirected(node, checked, *end);
@@ -39,21 +38,9 @@ void VoteGate::judge(core::Node node, RequestTag tag, const core::Reply& reply, 
   const bool keeps_text = is_guests ? peeks && checked.cause == Cause::settling : !text.empty();
   std::string why;
   if (checked.rejected() && !keeps_text) text = why = guard_.why_uncounted(node, checked.cause);
-
-  const bool starts_lease = tag.machine == Machine::session && !is_extension;
-  if (!needs_proof || !unproven_.must_hold(node, starts_lease) || !may_grant(tag, checked))
-    return deliver(node, tag, checked, text);
+  if (!checked.lacks_proof()) return deliver(node, tag, checked, text, proof);
   unproven_.hold({node, tag, checked, guard_.lists_as_of(), std::string(text)}, starts_lease);
   scheduler_.arm();
-}
-
-core::Reply VoteGate::judge_hand_over(core::Node node, const core::HandOverMessage& message,
-                                      const core::Reading* reading, std::optional<core::Instant> t0) {
-  core::Reply vote = guard_.check_hand_over(node, message, reading, t0);
-  // A hand-over cannot wait for its proof. `unverified` makes the waiter ask the node again.
-  if (vote.counted() && reading != nullptr && !unproven_.accepts_hand_over(node, *reading))
-    vote.reject(Cause::unverified);
-  return vote;
 }
 
 // These votes keep the standing that their own check gave them.
@@ -61,21 +48,24 @@ void VoteGate::deliver_proven_votes() {
   bool has_early_vote = false;
   const auto is_awaited = [this](const HeldVote& one) { return listener_.is_awaited(one); };
   for (HeldVote& vote : unproven_.take_decided(is_awaited)) {
+    vote.reply = core::judge_vote(vote.reply, vote.proof);
     const bool is_early = NodeGuard::must_wait(vote.reply);
-    is_early ? early_votes_.push_back(std::move(vote)) : deliver(vote.node, vote.tag, vote.reply, vote.text);
+    is_early ? early_votes_.push_back(std::move(vote))
+             : deliver(vote.node, vote.tag, vote.reply, vote.text, vote.proof);
     has_early_vote = has_early_vote || is_early;
   }
   if (has_early_vote) deliver_early_votes(Discard::none);
 }
 
-void VoteGate::deliver(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text) {
+void VoteGate::deliver(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text,
+                       core::Proof proof) {
   // Only now, so that the send window also limits the votes that wait for a replica.
   listener_.on_arrived(node, tag, reply);
   // Hold the vote back until a majority of the nodes is verified and has reported the list of voting nodes.
   // That costs no time, since the client cannot win a lock earlier anyway. The vote was checked before it
   // waits, because a later check would not show whether the node had forgotten locks when it voted.
   if (is_for_vote(tag) && NodeGuard::must_wait(reply))
-    return early_votes_.push_back({node, tag, reply, guard_.lists_as_of(), std::string(text)});
+    return early_votes_.push_back({node, tag, reply, guard_.lists_as_of(), std::string(text), proof});
   listener_.on_judged(node, tag, reply, text);
 }
 
@@ -92,7 +82,7 @@ void VoteGate::deliver_early_votes(Discard discard) {
       }
       vote.reply.reject(Cause::unverified);
     }
-    judge(vote.node, vote.tag, vote.reply, vote.text, false);  // any proof came before
+    judge(vote.node, vote.tag, vote.reply, vote.text, vote.proof);
   }
 }
 

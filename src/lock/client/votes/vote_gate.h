@@ -75,7 +75,9 @@ class VoteGate {
   template <class Deliver>
   void on_hand_over(core::Node node, const core::HandOverMessage& message, const core::Reading* reading,
                     std::optional<core::Instant> t0, Deliver&& deliver) {
-    deliver(judge_hand_over(node, message, reading, t0));
+    const core::Proof proof =
+        reading != nullptr ? unproven_.proof_of_hand_over(node, *reading) : core::Proof::missing();
+    deliver(guard_.check_hand_over(node, message, reading, t0, proof));
     // The commands end all leases if our clock stood still, including one that this message has just won.
     if (guard_.has_commands()) run_commands();
   }
@@ -96,11 +98,11 @@ class VoteGate {
   // Which of the early votes that are still undecided are delivered as not counted.
   enum class Discard : std::uint8_t { none, stale, all };
 
-  [[nodiscard]] core::Reply judge_hand_over(core::Node node, const core::HandOverMessage& message,
-                                            const core::Reading* reading, std::optional<core::Instant> t0);
+  // `earlier` is the proof of a vote that is judged again.
   void judge(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text,
-             bool needs_proof);
-  void deliver(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text);
+             std::optional<core::Proof> earlier);
+  void deliver(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text,
+               core::Proof proof);
   void deliver_proven_votes();
   void deliver_early_votes(Discard discard);
   void run_commands();

@@ -135,9 +135,9 @@ ReplicaProof::Verdict ReplicaProof::judge(const Grant& grant, const Reading& cur
   return stays_hidden ? Verdict::accepted : Verdict::awaited;
 }
 
-bool ReplicaProof::accepts_hand_over(const Reading& check) const {
-  if (!is_needed(check)) return true;
-  return judge({connection_.latest.history, check.received, true}, check) == Verdict::accepted;
+Proof ReplicaProof::proof_of_hand_over(const Reading& check) const {
+  if (!is_needed(check)) return Proof(true);
+  return Proof(judge({connection_.latest.history, check.received, true}, check) == Verdict::accepted);
 }
 
 // ---- prompts ----------------------------------------------------------------------------------------------

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "lock/core/guard/guard_facts.h"
+#include "lock/core/vote/judge.h"
 
 namespace redlock::core {
 
@@ -76,8 +77,12 @@ class ReplicaProof {
     return {connection_.latest.history, connection_.latest.received, starts_lease};
   }
   [[nodiscard]] Verdict judge(const Grant& grant) const { return judge(grant, connection_.latest); }
+  [[nodiscard]] Proof proof(const Grant& grant) const { return Proof(judge(grant) == Verdict::accepted); }
+  [[nodiscard]] Proof proof_of_latest(bool starts_lease) const {
+    return is_needed() ? proof(grant(starts_lease)) : Proof(true);
+  }
   // `check` is the reading in the hand-over message.
-  [[nodiscard]] bool accepts_hand_over(const Reading& check) const;
+  [[nodiscard]] Proof proof_of_hand_over(const Reading& check) const;
   [[nodiscard]] Micros round_trip() const {
     return elapsed(connection_.latest.sent, connection_.latest.received);
   }

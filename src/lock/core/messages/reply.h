@@ -49,6 +49,7 @@ class Standing {
   constexpr explicit Standing(State state) : state_(state) {}
 
   State state_ = State::unjudged;
+  bool lacks_proof_ = false;  // the state takes effect once the replicas have confirmed their master (S18)
 };
 
 struct Reply {
@@ -76,12 +77,14 @@ struct Reply {
   [[nodiscard]] constexpr bool is_vote() const {
     return kind != ReplyKind::failed && kind != ReplyKind::unknown;
   }
-  [[nodiscard]] constexpr bool counted() const { return standing.state_ == Standing::State::counted; }
+  [[nodiscard]] constexpr bool counted() const { return standing == Standing(Standing::State::counted); }
+  [[nodiscard]] constexpr bool is_unjudged() const { return standing.state_ == Standing::State::unjudged; }
+  [[nodiscard]] constexpr bool lacks_proof() const { return standing.lacks_proof_; }
   // The node did what the reply says, but its vote does not count. `cause` gives the reason. If that is
   // `settling`, time_left says how long the node settles.
   [[nodiscard]] constexpr bool rejected() const { return standing.state_ >= Standing::State::rejected; }
   // Rejected, but only as a new vote: it may renew one that is still valid (vote/live_votes.h).
-  [[nodiscard]] constexpr bool renewable() const { return standing.state_ == Standing::State::renewable; }
+  [[nodiscard]] constexpr bool renewable() const { return standing == Standing(Standing::State::renewable); }
   constexpr void reject(Cause why) {
     standing = Standing::rejected();
     cause = why;

@@ -26,6 +26,10 @@ Reply with_verdict(Reply reply, const NodeVerdict& verdict) {
   return reply;
 }
 
+bool may_grant(const Reply& vote, const Guarded& node) {
+  return vote.kind == ReplyKind::granted || (node.is_for_agent && !vote.rejected());
+}
+
 // For a vote that counts, or is renewable.
 void assert_rules(const Reply& vote, const Guarded& node) {
   REDLOCK_ASSERT(!node.duplicate);                                               // S6
@@ -52,15 +56,22 @@ Reply judge_vote(Reply reply, const Evidence& evidence) {
   if (const auto* node = std::get_if<Guarded>(&evidence)) {
     if (!reply.is_vote()) return reply;
     reply = with_verdict(reply, verdict_on_vote(*node));
+    const bool renews = node->check.only_settles && node->may_renew && !node->duplicate;
+    if (reply.rejected() && !renews) return reply;
+    const bool lacks_proof = may_grant(reply, *node) && !node->proof.is_given();
+    // A hand-over cannot wait for its proof. `unverified` makes the waiter ask the node again.
+    if (lacks_proof && node->is_hand_over) return with_verdict(reply, {Cause::unverified});
     if (reply.rejected()) {
-      const bool renews = node->check.only_settles && node->may_renew;
-      if (!renews || node->duplicate) return reply;
       reply.standing.state_ = State::renewable;
-    } else {
-      if (node->listing == Guarded::Listing::undecided) return reply;
+    } else if (node->listing != Guarded::Listing::undecided) {
       reply.standing.state_ = State::counted;
     }
-    assert_rules(reply, *node);
+    if (!reply.is_unjudged()) assert_rules(reply, *node);
+    reply.standing.lacks_proof_ = lacks_proof;
+    REDLOCK_ASSERT(reply.kind != ReplyKind::granted || node->proof.is_given() ||
+                   !(reply.counted() || reply.renewable()));  // S18
+  } else if (const auto* proof = std::get_if<Proof>(&evidence)) {
+    if (proof->is_given()) reply.standing.lacks_proof_ = false;
   } else if (const auto* unguarded = std::get_if<Unguarded>(&evidence)) {
     if (!reply.is_vote()) return reply;
     if (unguarded->duplicate) return with_verdict(reply, *unguarded->duplicate);

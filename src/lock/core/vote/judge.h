@@ -1,7 +1,8 @@
 // Decides whether a node's reply counts as a vote. judge_vote() is the only code that can make one count, in
 // production, the simulator and the model checker alike. Its callers only collect the evidence.
 //
-// The rules are S6, S7 and S11 to S13 in docs/internals/protocol.md, and C8 in docs/internals/cluster.md.
+// The rules are S6, S7, S11 to S13 and S18 in docs/internals/protocol.md, and C8 in
+// docs/internals/cluster.md.
 #pragma once
 
 #include <cstdint>
@@ -32,6 +33,20 @@ struct CheckResult {
   bool has_kept_keys = false;     // its eviction count is the mark's, and is known not to have been reset
 };
 
+// Whether the node's replicas have confirmed it as their master, or it has none. Only ReplicaProof
+// (guard/replica_proof.h) can give the proof. It has no default, so code that forgets it does not compile.
+class Proof {
+ public:
+  static constexpr Proof missing() { return Proof(false); }
+  [[nodiscard]] constexpr bool is_given() const { return is_given_; }
+
+ private:
+  friend class ReplicaProof;
+  constexpr explicit Proof(bool is_given) : is_given_(is_given) {}
+
+  bool is_given_;
+};
+
 // The evidence with the guard off.
 struct Unguarded {
   std::optional<NodeVerdict> duplicate{};  // set if the server may have voted as another node
@@ -54,6 +69,7 @@ struct Guarded {
     outdated,  // unlisted, according to a copy that has expired
   };
 
+  Proof proof;
   CheckResult check{};
   std::optional<NodeVerdict> duplicate{};
   Settings settings = Settings::accepted;
@@ -61,6 +77,9 @@ struct Guarded {
   Listing listing = Listing::listed;
   bool may_renew = false;  // a list that was read behind the vote allows it, and so do the marks
   bool is_hand_over = false;
+  // Any reply to the agent may amount to a grant: after an error, its client reads the lock to learn whether
+  // it has got it.
+  bool is_for_agent = false;
 };
 
 // The evidence that a migrating slot, which has redirected a holder's extension, can vote for nobody else.
@@ -73,12 +92,13 @@ struct EarlierVote {
   Instant now;
 };
 
-struct Evidence : std::variant<Unguarded, Guarded, ClosedSlot, EarlierVote> {
+struct Evidence : std::variant<Unguarded, Guarded, ClosedSlot, EarlierVote, Proof> {
   using variant::variant;
 };
 
 // Returns the reply with its standing. A vote stays unjudged while its listing is undecided. A rejected vote
-// stays rejected, unless it is renewable and the evidence is an earlier vote that is still valid.
+// stays rejected, unless it is renewable and the evidence is an earlier vote that is still valid. A grant
+// without the proof counts only when it is judged again with that proof as the evidence.
 [[nodiscard]] Reply judge_vote(Reply reply, const Evidence& evidence);
 
 // The verdict on the node itself, apart from the list of voting nodes.

@@ -30,7 +30,7 @@ TEST_F(NodeGuardInDevelopment, AMarkStopsAllNodesUntilACheckFindsItDeleted) {
   erase(kA);
   EXPECT_EQ(vote(kA), counts);
   EXPECT_FALSE(guard->withheld(kB));
-  EXPECT_EQ(guard->check_vote(kA, {.kind = core::ReplyKind::granted, .restored = true}), counts);  // S17
+  EXPECT_EQ(judge(kA, {.kind = core::ReplyKind::granted, .restored = true}), counts);  // S17
 }
 
 TEST_F(NodeGuardInDevelopment, ARestartDoesNotCountAsDeletingTheMark) {

@@ -131,7 +131,16 @@ class NodeGuardTest : public testing::Test {
   core::Reply vote(Node node, bool is_extension = false) {
     guard->on_check(node, reading(node));
     run_commands();
-    return guard->check_vote(node, {core::ReplyKind::granted}, is_extension);
+    using enum NodeGuard::Asker;
+    return guard->check_vote(node, {core::ReplyKind::granted}, core::test::proven(),
+                             is_extension ? holder : contender);
+  }
+  core::Reply judge(core::Node node, const core::Reply& reply) {
+    return guard->check_vote(node, reply, core::test::proven());
+  }
+  core::Reply judge_hand_over(core::Node node, const core::HandOverMessage& message,
+                              const core::Reading* check, std::optional<core::Instant> t0) {
+    return guard->check_hand_over(node, message, check, t0, core::test::proven());
   }
   // Lets time pass, and returns whether the guard's timer fired.
   bool pass(core::Micros how_long, bool in_use = true) {

@@ -14,7 +14,7 @@ class NodeGuardVotes : public NodeGuardTest {
     verify(kA);
     return vote(kA, true).renewable();
   }
-  core::Reply hand_over(Node node) { return guard->check_hand_over(node, {}, &reading(node), host.time); }
+  core::Reply hand_over(Node node) { return judge_hand_over(node, {}, &reading(node), host.time); }
 };
 
 TEST_F(NodeGuardVotes, ARenewalNeedsAListThatWasReadAfterTheVote) {  // S12
@@ -55,10 +55,10 @@ TEST_F(NodeGuardVotes, EveryKindOfVoteIsJudgedButNoFailure) {  // S7
   settle(kA);
   vote(kA);
   for (const core::Reply& reply : {core::test::granted(), core::test::held(), core::test::missing()})
-    EXPECT_FALSE(guard->check_vote(kA, reply).counted()) << reply;
+    EXPECT_FALSE(judge(kA, reply).counted()) << reply;
   for (const core::Reply& reply : {core::test::failed(), core::test::timed_out()})
-    EXPECT_EQ(guard->check_vote(kA, reply), reply);
-  EXPECT_EQ(guard->check_vote(kB, counts), uncounted(Cause::unverified)) << "it has answered no check";
+    EXPECT_EQ(judge(kA, reply), reply);
+  EXPECT_EQ(judge(kB, counts), uncounted(Cause::unverified)) << "it has answered no check";
 }
 
 TEST_F(NodeGuardVotes, OnlyCountedVotesOfAnOpenClientWaitForTheList) {  // S11
@@ -195,7 +195,7 @@ TEST_F(NodeGuardVotes, ANodeWithAForeignMarkNeverVotesWhileOthersDo) {  // I3
   mark_foreign(kC, true);
   verify(kC);
   EXPECT_TRUE(guard->undecided()) << "calls wait for the order";
-  EXPECT_EQ(guard->check_vote(kC, counts), uncounted(Cause::settling, kMaxTtl));
+  EXPECT_EQ(judge(kC, counts), uncounted(Cause::settling, kMaxTtl));
   EXPECT_EQ(guard->withheld(kC).value().time_left, kMaxTtl);
 
   reset();
@@ -246,21 +246,21 @@ TEST_F(NodeGuardVotes, WithoutTheGuardOnlyAnAliasStopsVotes) {  // S6
   settle(kC);
   mark_foreign(kB);
   for (const Node node : {kA, kB, kC}) guard->on_identified(node, report(node).server);
-  EXPECT_EQ(guard->check_vote(kC, counts), counts);
-  EXPECT_EQ(guard->check_hand_over(kC, {}, nullptr, {}), counts);
+  EXPECT_EQ(judge(kC, counts), counts);
+  EXPECT_EQ(judge_hand_over(kC, {}, nullptr, {}), counts);
   guard->on_identified(kC, report(kA).server);
-  EXPECT_EQ(guard->check_vote(kB, counts), uncounted(Cause::same_server));
-  EXPECT_EQ(guard->check_hand_over(kB, {}, nullptr, {}), uncounted(Cause::same_server));
+  EXPECT_EQ(judge(kB, counts), uncounted(Cause::same_server));
+  EXPECT_EQ(judge_hand_over(kB, {}, nullptr, {}), uncounted(Cause::same_server));
   EXPECT_EQ(guard->withheld(kC), std::nullopt);
 }
 
 TEST_F(NodeGuardVotes, AHandOverNeedsACheckAndAKnownHeartbeat) {  // S7
   connect();
   const core::HandOverMessage message{.fencing = 9, .share = core::Share{2}};
-  EXPECT_EQ(guard->check_hand_over(kA, message, &reading(kA), host.time),
+  EXPECT_EQ(judge_hand_over(kA, message, &reading(kA), host.time),
             core::test::judged({.kind = core::ReplyKind::granted, .fencing = 9, .share = core::Share{2}}));
-  EXPECT_EQ(guard->check_hand_over(kA, {}, nullptr, host.time), uncounted(Cause::unverified));
-  EXPECT_EQ(guard->check_hand_over(kA, {}, &reading(kA), {}), uncounted(Cause::unverified));
+  EXPECT_EQ(judge_hand_over(kA, {}, nullptr, host.time), uncounted(Cause::unverified));
+  EXPECT_EQ(judge_hand_over(kA, {}, &reading(kA), {}), uncounted(Cause::unverified));
   settle(kA);
   EXPECT_EQ(hand_over(kA), uncounted(Cause::settling, 3s));
 }
@@ -269,14 +269,14 @@ TEST_F(NodeGuardVotes, AHandOverReportsTheFencingTokensThatTheNodeSkipped) {
   connect();
   core::HandOverMessage message{.fencing = 9};
   message.skipped = 4;
-  EXPECT_EQ(guard->check_hand_over(kA, message, &reading(kA), host.time).skipped, 4);
+  EXPECT_EQ(judge_hand_over(kA, message, &reading(kA), host.time).skipped, 4);
 }
 
 TEST_F(NodeGuardVotes, AHandOverIsAsOldAsItsHeartbeat) {  // S7
   connect();
   host.time = host.time + 2001ms;
   for (const Node node : {kB, kC}) verify(node);
-  EXPECT_EQ(guard->check_hand_over(kA, {}, &reading(kA), host.time - 1ms), counts);
+  EXPECT_EQ(judge_hand_over(kA, {}, &reading(kA), host.time - 1ms), counts);
   EXPECT_EQ(hand_over(kA), uncounted(Cause::unverified));
 }
 
@@ -372,13 +372,13 @@ TEST_F(NodeGuardVotes, AVoteDoesNotCountIfItsNodeHasBecomeAnAliasSinceTheCheck) 
   connect();
   ASSERT_EQ(vote(kA), counts);
   guard->on_identified(kA, report(kB).server);
-  EXPECT_EQ(guard->check_vote(kA, {core::ReplyKind::granted}), uncounted(Cause::same_server));
+  EXPECT_EQ(judge(kA, {core::ReplyKind::granted}), uncounted(Cause::same_server));
 }
 
 TEST_F(NodeGuardVotes, TheCheckOfAHandOverIsIgnoredWhileListsAreMissing) {
   connect({kA});
   erase(kA);
-  EXPECT_EQ(guard->check_hand_over(kA, {}, &reading(kA), host.time), uncounted(Cause::unverified));
+  EXPECT_EQ(judge_hand_over(kA, {}, &reading(kA), host.time), uncounted(Cause::unverified));
   EXPECT_FALSE(guard->has_commands());
 }
 

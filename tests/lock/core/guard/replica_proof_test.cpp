@@ -123,13 +123,13 @@ TEST_F(ReplicaProofTest, EndsWhenOurClockHasStoodStill) {
 }
 
 TEST_F(ReplicaProofTest, AHandOverNeedsTheProofOfANewLeaseOnItsOwnHistory) {
-  EXPECT_FALSE(proof.accepts_hand_over(shown(0s, 100, 100)));
+  EXPECT_FALSE(proof.proof_of_hand_over(shown(0s, 100, 100)).is_given());
   prove(0s);
-  EXPECT_TRUE(proof.accepts_hand_over(shown(4s, 300, 300)));
-  EXPECT_FALSE(proof.accepts_hand_over(shown(6s, 300, 300)));
+  EXPECT_TRUE(proof.proof_of_hand_over(shown(4s, 300, 300)).is_given());
+  EXPECT_FALSE(proof.proof_of_hand_over(shown(6s, 300, 300)).is_given());
   Reading other = shown(4s, 300, 300);
   other.history = {2, 2};
-  EXPECT_FALSE(proof.accepts_hand_over(other));
+  EXPECT_FALSE(proof.proof_of_hand_over(other).is_given());
 }
 
 // ---- exemptions

@@ -1,6 +1,8 @@
 // Which evidence makes a vote count.
 #include "lock/core/vote/judge.h"
 
+#include <type_traits>
+
 #include "tests/lock/core/shorthand.h"
 
 namespace redlock::core::test {
@@ -25,7 +27,8 @@ class JudgeVote : public testing::Test {
   }
 
   const Reply grant{ReplyKind::granted};
-  Guarded node{.check = {.verdict = {Cause::none},
+  Guarded node{.proof = proven(),
+               .check = {.verdict = {Cause::none},
                          .is_marked_master = true,
                          .is_verified = true,
                          .has_kept_data = true,
@@ -35,9 +38,34 @@ class JudgeVote : public testing::Test {
 
 TEST_F(JudgeVote, NothingCountsWithoutEvidence) {  // S7
   EXPECT_FALSE(grant.counted());
-  EXPECT_EQ(judge_vote(grant, Guarded{}), rejected(Cause::unverified));
+  EXPECT_EQ(judge_vote(grant, Guarded{.proof = proven()}), rejected(Cause::unverified));
   EXPECT_EQ(judge_vote(grant, EarlierVote{at(1s), at(0s)}), grant);
   EXPECT_TRUE(vote().counted());
+}
+
+static_assert(!std::is_default_constructible_v<Guarded> && !std::is_constructible_v<Proof, bool>);
+
+TEST_F(JudgeVote, AGrantCountsOnlyWithTheReplicaProof) {  // S18
+  node.proof = Proof::missing();
+  EXPECT_FALSE(vote().counted());
+  EXPECT_FALSE(judge_vote(vote(), Proof::missing()).counted());
+  EXPECT_EQ(judge_vote(vote(), proven()), granted());
+  node.is_hand_over = true;
+  EXPECT_EQ(judge_vote(vote(), proven()), rejected(Cause::unverified));
+}
+
+TEST_F(JudgeVote, ARenewalNeedsTheReplicaProof) {  // S18
+  settle();
+  node.proof = Proof::missing();
+  EXPECT_FALSE(judge_vote(vote(), EarlierVote{at(1s), at(0s)}).counted());
+  EXPECT_EQ(judge_vote(judge_vote(vote(), proven()), EarlierVote{at(1s), at(0s)}), granted());
+}
+
+TEST_F(JudgeVote, OnlyTheAgentNeedsTheReplicaProofForARefusal) {  // S18
+  node.proof = Proof::missing();
+  EXPECT_TRUE(judge_vote({ReplyKind::held}, node).counted());
+  node.is_for_agent = true;
+  EXPECT_FALSE(judge_vote({ReplyKind::held}, node).counted());
 }
 
 TEST_F(JudgeVote, AFailureIsNoVote) {
@@ -97,7 +125,7 @@ TEST_F(JudgeVote, ASettlingNodeOnlyRenewsAVoteThatIsStillValid) {  // S12
   EXPECT_FALSE(vote().counted());
   EXPECT_EQ(judge_vote(vote(), EarlierVote{at(1s), at(1s - 1us)}), granted());
   EXPECT_EQ(judge_vote(vote(), EarlierVote{at(1s), at(1s)}), vote());
-  EXPECT_FALSE(judge_vote(grant, Guarded{.check = node.check}).renewable());
+  EXPECT_FALSE(judge_vote(grant, Guarded{.proof = proven(), .check = node.check}).renewable());
   node.check.only_settles = false;
   EXPECT_FALSE(vote().renewable());
 }
