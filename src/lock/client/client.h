@@ -136,7 +136,9 @@ class Client final : public NodeEvents, private VoteGate::Listener {
     gate_.on_prompt_answer(node, answer);
   }
   [[nodiscard]] bool refuses_tries() const override { return context_.silent.is_refusing(); }
-  [[nodiscard]] bool awaits_replicas(core::Node node) const override { return gate_.awaits_replicas(node); }
+  [[nodiscard]] std::optional<std::string> awaited_replicas(core::Node node) const override {
+    return gate_.awaited_replicas(node);
+  }
 
   // ---- events from the host's loop ----
   void on_wake();

@@ -6,7 +6,6 @@
 #include <array>
 
 #include "lock/redis/info.h"
-#include "lock/redis/replication/replica_layout.h"
 
 namespace redlock::redis {
 namespace {
@@ -62,7 +61,8 @@ bool shows_only_role(std::string_view info) {
   return end != std::string_view::npos && (end + 1 == info.size() || info[end + 1] == '\r');
 }
 
-void read_role(std::string_view replication, CheckMemory& memory, core::Reading& reading) {
+void read_role(std::string_view replication, std::string_view stats, CheckMemory& memory,
+               core::Reading& reading) {
   auto& places = memory.places;
   const auto role = info_line(replication, "\nrole:", places[0]);
   reading.master = role == "master";
@@ -73,14 +73,14 @@ void read_role(std::string_view replication, CheckMemory& memory, core::Reading&
   // Redis lists its replicas between these two lines, so a server without replicas costs a short search.
   const bool is_in_order = places[1] > 0 && places[1] < places[2];
   const auto lines = is_in_order ? replication.substr(places[1], places[2] - places[1]) : replication;
-  if (lines.find("\nmin_slaves_good_slaves:") != std::string_view::npos)
-    reading.replication = read_replication(replication);
+  if (reading.shows_group() || lines.find("\nmin_slaves_good_slaves:") != std::string_view::npos)
+    read_replication(replication, stats, reading.replication);
   if (role.empty() || !reading.history.known()) reading.failed = Cause::unverified;
 }
 
 void read_facts(std::string_view replication, std::string_view stats, CheckMemory& memory,
                 core::Reading& reading) {
-  read_role(replication, memory, reading);
+  read_role(replication, stats, memory, reading);
   auto& places = memory.places;
   const auto second = info_line(replication, "\nmaster_replid2:", places[3]);
   reading.was_replica = second != kNoHistory && second.find_first_not_of('0') != std::string_view::npos;
@@ -127,6 +127,22 @@ std::string format_receipt(const std::optional<core::Receipt>& receipt) {
   return std::string(kReceipt) + std::to_string(receipt->space) + ' ' + std::to_string(receipt->evicted);
 }
 
+// `arguments` are those of order.lua before the record.
+void append_order_script(std::string& out, const Tag& tag, std::initializer_list<std::string_view> arguments,
+                         const std::optional<core::RecordChange>& record) {
+  const auto text = [](const auto& one) { return one ? format_record(*one) : std::string(); };
+  const std::array keys{tag.key(kGuardKey), tag.key(kSettlingKey), tag.key(kReplicasKey)};
+  const core::RecordChange change = record.value_or(core::RecordChange{});
+  const std::string expected =
+      change.reason == core::RecordChange::Reason::by_operator ? "*" : text(change.expected);
+  const std::string next = text(change.next);
+  std::vector<std::string_view> command{"EVAL", kOrderScript.for_node(tag).text(), record ? "3" : "2"};
+  command.insert(command.end(), keys.begin(), keys.end() - (record ? 0 : 1));
+  command.insert(command.end(), arguments);
+  if (record) command.insert(command.end(), {expected, next});
+  append_command(out, command);
+}
+
 }  // namespace
 
 // A slot is also asked about MIGRATE, here and in check_commands().
@@ -143,7 +159,7 @@ Sections sections_of(const Value& answer) {
 
 std::string check_commands(Sections sections, const Tag& tag, ErrorList list) {
   std::string out;
-  append_command(out, {"MGET", tag.key(kGuardKey), tag.key(kSettlingKey)});
+  append_command(out, {"MGET", tag.key(kGuardKey), tag.key(kSettlingKey), tag.key(kReplicasKey)});
   append_command(out, {"TIME"});
   if (sections == Sections::joined) {
     append_joined_info(out, tag);
@@ -199,8 +215,8 @@ std::optional<core::Reading> read_check(const Value* values, Sections sections, 
   const auto& info = values[2];
   const auto& stats = values[replies - 1];
   const auto fits = [](const Value& value, bool as_asked) { return as_asked || is_error(value); };
-  const bool all_fit = fits(keys, keys.type == Value::Type::array && keys.items.size() == 2 &&
-                                      text_or_nil(keys.items[0]) && text_or_nil(keys.items[1])) &&
+  const bool all_fit = fits(keys, keys.type == Value::Type::array && keys.items.size() == memory.keys &&
+                                      std::ranges::all_of(keys.items, text_or_nil)) &&
                        fits(time, time.type == Value::Type::array && time.items.size() == 2) &&
                        fits(info, info.type == Value::Type::bulk) &&
                        fits(stats, stats.type == Value::Type::bulk);
@@ -213,8 +229,13 @@ std::optional<core::Reading> read_check(const Value* values, Sections sections, 
   reading.settling = keys.items[1].type == Value::Type::bulk;
   if (reading.settling) {
     const auto end = core::Millis{parse_number<std::int64_t>(keys.items[1].text).value_or(0)};
+    reading.settles_at = end;
     const auto now = std::chrono::floor<core::Millis>(reading.node_time);
     reading.settling_left = end > now ? std::min(end - now, kMaxDuration) : core::Millis{0};
+  }
+  if (memory.keys > 2 && keys.items[2].type == Value::Type::bulk) {
+    reading.replication.record = memory.record.of(keys.items[2].text, parse_record);
+    reading.replication.is_record_corrupt = !reading.replication.record;
   }
   read_facts(info.text, stats.text, memory, reading);
   return reading;
@@ -223,17 +244,6 @@ std::optional<core::Reading> read_check(const Value* values, Sections sections, 
 std::optional<core::Reading> read_check(const Value* values, Sections sections) {
   CheckMemory none;
   return read_check(values, sections, none);
-}
-
-core::Reading read_replication_info(const Value& value) {
-  core::Reading reading;
-  if (value.type == Value::Type::bulk) {
-    CheckMemory none;
-    read_role(value.text, none, reading);
-  } else {
-    reading.failed = is_error(value) ? cause_of_error(value.text) : Cause::protocol;
-  }
-  return reading;
 }
 
 std::vector<std::uint32_t> receipted_spaces(std::string_view errors) {
@@ -298,7 +308,7 @@ std::optional<core::Verification> read_verification(const Value* values) {
   if (!found || found->reading.failed != Cause::no_owner) return found;
   std::vector<Value> replies(values, values + kVerificationReplies);
   const Value mark = replies.back().type == Value::Type::bulk ? replies.back() : Value{};
-  replies.front() = {Value::Type::array, 0, {}, {mark, Value{}}};
+  replies.front() = {Value::Type::array, 0, {}, {mark, Value{}, Value{}}};
   auto facts = read_served(replies.data());
   if (!facts || facts->reading.failed != Cause::none) return found;
   facts->reading.failed = Cause::no_owner;
@@ -317,10 +327,10 @@ void append_order(std::string& out, const Tag& tag, const core::GuardOrder& orde
                                 : order.why == core::Why::endless ? "endless"
                                 : order.why == core::Why::reclaim ? "reclaim"
                                                                   : "settle";
-  append_command(
-      out, {"EVAL", kOrderScript.for_node(tag).text(), "2", tag.key(kGuardKey), tag.key(kSettlingKey), mark,
-            what, nodes, max_ttl, order.mark.settings.deployment.view(), grace, expected, order.voters,
-            format_receipt(order.receipt)});
+  append_order_script(out, tag,
+                      {mark, what, nodes, max_ttl, order.mark.settings.deployment.view(), grace, expected,
+                       order.voters, format_receipt(order.receipt)},
+                      order.record);
 }
 
 void append_voters(std::string& out, const Tag& tag, const core::Voters::Write& write) {
@@ -340,10 +350,10 @@ void append_trim(std::string& out, const Tag& tag, std::string_view key,
 }
 
 void append_init(std::string& out, const Tag& tag, const core::Mark& mark, std::string_view instead_of,
-                 const std::optional<core::Receipt>& receipt) {
-  append_command(out,
-                 {"EVAL", kOrderScript.for_node(tag).text(), "2", tag.key(kGuardKey), tag.key(kSettlingKey),
-                  format_mark(mark), "init", "", "", "", "", instead_of, "", format_receipt(receipt)});
+                 const std::optional<core::Receipt>& receipt,
+                 const std::optional<core::RecordChange>& record) {
+  append_order_script(
+      out, tag, {format_mark(mark), "init", "", "", "", "", instead_of, "", format_receipt(receipt)}, record);
 }
 
 std::optional<core::OrderResult> read_order_result(const Value& value) {

@@ -14,6 +14,7 @@
 #include "lock/core/guard/voters.h"
 #include "lock/redis/codec.h"
 #include "lock/redis/mark_text.h"
+#include "lock/redis/replication/replica_wire.h"
 #include "lock/redis/scripts.h"
 
 namespace redlock::redis {
@@ -23,7 +24,7 @@ inline constexpr std::string_view kSettlingKey = "redlock:settling";
 // The node's copy of the list of the nodes that vote (lock/core/guard/voter_list.h).
 inline constexpr std::string_view kVotersKey = "redlock:voters";
 
-// ---- check: MGET guard settling, TIME, INFO replication, INFO stats ---------------------------------------
+// ---- check: MGET guard settling replicas, TIME, INFO replication, INFO stats ------------------------------
 //
 // A check needs two sections of INFO. Redis 7 can return both for one command, which costs a fifth less.
 // Older servers reply to that command with a syntax error. So the client tries it once on each connection.
@@ -62,8 +63,10 @@ class LastParsed {
 // the result, since no server repeats a line of INFO.
 struct CheckMemory {
   LastParsed<std::optional<core::Mark>> mark;
+  LastParsed<std::optional<core::ReplicaRecord>> record;
   LastParsed<core::ServerId> history;
   std::array<std::size_t, 6> places{};  // where each line of INFO was in the last reply
+  std::size_t keys = 3;                 // a hand-over message lacks the replica record
   bool may_be_slot = true;              // only the replies of a cluster's slot tell of migrations
 };
 
@@ -72,9 +75,6 @@ struct CheckMemory {
 std::optional<core::Reading> read_check(const Value* values, Sections sections, CheckMemory& memory);
 // Does the same, but remembers nothing for the next check.
 std::optional<core::Reading> read_check(const Value* values, Sections sections);
-
-// Reads the reply to INFO replication alone: the role, the history and the replicas.
-core::Reading read_replication_info(const Value& value);
 
 // Reads the reply to TIME. Returns nothing if the value is not such a reply.
 std::optional<core::Micros> read_time(const Value& value);
@@ -103,7 +103,8 @@ void append_order(std::string& out, const Tag& tag, const core::GuardOrder& orde
 // Appends a script that marks the node ready without settling. The script does so only if the guard's key
 // still has the value `instead_of`. If `instead_of` is empty, there must be no such key.
 void append_init(std::string& out, const Tag& tag, const core::Mark& mark, std::string_view instead_of,
-                 const std::optional<core::Receipt>& receipt = {});
+                 const std::optional<core::Receipt>& receipt = {},
+                 const std::optional<core::RecordChange>& record = {});
 // Returns nothing on a protocol error.
 std::optional<core::OrderResult> read_order_result(const Value& value);
 

@@ -107,7 +107,9 @@ std::optional<HeardHandOver> read_hand_over(std::string_view message) {
   if (values.size() == 1) return heard;
   const auto sections = values.size() == 1 + kCheckReplies ? Sections::apart : Sections::joined;
   if (values.size() != 1 + static_cast<std::size_t>(check_replies(sections))) return std::nullopt;
-  heard.reading = read_check(&values[1], sections);
+  CheckMemory without_record;
+  without_record.keys = 2;
+  heard.reading = read_check(&values[1], sections, without_record);
   if (!heard.reading) return std::nullopt;
   heard.receipted_spaces = receipted_spaces(values.back().text);
   return heard;

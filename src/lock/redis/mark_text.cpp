@@ -5,14 +5,11 @@
 #include "redlock/token.h"
 
 namespace redlock::redis {
-namespace {
 
 // A server's id has the format of a token.
-std::string hex(const core::ServerId& id) {
+std::string format_server_id(const core::ServerId& id) {
   return Token{id.high, id.low}.to_string();
 }
-
-}  // namespace
 
 std::string format_settings(const core::DeploymentSettings& settings) {
   return std::to_string(settings.nodes) + ' ' + std::to_string(settings.max_ttl.count()) + ' ' +
@@ -30,8 +27,8 @@ core::ServerId parse_server_id(std::string_view text) {
 std::string format_mark(const core::Mark& mark) {
   std::string text(kWireVersion);
   const auto add = [&](std::string_view part) { (text += ' ') += part; };
-  add(hex(mark.server));
-  add(hex(mark.history));
+  add(format_server_id(mark.server));
+  add(format_server_id(mark.history));
   add(format_settings(mark.settings));
   add(std::to_string(mark.lost));
   return text;

@@ -21,5 +21,6 @@ std::optional<core::Mark> parse_mark(std::string_view text);
 // Reads the id of a server, 32 hexadecimal digits, as two numbers. If a half contains any other character,
 // its number is 0. If the text is shorter, both numbers are 0.
 core::ServerId parse_server_id(std::string_view text);
+std::string format_server_id(const core::ServerId& id);
 
 }  // namespace redlock::redis

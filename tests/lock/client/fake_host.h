@@ -91,7 +91,9 @@ class FakeHost final : public redlock::test::NodeHost {
   void wake_at_iteration_end() override { iteration_end_ = true; }
   Random random() override { return {{token_high, ++tokens}, jitter}; }
   void verify(core::Node node) override { verifications.push_back(node); }
-  void prompt_replicas(core::Node /*node*/, core::Prompt prompt) override { prompts.push_back(prompt); }
+  void prompt_replicas(core::Node /*node*/, const core::Prompt& prompt) override {
+    prompts.push_back(prompt);
+  }
   void read_clock(core::Node node) override { clock_readings.push_back(node); }
   void trim(core::Node node, std::string_view key, const core::DeploymentSettings& ours) override {
     trims.emplace_back(node, std::string(key), core::max_key_lifetime(ours.max_ttl));

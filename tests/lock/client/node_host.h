@@ -28,7 +28,7 @@ class NodeHost : public client::Host {
                     std::string_view key, core::Micros timeout_cap) = 0;
   virtual void verify(core::Node /*node*/) {}
   virtual void read_clock(core::Node /*node*/) {}
-  virtual void prompt_replicas(core::Node /*node*/, core::Prompt /*prompt*/) {}
+  virtual void prompt_replicas(core::Node /*node*/, const core::Prompt& /*prompt*/) {}
   virtual void carry_out(core::Node /*node*/, const core::GuardOrder& /*order*/) {}
   virtual void write_voters(core::Node /*node*/, const core::Voters::Write& /*write*/) {}
   virtual void trim(core::Node /*node*/, std::string_view /*key*/, const core::DeploymentSettings& /*ours*/) {
@@ -43,7 +43,7 @@ class NodeHost : public client::Host {
     }
     void verify() override { host->verify(node); }
     void read_clock() override { host->read_clock(node); }
-    void prompt_replicas(core::Prompt prompt) override { host->prompt_replicas(node, prompt); }
+    void prompt_replicas(const core::Prompt& prompt) override { host->prompt_replicas(node, prompt); }
     void carry_out(const core::GuardOrder& order) override { host->carry_out(node, order); }
     void write_voters(const core::Voters::Write& write) override { host->write_voters(node, write); }
     void trim(std::string_view key, const core::DeploymentSettings& ours) override {

@@ -26,7 +26,7 @@ const core::Mark kMark{{0x0123456789abcdef, 0x0123456789abcdef},
 using Answers = std::array<Value, kVerificationReplies>;
 constexpr std::size_t kVotersReply = kCheckReplies + 2;  // from here on, commands may fail
 Answers healthy() {
-  return {array({bulk(format_mark(kMark)), Value{}}),
+  return {array({bulk(format_mark(kMark)), Value{}, Value{}}),
           array({bulk("1700000000"), bulk("123456")}),
           bulk("# Replication\r\nrole:master\r\nconnected_slaves:2\r\nmaster_replid:" + kReplid +
                "\r\nmaster_replid2:" + kNone + "\r\n"),
@@ -55,7 +55,7 @@ TEST(GuardWire, ReadsAHealthyNode) {
 
 TEST(GuardWire, ReadsASettlingReplicaThatMayEvict) {
   auto answers = healthy();
-  answers[0] = array({Value{}, bulk("1700000002123")});
+  answers[0] = array({Value{}, bulk("1700000002123"), Value{}});
   answers[2] = bulk("role:slave\r\nmaster_replid:" + kReplid + "\r\nmaster_replid2:" + kRun + "\r\n");
   answers[5] = bulk("maxmemory:100\r\nmaxmemory_policy:volatile-ttl\r\n");
   const auto found = read_verification(answers.data());
@@ -174,7 +174,7 @@ TEST(GuardWire, AMigratingSlotFailsTheCheckButReportsItsFacts) {  // C8
 TEST(GuardWire, ANodeWithASettlingKeyOfAnyValueSettles) {
   for (const char* value : {"", "x", "1", "99999999999999999999999"}) {
     auto answers = healthy();
-    answers[0] = array({bulk(format_mark(kMark)), bulk(value)});
+    answers[0] = array({bulk(format_mark(kMark)), bulk(value), Value{}});
     const auto reading = read_check(answers.data(), Sections::apart);
     ASSERT_TRUE(reading) << value;
     EXPECT_TRUE(reading->settling) << value;
@@ -280,8 +280,8 @@ TEST(GuardWire, RememberedRepliesDoNotChangeTheReading) {
     mark.lost = round / 10;
     const std::string filler = std::string(static_cast<std::size_t>(round * 37 % 200), '9');
     const std::string history = round % 7 == 0 ? kRun : kReplid;
-    answers[0] =
-        array({round % 11 == 0 ? Value{} : bulk(format_mark(mark) + (round % 13 == 0 ? "x" : "")), Value{}});
+    answers[0] = array({round % 11 == 0 ? Value{} : bulk(format_mark(mark) + (round % 13 == 0 ? "x" : "")),
+                        Value{}, Value{}});
     answers[2].text = "# Stats\r\ncommands:" + filler + "\r\nevicted_keys:" + std::to_string(round) +
                       "\r\nevicted_clients:5\r\n" + (round % 5 == 0 ? "more:" + filler + "\r\n" : "") +
                       "# Replication\r\nrole:" + (round % 3 == 0 ? "slave" : "master") +

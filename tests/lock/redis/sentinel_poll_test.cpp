@@ -60,13 +60,13 @@ TEST(SentinelPoll, OnlyAMasterWithOurMarkAndAReplicaMayWinATie) {
   fit.master = true;
   fit.mark_state = core::MarkState::present;
   fit.mark.settings.deployment = core::Deployment("shop");
-  fit.replication = {.has_minimum = true, .good = 1};
+  fit.replication = {.links = {{1, true, true}}};
   EXPECT_TRUE(SentinelPoll::may_win_tie(fit, "shop"));
   EXPECT_FALSE(SentinelPoll::may_win_tie(fit, "other"));
   std::vector<core::Reading> unfit(3, fit);
   unfit[0].master = false;
   unfit[1].mark_state = core::MarkState::missing;
-  unfit[2].replication.good = 0;
+  unfit[2].replication.links.clear();
   for (const core::Reading& reading : unfit) EXPECT_FALSE(SentinelPoll::may_win_tie(reading, "shop"));
 }
 

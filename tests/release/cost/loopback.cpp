@@ -70,7 +70,7 @@ std::string info(const std::string& history) {
 }
 
 std::string mark_answer(int node) {
-  return "*2\r\n" + bulk(redis::format_mark(mark_of(node))) + "$-1\r\n";
+  return "*3\r\n" + bulk(redis::format_mark(mark_of(node))) + "$-1\r\n$-1\r\n";
 }
 
 // Returns the reply to the Redis command TIME. Its length is always the same, so that a reply with a later

@@ -13,7 +13,7 @@
 #include "lock/client/client.h"
 #include "lock/client/loop/slots.h"
 #include "lock/client/votes/node_states.h"
-#include "lock/core/guard/clock_watch.h"
+#include "lock/core/clocks/clock_watch.h"
 
 namespace redlock::keeper {
 

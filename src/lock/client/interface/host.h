@@ -89,10 +89,10 @@ class NodeInterface {
   // Reads the node's clock. The link answers once through NodeEvents::on_clock_read, and never from inside
   // the call. If reading it costs as much as a verification, the link may verify the node instead.
   virtual void read_clock() = 0;
-  // Sends the prompt and reads the replicas' offsets, after the earlier votes and their check. The link
-  // answers once through NodeEvents::on_prompt_answer, however late, and never from inside the call. Only
-  // masters with a minimum of replicas get this request.
-  virtual void prompt_replicas(core::Prompt /*prompt*/) {}
+  // Sends the prompt after the earlier votes and their check. The link answers once through
+  // NodeEvents::on_prompt_answer, however late, and never from inside the call. Only masters that need the
+  // replica proof get this request.
+  virtual void prompt_replicas(const core::Prompt& /*prompt*/) {}
   // Makes the node settle, or stores a new mark on it, as `order` says. The link answers once through
   // NodeEvents::on_order_result, and never from inside the call. The client uses this only if the guard is
   // on.

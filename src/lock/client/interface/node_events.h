@@ -54,8 +54,8 @@ class NodeEvents {
   // ---- questions
   // Whether tries fail, or soon will, until a silent node answers.
   [[nodiscard]] virtual bool refuses_tries() const = 0;
-  // Whether a grant of this node is waiting for the proof that a replica follows.
-  [[nodiscard]] virtual bool awaits_replicas(core::Node node) const = 0;
+  // If a grant of this node is waiting for the replica proof, says why.
+  [[nodiscard]] virtual std::optional<std::string> awaited_replicas(core::Node node) const = 0;
 
  protected:
   ~NodeEvents() = default;

@@ -24,8 +24,15 @@ std::string why_it_settles(const core::GuardOrder& order) {
            "than max_ttl requires";
   if (order.expected == core::Mark{})
     return "the node has no redlock state, so it is new or has lost its data";
+  using Reason = core::RecordChange::Reason;
+  const Reason reason = order.record ? order.record->reason : Reason::update;
+  if (reason == Reason::new_links)
+    return "the node's replicas have reconnected, so it may have been replaced meanwhile";
+  if (reason == Reason::unknown_ages)
+    return "a replica or a backup has connected to the node, and this user may not run CLIENT LIST "
+           "(+client|list), which would show whether the other replicas have stayed";
   if (order.of_slot) return "the slot has a new owner, or its master restarted or took part in resharding";
-  if (order.why == core::Why::again)
+  if (order.why == core::Why::again && reason != Reason::new_master)
     return "the node evicted keys, or its clock jumped or ran at the wrong rate";
   if (order.expected.server == order.mark.server) return "the node was temporarily a replica";
   return order.grace > core::Millis{0} ? "the node failed over or was restarted" : "the node was restarted";
@@ -38,6 +45,10 @@ void GuardLog::write(LogLevel level, core::Node node, const std::string& text) c
 }
 
 void GuardLog::order(core::Node node, const core::GuardOrder& order, core::Instant now) {
+  if (!order.settle && order.record && order.record->next)
+    return write(
+        LogLevel::info, node,
+        "recorded the links of its replicas (" + std::to_string(order.record->next->replicas) + " in all)");
   if (!order.settle)
     return write(LogLevel::info, node,
                  order.of_slot ? "the slot's master received another slot, gained a replica or had its "

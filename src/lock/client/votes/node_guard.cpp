@@ -27,7 +27,8 @@ void NodeGuard::on_node_down(core::Node node) {
   set_timer();
 }
 
-void NodeGuard::on_verified(core::Node node, const core::Verification* found) {
+void NodeGuard::on_verified(core::Node node, const core::Verification* found,
+                            const core::GroupReport& group) {
   const core::Instant now = scheduler_.now();
   rereads_.remove(node);
   if (found == nullptr) return guard_.not_verified(node, now);
@@ -58,7 +59,8 @@ void NodeGuard::on_verified(core::Node node, const core::Verification* found) {
   age_lists(now);
   const bool listed = voters_.list() != nullptr && !voters_.undecided() && !voters_.unlisted().has(node);
   drop_order(node);
-  guard_.verified(node, *found, now, commands_, listed);
+  guard_.verified(node, *found, now, commands_, listed, group);
+  unfollowed_.set(node, group.is_refused);
   if (config_.guard.on && !guard_.aliases().has(node)) {
     marks_.verified(node, *found, guard_.judge(node, reading, now).cause == Cause::none);
     act_on_marks(now);
@@ -125,12 +127,12 @@ void NodeGuard::on_order_result(core::Node node, core::OrderResult result) {
   guard_.order_ended(node, result, scheduler_.now(), commands_);
 }
 
-void NodeGuard::on_check(core::Node node, const core::Reading& reading) {
+void NodeGuard::on_check(core::Node node, const core::Reading& reading, const core::GroupReport& group) {
   if (development_) return check_for_mark(node, reading);
   const core::Instant now = scheduler_.now();
   answered_at_[node] = now;
   age_lists(reading.sent);
-  checks_[node] = guard_.checked(node, reading, now, commands_);
+  checks_[node] = guard_.checked(node, reading, now, commands_, group);
   // A renewed vote outlasts the settling, so it needs a list of nodes that was read behind it.
   const bool has_read_list = read_at_[node] == reading.sent;
   list_follows_vote_.set(node, has_read_list || voters_.list() == nullptr);
@@ -140,6 +142,10 @@ void NodeGuard::on_check(core::Node node, const core::Reading& reading) {
     rereads_.add(node);
     commands_.push_back({.kind = GuardCommand::Kind::verify, .node = node});
   }
+}
+
+void NodeGuard::on_sample(core::Node node, const core::Reading& reading, const core::GroupReport& group) {
+  guard_.checked(node, reading, scheduler_.now(), commands_, group);
 }
 
 void NodeGuard::on_clock_read(core::Node node, const core::Reading* reading) {
@@ -174,7 +180,10 @@ void NodeGuard::age_lists(core::Instant as_of) {
 core::NodeVerdict NodeGuard::verdict(core::Node node, const core::Reading& reading) const {
   if (development_ && development_->marked().has(node)) return {Cause::mismatch};
   if (voters_.unlisted().has(node)) return {Cause::not_listed};
-  return core::verdict_on_node(evidence(node, {guard_.judge(node, reading, scheduler_.now())}, false));
+  const auto verdict =
+      core::verdict_on_node(evidence(node, {guard_.judge(node, reading, scheduler_.now())}, false));
+  return verdict.cause == Cause::none && unfollowed_.has(node) ? core::NodeVerdict{Cause::misconfigured}
+                                                               : verdict;
 }
 
 core::Guarded NodeGuard::evidence(core::Node node, const core::CheckResult& check, bool is_extension) const {
@@ -262,7 +271,7 @@ core::Reply NodeGuard::check_hand_over(core::Node node, const core::HandOverMess
   if (reading != nullptr && t0 && !undecided()) {
     core::Reading checked = *reading;
     checked.sent = *t0;
-    known = evidence(node, guard_.checked(node, checked, now, commands_), false);
+    known = evidence(node, guard_.checked(node, checked, now, commands_, {proof.is_given()}), false);
     known.proof = proof;
   }
   if (voters_.unlisted().has(node))
@@ -278,7 +287,9 @@ std::optional<core::NodeVerdict> NodeGuard::reject_duplicate_vote(core::Node nod
 
 std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
   if (development_ && cause == Cause::mismatch) return config_.conversion_advice;
-  if (cause == Cause::permission) return "the guard requires MGET, TIME and INFO";
+  if (cause == Cause::permission)
+    return "the guard requires MGET, TIME and INFO, and the keys redlock:guard, redlock:settling and "
+           "redlock:replicas";
   if (cause == Cause::settling && evicted_.has(node)) return core::kEvicted.text();
   if (cause == Cause::evicting && at_error_limit_.has(node)) return core::kErrorLimit.text();
   if (cause == Cause::evicting) return "if you cannot change that, " + std::string(core::kGuardOffAdvice);

@@ -42,12 +42,15 @@ class NodeGuard {
   void set_hooks(GuardHooks hooks) { hooks_ = std::move(hooks); }
 
   // ---- events from the host; see client.h
-  // After on_verified(), on_order_result(), on_check(), on_clock_read() and on_timer(), call run_commands().
+  // After on_verified(), on_order_result(), on_check(), on_sample(), on_clock_read() and on_timer(), call
+  // run_commands().
   void on_identified(core::Node node, core::ServerId server);
   void on_node_down(core::Node node);
-  void on_verified(core::Node node, const core::Verification* found);
+  void on_verified(core::Node node, const core::Verification* found, const core::GroupReport& group = {});
   void on_order_result(core::Node node, core::OrderResult result);
-  void on_check(core::Node node, const core::Reading& reading);
+  void on_check(core::Node node, const core::Reading& reading, const core::GroupReport& group = {});
+  // For the check of a prompt, which covers no votes.
+  void on_sample(core::Node node, const core::Reading& reading, const core::GroupReport& group);
   // `reading` has only times, or is null if the node did not answer.
   void on_clock_read(core::Node node, const core::Reading* reading);
   // `stored` is the list of nodes that the node has now, or null if it did not answer.
@@ -161,10 +164,11 @@ class NodeGuard {
   // When each node last answered a check or a verification.
   core::PerNode<core::Instant> answered_at_{};
   core::Instant lists_as_of_;
-  core::NodeSet emptied_;   // settling nodes without a list; another client may still restore it
-  core::NodeSet rereads_;   // those of them whose settling is over, and whose list is being read again
-  core::NodeSet reported_;  // nodes that were already logged as not being on the list
-  core::NodeSet evicted_;   // this and the next only explain errors
+  core::NodeSet unfollowed_;  // by their latest readings, they can get no replica proof
+  core::NodeSet emptied_;     // settling nodes without a list; another client may still restore it
+  core::NodeSet rereads_;     // those of them whose settling is over, and whose list is being read again
+  core::NodeSet reported_;    // nodes that were already logged as not being on the list
+  core::NodeSet evicted_;     // this and the next only explain errors
   core::NodeSet at_error_limit_;
   bool closed_ = false;
 };

@@ -6,7 +6,7 @@
 #include "lock/client/links/role_watch.h"
 #include "lock/core/base/node.h"
 #include "lock/core/base/time.h"
-#include "lock/core/guard/clock_watch.h"
+#include "lock/core/clocks/clock_watch.h"
 #include "lock/core/guard/guard.h"
 #include "lock/core/vote/quorum.h"
 

@@ -9,25 +9,14 @@ namespace {
 // As for the node timeout, a vote is late after four round trips, but not sooner than this.
 constexpr core::Micros kMinProofTimeout{50000};
 
-HeldVote without_proof(HeldVote vote, const core::Reply& reply) {
-  vote.reply = reply;
-  vote.text = core::kAwaitsReplicas;
-  return vote;
-}
-
-HeldVote given_up(const HeldVote& vote) {
-  core::Reply reply = vote.reply;
-  reply.reject(Cause::unverified);
-  return without_proof(vote, reply);
-}
-
 }  // namespace
 
 UnprovenVotes::UnprovenVotes(Host& host, Scheduler& scheduler, const ClientConfig& config)
     : host_(host), scheduler_(scheduler), is_guarded_(config.guard.on) {
   if (!is_guarded_) return;
   core::NodeSet::first(static_cast<int>(config.node_labels.size())).each([&](core::Node node) {
-    proofs_[node] = core::ReplicaProof(config.guard.grace, !config.without_replica_proof.has(node));
+    proofs_[node] =
+        core::ReplicaProof(config.max_ttl, config.guard.grace, !config.without_replica_proof.has(node));
   });
 }
 
@@ -37,7 +26,7 @@ UnprovenVotes::UnprovenVotes(Host& host, Scheduler& scheduler, const ClientConfi
 void UnprovenVotes::before_votes(core::Node node) {
   if (prompting_.has(node) || sampling_.has(node) || !proofs_[node].is_due(scheduler_.now())) return;
   sampling_.add(node);
-  host_.link(node).prompt_replicas(core::Prompt::none);
+  host_.link(node).prompt_replicas({});
 }
 
 void UnprovenVotes::after_votes(core::Node node) {
@@ -45,9 +34,18 @@ void UnprovenVotes::after_votes(core::Node node) {
 }
 
 void UnprovenVotes::on_verified(core::Node node, const core::Verification& found) {
-  proofs_[node].named(found.naming);
+  if (!is_guarded_) return;
+  core::ReplicaProof& proof = proofs_[node];
+  proof.verified(found);
+  needing_.set(node, proof.is_needed());
   failing_.remove(node);
-  add(node, found.reading);
+  // The answer may cause another verification, so there must be a pause.
+  auto& urged_at = urged_at_[node];
+  const core::Instant now = found.reading.received;
+  if (!proof.is_urgent() || (urged_at && !core::passed(*urged_at + core::ReplicaProof::kSampleEvery, now)))
+    return;
+  urged_at = now;
+  prompt(node, !proof.group().needs_ages());
 }
 
 void UnprovenVotes::add(core::Node node, const core::Reading& reading) {
@@ -78,13 +76,36 @@ void UnprovenVotes::on_clock_stopped() {
 
 // ---- votes ------------------------------------------------------------------------------------------------
 
-void UnprovenVotes::hold(HeldVote vote, bool starts_lease) {
+HeldVote UnprovenVotes::without_proof(HeldVote vote, const core::Reply& reply) const {
+  const core::ReplicaProof& proof = proofs_[vote.node];
+  vote.reply = reply;
+  vote.text = proof.is_needed() && reply.cause != Cause::settling ? proof.group().describe() : std::string();
+  return vote;
+}
+
+HeldVote UnprovenVotes::given_up(const HeldVote& vote) const {
+  const core::NodeVerdict objection = proofs_[vote.node].objection();
+  core::Reply reply = vote.reply;
+  reply.reject(objection.cause);
+  reply.time_left = objection.time_left;
+  return without_proof(vote, reply);
+}
+
+std::optional<std::string> UnprovenVotes::explain_delay(core::Node node) const {
+  const bool waits =
+      std::ranges::any_of(waiting_, [node](const Waiting& one) { return one.vote.node == node; });
+  return waits ? std::optional(proofs_[node].group().describe()) : std::nullopt;
+}
+
+std::optional<HeldVote> UnprovenVotes::hold(HeldVote vote, bool starts_lease) {
   const core::Node node = vote.node;
   const core::ReplicaProof::Grant grant = proofs_[node].grant(starts_lease);
+  if (proofs_[node].judge(grant) == core::ReplicaProof::Verdict::rejected) return given_up(vote);
   const core::Instant late_at = grant.arrived + std::max(kMinProofTimeout, 4 * proofs_[node].round_trip());
   waiting_.push_back({std::move(vote), grant, late_at});
   prompt(node, false);
   wake_by(late_at, grant.arrived);
+  return std::nullopt;
 }
 
 std::vector<HeldVote> UnprovenVotes::take_decided(const std::function<bool(const HeldVote&)>& is_awaited) {
@@ -108,7 +129,9 @@ std::vector<HeldVote> UnprovenVotes::take_decided(const std::function<bool(const
     } else {
       if (is_due && !std::exchange(one.is_late, true))
         decided.push_back(without_proof(one.vote, {core::ReplyKind::unknown, Cause::timed_out}));
-      if (is_due) one.review_at = now + core::ReplicaProof::kSampleEvery;
+      const bool polls = proofs_[node].is_denied(now);
+      if (is_due)
+        one.review_at = now + (polls ? core::ReplicaProof::kPollEvery : core::ReplicaProof::kSampleEvery);
       prompt(node, true);
       wake_by(one.review_at, now);
       waiting_.push_back(std::move(one));
@@ -119,10 +142,10 @@ std::vector<HeldVote> UnprovenVotes::take_decided(const std::function<bool(const
 
 void UnprovenVotes::prompt(core::Node node, bool is_repeated) {
   if (prompting_.has(node) || failing_.has(node)) return;
-  const auto kind = proofs_[node].prompt(is_repeated, scheduler_.now());
-  if (!kind) return;
+  const auto next = proofs_[node].prompt(is_repeated, scheduler_.now());
+  if (!next) return;
   prompting_.add(node);
-  host_.link(node).prompt_replicas(*kind);
+  host_.link(node).prompt_replicas(*next);
 }
 
 void UnprovenVotes::wake_by(core::Instant at, core::Instant now) {

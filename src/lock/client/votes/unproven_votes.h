@@ -3,9 +3,9 @@
 // looks like that of a slow node: it times out, and may still count later.
 #pragma once
 
-#include <algorithm>
 #include <functional>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "lock/client/interface/types.h"
@@ -25,12 +25,15 @@ class UnprovenVotes {
   void before_votes(core::Node node);
   void after_votes(core::Node node);
   void on_check(core::Node node, const core::Reading& reading) {
-    if (reading.replication.has_minimum || needing_.has(node)) add(node, reading);
+    if (reading.shows_group() || needing_.has(node)) add(node, reading);
   }
   void on_clock_stopped();
   void on_verified(core::Node node, const core::Verification& found);
   void on_prompt_answer(core::Node node, const core::PromptAnswer& answer);
   void on_node_down(core::Node node);
+
+  // As of the node's latest reading.
+  [[nodiscard]] core::GroupReport report(core::Node node) const { return proofs_[node].report(); }
 
   // ---- votes
   // For the votes that came with the node's latest check. Pass those that lack it to hold().
@@ -38,10 +41,9 @@ class UnprovenVotes {
     return proofs_[node].proof_of_latest(starts_lease);
   }
   [[nodiscard]] bool needs_proof(core::Node node) const { return needing_.has(node); }
-  void hold(HeldVote vote, bool starts_lease);
-  [[nodiscard]] bool has_votes_of(core::Node node) const {
-    return std::ranges::any_of(waiting_, [node](const Waiting& one) { return one.vote.node == node; });
-  }
+  // Returns the vote instead if waiting cannot help it.
+  [[nodiscard]] std::optional<HeldVote> hold(HeldVote vote, bool starts_lease);
+  [[nodiscard]] std::optional<std::string> explain_delay(core::Node node) const;
   [[nodiscard]] core::Proof proof_of_hand_over(core::Node node, const core::Reading& check) const {
     return proofs_[node].proof_of_hand_over(check);
   }
@@ -58,6 +60,8 @@ class UnprovenVotes {
     bool is_disconnected = false;
   };
 
+  [[nodiscard]] HeldVote without_proof(HeldVote vote, const core::Reply& reply) const;
+  [[nodiscard]] HeldVote given_up(const HeldVote& vote) const;
   void add(core::Node node, const core::Reading& reading);
   void prompt(core::Node node, bool is_repeated);
   void wake_by(core::Instant at, core::Instant now);
@@ -70,6 +74,7 @@ class UnprovenVotes {
   core::NodeSet sampling_;   // the sample before the next votes is on its way
   core::NodeSet prompting_;  // WAIT blocks the connection, so each node gets only one at a time
   core::NodeSet failing_;    // the last prompt failed at once, so the next one waits for a verification
+  core::PerNode<std::optional<core::Instant>> urged_at_{};  // the latest prompt after a verification
   std::vector<Waiting> waiting_;
   std::optional<core::Instant> wake_at_;
 };

@@ -39,8 +39,9 @@ void VoteGate::judge(core::Node node, RequestTag tag, const core::Reply& reply, 
   std::string why;
   if (checked.rejected() && !keeps_text) text = why = guard_.why_uncounted(node, checked.cause);
   if (!checked.lacks_proof()) return deliver(node, tag, checked, text, proof);
-  unproven_.hold({node, tag, checked, guard_.lists_as_of(), std::string(text)}, starts_lease);
-  scheduler_.arm();
+  const auto refused =
+      unproven_.hold({node, tag, checked, guard_.lists_as_of(), std::string(text)}, starts_lease);
+  refused ? deliver(node, tag, refused->reply, refused->text, proof) : scheduler_.arm();
 }
 
 // These votes keep the standing that their own check gave them.
@@ -91,8 +92,8 @@ void VoteGate::deliver_early_votes(Discard discard) {
 // The check may show that this machine's clock stood still while keys expired on the nodes. All leases then
 // end at once. They do not wait for the votes, because a node that refuses all requests sends none.
 void VoteGate::on_check(core::Node node, const core::Reading& reading) {
-  guard_.on_check(node, reading);
   unproven_.on_check(node, reading);
+  guard_.on_check(node, reading, unproven_.report(node));
   states_.on_verdict(node, guard_.latest_verdict(node), reading);
   listener_.note_check(node, reading);
   if (!guard_.has_commands()) return;
@@ -101,9 +102,9 @@ void VoteGate::on_check(core::Node node, const core::Reading& reading) {
 }
 
 void VoteGate::on_verified(core::Node node, const core::Verification* found) {
-  guard_.on_verified(node, found);
+  if (found != nullptr) unproven_.on_verified(node, *found);
+  guard_.on_verified(node, found, unproven_.report(node));
   if (found != nullptr) {
-    unproven_.on_verified(node, *found);
     const core::NodeVerdict verdict = guard_.verdict(node, found->reading);
     states_.on_verdict(node, verdict, found->reading);
     states_.on_verified(node, verdict.cause, *found);
@@ -118,6 +119,8 @@ void VoteGate::on_verified(core::Node node, const core::Verification* found) {
 
 void VoteGate::on_prompt_answer(core::Node node, const core::PromptAnswer& answer) {
   unproven_.on_prompt_answer(node, answer);
+  if (answer.reading.failed == Cause::none) guard_.on_sample(node, answer.reading, unproven_.report(node));
+  if (guard_.has_commands()) run_commands();
   deliver_proven_votes();
   scheduler_.finish_event();
 }

@@ -68,7 +68,9 @@ class VoteGate {
   void on_voters(core::Node node, const std::string* stored) { guard_.on_voters(node, stored); }
   void on_clock_read(core::Node node, const core::Reading* reading);
   void on_prompt_answer(core::Node node, const core::PromptAnswer& answer);
-  [[nodiscard]] bool awaits_replicas(core::Node node) const { return unproven_.has_votes_of(node); }
+  [[nodiscard]] std::optional<std::string> awaited_replicas(core::Node node) const {
+    return unproven_.explain_delay(node);
+  }
 
   // Passes the vote that a hand-over message stands for to `deliver`. The message names the last heartbeat
   // that the node got from the call. `t0` is when the call sent it, or none if that is no longer known.

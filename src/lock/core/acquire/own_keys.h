@@ -46,6 +46,7 @@ inline constexpr auto kOwnKeyList = std::to_array<OwnKey>({
     {"long1:", OwnKey::Suffix::id},
     {"note:", OwnKey::Suffix::id},
     {"queue2:", OwnKey::Suffix::lock_key},
+    {"replicas"},
     {"settling"},
     {"share1:", OwnKey::Suffix::id},
     {"value1:", OwnKey::Suffix::id},

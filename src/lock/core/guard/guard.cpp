@@ -91,7 +91,8 @@ void Guard::not_verified(Node node, Instant now) {
   state.verify_at = now + kVerifyEvery;
 }
 
-void Guard::verified(Node node, const Verification& found, Instant now, GuardCommands& out, bool listed) {
+void Guard::verified(Node node, const Verification& found, Instant now, GuardCommands& out, bool listed,
+                     const GroupReport& group) {
   not_verified(node, now);
   NodeState& state = at(node);
   state.verified = found.reading.failed == Cause::none;
@@ -110,8 +111,8 @@ void Guard::verified(Node node, const Verification& found, Instant now, GuardCom
   if (!found.reading.master && found.reading.history == kHiddenHistory) require_settling(state);
   note_settings(node, found.reading);
   clock_read(node, found.reading, now, out);
-  if (found.reading.master && !state.mismatched) order_if_needed(node, found, listed, now, out);
-  judge_and_record(node, found.reading, now);
+  if (const auto needed = needed_order(node, found, listed, group.change, now)) order(node, *needed, out);
+  judge_and_record(node, found.reading, group.is_followed, now);
 }
 
 void Guard::note_settings(Node node, const Reading& reading) {
@@ -194,33 +195,32 @@ void Guard::replace_mark(Node node, const Verification& found, GuardCommands& ou
   this->order(node, *order, out);
 }
 
-// Orders what the node needs before it may vote: to settle, or a new mark. Orders nothing if the node matches
-// its mark.
-void Guard::order_if_needed(Node node, const Verification& found, bool listed, Instant now,
-                            GuardCommands& out) {
-  auto allowed = order_for(found);
-  if (!allowed) return;
-  GuardOrder& order = *allowed;
+// What the node needs before it may vote: to settle, or a new mark or record.
+std::optional<GuardOrder> Guard::needed_order(Node node, const Verification& found, bool listed,
+                                              const std::optional<RecordChange>& record, Instant now) const {
   const Reading& reading = found.reading;
   const NodeState& state = at(node);
+  auto order = reading.master && !state.mismatched ? order_for(found) : std::nullopt;
+  if (!order) return order;
+  order->record = record;
   const Mark& mark = reading.mark;
   const bool another = reading.mark_state == MarkState::missing || mark.server != found.server;
-  if (another || (mark.history != reading.history && reading.was_replica))
-    return this->order(node, order, out);
+  if (another || (mark.history != reading.history && reading.was_replica)) return order;
   // While the node may still evict keys, settling would not help.
-  if (found.evicts) return;
-  order.why = Why::again;
+  if (found.evicts) return std::nullopt;
+  order->why = Why::again;
   const bool evicted = found.may_have_lost_keys() && !has_kept_slot(node, reading, now);
-  if (state.must_settle || evicted) return this->order(node, order, out);
-  if (listed && reading.settling && is_endless(reading.settling_left, setup_.settings.max_ttl, order.grace)) {
-    order.why = Why::endless;
-    return this->order(node, order, out);
+  if (state.must_settle || evicted || (record && record->needs_quarantine())) return order;
+  if (listed && reading.settling &&
+      is_endless(reading.settling_left, setup_.settings.max_ttl, order->grace)) {
+    order->why = Why::endless;
+    return order;
   }
   // The node differs from its mark because a replica was attached, a backup ran, a counter was reset, or its
   // server has received another slot. It forgot no locks, so it needs only a new mark.
-  order.settle = false;
-  order.receipt.reset();
-  if (mark.history != reading.history || reading.lost != mark.lost) this->order(node, order, out);
+  order->settle = false;
+  order->receipt.reset();
+  return mark.history != reading.history || reading.lost != mark.lost || record ? order : std::nullopt;
 }
 
 // The proof measures time, so it needs a clock that has never been in doubt.
@@ -257,15 +257,17 @@ void Guard::order_ended(Node node, OrderResult result, Instant now, GuardCommand
 
 // ---- votes -----------------------------------------------------------------------------------------------
 
-CheckResult Guard::checked(Node node, const Reading& reading, Instant now, GuardCommands& out) {
+CheckResult Guard::checked(Node node, const Reading& reading, Instant now, GuardCommands& out,
+                           const GroupReport& group) {
   if (reading.failed == Cause::none) {
     note_settings(node, reading);
     clock_read(node, reading, now, out);
   }
-  const NodeVerdict verdict = judge_and_record(node, reading, now);
+  const NodeVerdict verdict = judge_and_record(node, reading, group.is_followed, now);
   // If votes do not count, the node's state may have changed, so verify it at once. Do not do that if our own
   // clock is the reason, or if the node settles: then only time helps.
-  if (verdict.cause != Cause::none && verdict.cause != Cause::own_clock && !reading.settling)
+  if (group.change ||
+      (verdict.cause != Cause::none && verdict.cause != Cause::own_clock && !reading.settling))
     verify(node, out);
   const NodeState& state = at(node);
   const Mark& mark = reading.mark;
@@ -278,16 +280,16 @@ CheckResult Guard::checked(Node node, const Reading& reading, Instant now, Guard
           .has_kept_keys = mark.lost == reading.lost && !state.evicts && !state.lacks_receipt};
 }
 
-NodeVerdict Guard::judge_and_record(Node node, const Reading& reading, Instant now) {
+NodeVerdict Guard::judge_and_record(Node node, const Reading& reading, bool is_followed, Instant now) {
   const NodeVerdict verdict = judge(node, reading, now);
   Succession& succession = at(node).succession;
   renewing_.remove(node);
   if (duplicates_.has(node)) return verdict;
   if (verdict.cause == Cause::none) {
-    succession.voted(reading);
+    succession.voted(reading, is_followed);
   } else if (only_settles(node, reading, now)) {
     const bool is_sole = !reading.ownership || is_recent(reading.ownership->sole, reading);
-    renewing_.set(node, succession.is_unrivalled(reading, is_sole, limits(now), now));
+    renewing_.set(node, succession.is_unrivalled(reading, is_sole && is_followed, limits(now), now));
   }
   return verdict;
 }

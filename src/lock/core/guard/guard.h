@@ -10,8 +10,8 @@
 //   - A *verification* follows each connect, and is repeated every second while the client is in use. It
 //     reads more than a check. If the last one is old, the next votes bring a whole verification instead of a
 //     check.
-// If a verification shows that the node must settle or needs a new mark, the client sends an *order*
-// that starts the settling or stores the mark.
+// If a verification shows that the node must settle, or needs a new mark or replica record, the client sends
+// an *order* that starts the settling and stores them.
 //
 // When a connection ends, the client forgets what it verified. It still knows how far the node's clock is
 // from its own, whether the node has to settle, and which server it was (succession.h).
@@ -22,8 +22,9 @@
 #include <optional>
 #include <vector>
 
-#include "lock/core/guard/clock_watch.h"
+#include "lock/core/clocks/clock_watch.h"
 #include "lock/core/guard/guard_facts.h"
+#include "lock/core/guard/replica_group.h"
 #include "lock/core/guard/succession.h"
 #include "lock/core/messages/request.h"
 #include "lock/core/vote/judge.h"
@@ -87,14 +88,16 @@ class Guard {
   void connected(Node node, ServerId server, Instant now);
   void disconnected(Node node, Instant now);
   // `listed` is true if the node is on the list of voting nodes (voters.h).
-  void verified(Node node, const Verification& found, Instant now, GuardCommands& out, bool listed = false);
+  void verified(Node node, const Verification& found, Instant now, GuardCommands& out, bool listed = false,
+                const GroupReport& group = {});
   void not_verified(Node node, Instant now);
   // Replaces the foreign mark that the verification found. marks.h decides when that is allowed.
   void replace_mark(Node node, const Verification& found, GuardCommands& out);
   void verify(Node node, GuardCommands& out);
   void order_ended(Node node, OrderResult result, Instant now, GuardCommands& out);
   // Call this with each check. The result is evidence for the votes that were requested in the same write.
-  CheckResult checked(Node node, const Reading& reading, Instant now, GuardCommands& out);
+  CheckResult checked(Node node, const Reading& reading, Instant now, GuardCommands& out,
+                      const GroupReport& group = {});
   // Returns the verdict that checked() would return, but learns nothing from the reading.
   [[nodiscard]] NodeVerdict judge(Node node, const Reading& reading, Instant now) const;
   // Whether the node's latest reading shows that it may renew a holder's vote, although it gives no new ones
@@ -183,7 +186,7 @@ class Guard {
   [[nodiscard]] bool is_fresh(Node node, const Reading& reading) const;
   [[nodiscard]] bool only_settles(Node node, const Reading& reading, Instant now) const;
   [[nodiscard]] bool has_kept_slot(Node node, const Reading& reading, Instant now) const;
-  NodeVerdict judge_and_record(Node node, const Reading& reading, Instant now);
+  NodeVerdict judge_and_record(Node node, const Reading& reading, bool is_followed, Instant now);
   [[nodiscard]] bool is_recent(std::optional<Instant> named, const Reading& reading) const;
   void identify(Node node, ServerId server, Instant now);
   void find_duplicates(Instant now);
@@ -192,7 +195,9 @@ class Guard {
   void follow_migration(Node node, const Verification& found, Instant now, GuardCommands& out);
   void note_settings(Node node, const Reading& reading);
   [[nodiscard]] std::optional<GuardOrder> order_for(const Verification& found) const;
-  void order_if_needed(Node node, const Verification& found, bool listed, Instant now, GuardCommands& out);
+  [[nodiscard]] std::optional<GuardOrder> needed_order(Node node, const Verification& found, bool listed,
+                                                       const std::optional<RecordChange>& record,
+                                                       Instant now) const;
   void order(Node node, const GuardOrder& order, GuardCommands& out);
   void require_settling(NodeState& state);
   void investigate(Instant now, GuardCommands& out);

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <array>
-#include <compare>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -14,8 +13,10 @@
 #include <vector>
 
 #include "lock/core/base/assert.h"
+#include "lock/core/base/server_id.h"
 #include "lock/core/base/time.h"
 #include "lock/core/guard/info_lines.h"
+#include "lock/core/guard/replica_facts.h"
 #include "lock/core/guard/slot_facts.h"
 #include "lock/core/messages/request.h"
 #include "redlock/duration.h"
@@ -25,16 +26,6 @@ namespace redlock::core {
 
 // Keys with this prefix are the library's own data, not locks. own_keys.h lists them.
 inline constexpr std::string_view kOwnKeys = "redlock:";
-
-// Identifies a server, or the history of its data. How it is made depends on the kind of node: for Redis it
-// is the first 128 bits of the run id or replication id, for a database a hash of what it says about itself.
-struct ServerId {
-  std::uint64_t high = 0;
-  std::uint64_t low = 0;
-
-  [[nodiscard]] constexpr bool known() const { return high != 0 || low != 0; }
-  friend constexpr auto operator<=>(const ServerId&, const ServerId&) = default;
-};
 
 // Stands for the replication id of a server that reports only its role, as Azure Cache for Redis does.
 inline constexpr ServerId kHiddenHistory{0, 1};
@@ -115,26 +106,6 @@ enum class MarkState : std::uint8_t {
   garbled  // the mark's key holds something that no version of the guard wrote
 };
 
-// What a master shows of its replicas (replica_proof.h). Empty unless it has a minimum.
-struct Replication {
-  bool has_minimum = false;  // min-replicas-to-write is in effect
-  std::uint16_t good = 0;    // the replicas that count toward that minimum
-  std::uint16_t listed = 0;
-  std::uint16_t online = 0;
-  std::int64_t acknowledged = 0;         // the greatest offset of those that are online
-  std::optional<std::int64_t> offset{};  // the master's own; a hand-over message omits it
-  // The least of those that are online: whole seconds since the master last read anything from it.
-  std::optional<std::uint32_t> lag{};
-
-  // Replicas show the offset 0 while they load a full sync.
-  [[nodiscard]] constexpr bool all_load() const { return offset && lag && acknowledged == 0; }
-  [[nodiscard]] constexpr bool lacks_replicas() const { return has_minimum && good == 0; }
-  friend constexpr bool operator==(const Replication&, const Replication&) = default;
-};
-
-inline constexpr std::string_view kAwaitsReplicas =
-    "no replica has confirmed that it still follows this master; check the replicas and their lag";
-
 // Why the client takes a server for the node's master (rule S19).
 enum class Naming : std::uint8_t {
   confirmed,  // by the URL, by a cluster, or by a majority of the listed Sentinels
@@ -167,6 +138,7 @@ struct Reading {
   Mark mark;
   bool settling = false;
   Millis settling_left{0};
+  Millis settles_at{0};  // by the node's clock; tells one quarantine from the next
   // Only for a slot of a cluster. slot_watch.h sets `ownership`, and adds the migrations to `lost`.
   Migrations migrations{};
   std::optional<Ownership> ownership{};
@@ -174,11 +146,17 @@ struct Reading {
   // that is now its only replica.
   ServerId demoted{};
 
+  // Whether the node has or had replicas, or requires some.
+  [[nodiscard]] bool shows_group() const {
+    return replicas > 0 || replication.record || replication.is_record_corrupt || replication.has_minimum;
+  }
   // Whether another server may have been this node, and may still grant locks.
-  [[nodiscard]] constexpr bool needs_grace() const { return replicas > 0 || was_replica || ownership; }
-  // Whether other masters of a cluster prevent split brain. Otherwise min-replicas-to-write must do that.
+  [[nodiscard]] constexpr bool needs_grace() const {
+    return replicas > 0 || was_replica || ownership || replication.record || replication.is_record_corrupt;
+  }
+  // Whether other masters of a cluster prevent split brain. Otherwise the replica proof must do that.
   [[nodiscard]] constexpr bool has_witnesses() const { return ownership && !ownership->is_alone; }
-  friend constexpr bool operator==(const Reading&, const Reading&) = default;
+  friend bool operator==(const Reading&, const Reading&) = default;
 };
 
 // How the guard notices evictions on a node that votes although it has a `volatile-*` policy (rule S13).
@@ -284,6 +262,7 @@ struct GuardOrder {
   bool of_slot = false;              // the node is a slot of a cluster
   std::string voters{};              // to reclaim a node: the list of nodes that the node must still have
   std::optional<Receipt> receipt{};  // with `settle`
+  std::optional<RecordChange> record{};
 
   friend bool operator==(const GuardOrder&, const GuardOrder&) = default;
 };

@@ -6,7 +6,7 @@ namespace redlock::core {
 namespace {
 
 bool has_restarted_alone(const Reading& reading) {
-  return reading.from_snapshot && reading.replicas == 0 && !reading.ownership;
+  return reading.from_snapshot && reading.replicas == 0 && !reading.ownership && !reading.replication.record;
 }
 
 }  // namespace
@@ -25,10 +25,17 @@ Succession::Tenure Succession::tenure_of(const Reading& reading, bool voted) {
   return tenure;
 }
 
+void Succession::voted(const Reading& reading, bool is_followed) {
+  const Tenure tenure = tenure_of(reading, true);
+  const bool is_proven = is_followed || (last_.is_proven && last_.identity == tenure.identity);
+  last_ = tenure;
+  last_.is_proven = is_proven;
+}
+
 bool Succession::is_unrivalled(const Reading& reading, bool is_sole, const Limits& limits, Instant now) {
   if (!last_.identity.server.known()) return false;
   const Tenure tenure = tenure_of(reading, false);
-  if (tenure.identity != last_.identity) {
+  if (tenure.identity != last_.identity || !last_.is_proven) {
     if (!is_sole) return false;
     if (successor_ != tenure.identity) successor_since_ = now;
     successor_ = tenure.identity;
@@ -36,8 +43,8 @@ bool Succession::is_unrivalled(const Reading& reading, bool is_sole, const Limit
     const Instant since = successor_since_ + limits.clock_loss;
     const bool grace_is_over = passed(since + limits.grace, now) &&
                                (!reading.ownership || passed(since + limits.named_for, tenure.named));
-    // A server that writes without replicas has no min-replicas-to-write, which is what the grace waits for.
-    // Only the reading behind a vote shows that, so the next one is judged again.
+    // A server that never had replicas has no rival. Only the reading behind a vote shows that, so the next
+    // one is judged again.
     if (!grace_is_over && needs_grace(reading, limits, now))
       return !last_.needs_grace && has_restarted_alone(reading) &&
              tenure.identity.server != last_.identity.server;
@@ -49,6 +56,7 @@ bool Succession::is_unrivalled(const Reading& reading, bool is_sole, const Limit
 }
 
 bool Succession::needs_grace(const Reading& reading, const Limits& limits, Instant now) const {
+  if (!last_.is_proven) return true;
   if (reading.demoted == last_.identity.server) return false;  // a replica grants nothing
   // A promoted database shows only by the grace that was added to its settling.
   if (!reading.ownership)

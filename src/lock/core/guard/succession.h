@@ -19,11 +19,11 @@ class Succession {
     Micros clock_loss{0};  // our clock may have gained this much (clock_loss.h)
   };
 
-  // Call this for each reading whose votes count.
-  void voted(const Reading& reading) { last_ = tenure_of(reading, true); }
+  // Call this for each reading whose votes count, given the replica proof.
+  void voted(const Reading& reading, bool is_followed = true);
   // Call this for each reading of a server that only lacks settling. Returns whether no other server can vote
-  // as this node any more. `is_sole` says that the masters of its cluster, if it has one, leave no majority
-  // to a former owner.
+  // as this node any more. `is_sole` says that no other has a majority now, of the cluster's masters or of
+  // the node's replicas.
   bool is_unrivalled(const Reading& reading, bool is_sole, const Limits& limits, Instant now);
   // Whether the owner of a slot differs from its mark only by a new epoch, and cannot have lost the slot in
   // between. The cluster must have confirmed it as the sole owner.
@@ -49,6 +49,7 @@ class Succession {
     Instant named;  // when a majority of the cluster's masters last named it
     bool needs_grace = false;
     bool voted = false;
+    bool is_proven = true;  // otherwise it may be a former master, and any other server may have voted last
     // ---- only for a slot
     std::int64_t lost = 0;  // Reading::lost, as read after `lost_at`
     Instant lost_at{};

@@ -37,7 +37,6 @@ RedisNode::RedisNode(HostContext& shared, const NodeUrl& url, core::Node node, C
       slot_(survey != nullptr ? std::make_unique<Slot>(*survey, url.tag) : nullptr),
       subscription_(url.label(), redis::Tag(url.tag), subscription_events()),
       notices_(url.label(), redis::Tag(url.tag), subscription_events()),
-      replica_check_(replica_check_events()),
       connection_(shared, url, connection_events(), slot_.get()) {}
 
 Connection::Events RedisNode::connection_events() {
@@ -86,7 +85,6 @@ core::Verification RedisNode::completed(core::Verification found) {
     slot_->watch.complete(found);
     doubt(found.reading);
   }
-  if (shared_.report_danger && !found.reading.has_witnesses()) replica_check_.on_verified(found);
   const bool is_only_shard = found.reading.ownership && found.reading.ownership->is_alone;
   if (connection_.url().transport == NodeUrl::Transport::sentinel || is_only_shard)
     former_master_.complete(found, connection_);
@@ -124,19 +122,6 @@ Subscription::Events RedisNode::subscription_events() {
   return events;
 }
 
-redis::ReplicaCheck::Events RedisNode::replica_check_events() {
-  redis::ReplicaCheck::Events events;
-  events.ask = [this](const std::string& resp, int replies, redis::ReplicaCheck::OnReplies done) {
-    raw(resp, replies, shared_.connect_timeout, [done = std::move(done)](const RawAnswer& answer) {
-      done(answer.cause == Cause::none ? &answer.values : nullptr);
-    });
-  };
-  events.warn = [this](const std::string& text) {
-    shared_.report_danger("node " + connection_.url().label() + ": " + text);
-  };
-  return events;
-}
-
 void RedisNode::send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
                      core::Micros timeout_cap) {
   if (withholds(tag, request)) return;
@@ -148,15 +133,15 @@ void RedisNode::send(const client::RequestTag& tag, const core::Request& request
   connection_.send(tag, request, key, timeout_cap);
 }
 
-void RedisNode::prompt_replicas(core::Prompt prompt) {
+void RedisNode::prompt_replicas(const core::Prompt& prompt) {
   std::string resp;
-  const int replies = redis::append_prompt(resp, prompt);
+  const int replies = redis::append_prompt(resp, tag(), prompt);
   connection_.end_votes();
-  const auto done = [this, sent = os::read_clocks()](const RawAnswer& raw) {
+  const auto done = [this, prompt, sent = os::read_clocks()](const RawAnswer& raw) {
     if (raw.cause == Cause::timed_out) return;  // the final answer follows
     core::PromptAnswer answer;
     answer.reading.failed = raw.cause;
-    if (raw.cause == Cause::none) answer = redis::read_prompt_answer(raw.values);
+    if (raw.cause == Cause::none) answer = redis::read_prompt_answer(prompt, raw.values);
     answer.reading.sent = sent;
     answer.reading.received = os::read_clocks();
     if (slot_) slot_->watch.complete(answer.reading);
@@ -166,7 +151,7 @@ void RedisNode::prompt_replicas(core::Prompt prompt) {
 }
 
 std::string RedisNode::delay() const {
-  return client().awaits_replicas(node_) ? std::string(core::kAwaitsReplicas) : connection_.delay();
+  return client().awaited_replicas(node_).value_or(connection_.delay());
 }
 
 // Asks the node for everything that the guard needs to know about it. If this fails, the guard tries again

@@ -13,7 +13,6 @@
 #include "lock/net/redis/publisher.h"
 #include "lock/net/redis/slot.h"
 #include "lock/net/redis/subscription.h"
-#include "lock/redis/replication/replica_check.h"
 #include "redlock/node_url.h"
 
 namespace redlock::net {
@@ -33,7 +32,7 @@ class RedisNode final : public NodeLink {
             core::Micros timeout_cap) override;
   void verify() override;
   void read_clock() override;
-  void prompt_replicas(core::Prompt prompt) override;
+  void prompt_replicas(const core::Prompt& prompt) override;
   void carry_out(const core::GuardOrder& order) override;
   void write_voters(const core::Voters::Write& write) override;
   void trim(std::string_view key, const core::DeploymentSettings& ours) override;
@@ -64,7 +63,6 @@ class RedisNode final : public NodeLink {
   void withdraw(const RequestFilter& remove) override { connection_.withdraw(remove); }
   Connection::Events connection_events();
   Subscription::Events subscription_events();
-  redis::ReplicaCheck::Events replica_check_events();
 
   core::Verification completed(core::Verification found);
   void on_verified(const core::Verification& found);
@@ -78,7 +76,6 @@ class RedisNode final : public NodeLink {
   Subscription subscription_;
   Subscription notices_;
   std::string notice_channel_;
-  redis::ReplicaCheck replica_check_;
   FormerMasterQuery former_master_{shared_, slot_.get()};
   Connection connection_;
   std::unique_ptr<Publisher> publisher_;  // null until the first notice, since many agents never send one

@@ -1,5 +1,7 @@
 #include "lock/redis/replication/prompt.h"
 
+#include <utility>
+
 #include "lock/redis/guard_wire.h"
 
 namespace redlock::redis {
@@ -18,16 +20,26 @@ core::PromptAnswer::Wait read_wait(const Value& reply) {
 
 }  // namespace
 
-int append_prompt(std::string& out, core::Prompt prompt) {
-  if (prompt != core::Prompt::none)
-    append_command(out, {"WAIT", prompt == core::Prompt::after_write ? "1" : "1000", kWaitMillis});
-  append_command(out, {"INFO", "replication"});
-  return prompt == core::Prompt::none ? 1 : 2;
+int append_prompt(std::string& out, const Tag& tag, const core::Prompt& prompt) {
+  using enum core::Prompt::Kind;
+  if (prompt.kind != sample)
+    append_command(
+        out, {"WAIT", prompt.kind == after_write ? std::to_string(prompt.replicas) : "1000", kWaitMillis});
+  out += check_commands(Sections::apart, tag, ErrorList::skipped);
+  if (prompt.reads_ages) append_command(out, {"CLIENT", "LIST", "TYPE", "replica"});
+  return (prompt.kind != sample ? 1 : 0) + kCheckReplies + (prompt.reads_ages ? 1 : 0);
 }
 
-core::PromptAnswer read_prompt_answer(std::span<const Value> replies) {
-  core::PromptAnswer answer{.reading = read_replication_info(replies.back())};
-  if (replies.size() > 1) answer.wait = read_wait(replies.front());
+core::PromptAnswer read_prompt_answer(const core::Prompt& prompt, std::span<const Value> replies) {
+  const bool has_wait = prompt.kind != core::Prompt::Kind::sample;
+  core::PromptAnswer answer;
+  if (has_wait) answer.wait = read_wait(replies.front());
+  answer.reading.failed = Cause::protocol;
+  if (auto check = read_check(&replies[has_wait ? 1 : 0], Sections::apart))
+    answer.reading = std::move(*check);
+  if (prompt.reads_ages)
+    answer.reading.replication.ages =
+        read_link_ages(replies.back().type == Value::Type::bulk ? replies.back().text : std::string_view());
   return answer;
 }
 

@@ -11,8 +11,8 @@
 namespace redlock::redis {
 
 // Returns the number of replies.
-int append_prompt(std::string& out, core::Prompt prompt);
+int append_prompt(std::string& out, const Tag& tag, const core::Prompt& prompt);
 // The caller must set the times of the reading.
-core::PromptAnswer read_prompt_answer(std::span<const Value> replies);
+core::PromptAnswer read_prompt_answer(const core::Prompt& prompt, std::span<const Value> replies);
 
 }  // namespace redlock::redis

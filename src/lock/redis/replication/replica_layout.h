@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "lock/core/guard/guard_facts.h"
+#include "lock/redis/replication/replica_wire.h"
 
 namespace redlock::redis {
 
@@ -23,18 +24,12 @@ struct ReplicaLayout {
 
 enum class SplitBrain : std::uint8_t { prevented, possible, unknown };
 
-constexpr int required_replicas(int replicas) {
-  return replicas / 2 + replicas % 2;
-}
+using core::required_replicas;
 SplitBrain split_brain(const ReplicaLayout& layout);
 
 // `replication` is the reply to INFO replication, which shows whether a minimum is in effect, but not its
 // value.
 ReplicaLayout read_replica_layout(std::string_view replication);
-// Reads the offsets, for a reply that shows a minimum.
-core::Replication read_replication(std::string_view replication);
-// Returns "host:port" for each connected replica that this reply lists.
-std::vector<std::string> replica_addresses(std::string_view replication);
 
 // For a layout that does not prevent split brain.
 std::string split_brain_problem(const ReplicaLayout& layout);

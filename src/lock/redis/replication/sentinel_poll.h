@@ -35,7 +35,8 @@ class SentinelPoll {
   static bool may_win_tie(const core::Reading& reading, std::string_view deployment) {
     const bool has_our_mark = reading.mark_state == core::MarkState::present &&
                               reading.mark.settings.deployment.view() == deployment;
-    return reading.failed == Cause::none && reading.master && has_our_mark && reading.replication.good > 0;
+    return reading.failed == Cause::none && reading.master && has_our_mark &&
+           reading.replication.following() > 0 && !reading.replication.lacks_replicas();
   }
 
   explicit SentinelPoll(std::size_t sentinels = 0) : sentinels_(sentinels) {}

@@ -15,10 +15,11 @@
 -- count is confirmed first: after a reset, an older count could come to fit by the eviction of the settling key.
 --
 -- How long the node settles depends on max_ttl: the given one or that of the old mark, whichever is larger. If the
--- node is settling already, the time is never shortened. The settling key is written before the mark. So if the
--- second write fails, the node still settles.
+-- node is settling already, the time is never shortened. The settling key is written before the replica record and
+-- the mark. So if a later write fails, the node still settles.
 local MARK_KEY = KEYS[1]  -- GUARD_KEY
 local QUARANTINE_KEY = KEYS[2]  -- SETTLING_KEY
+local RECORD_KEY = KEYS[3]  -- the replica record; only if it changes
 local NEW_MARK = ARGV[1]
 local ACTION = ARGV[2]
 local NODES = ARGV[3]  -- this and the next two are the deployment settings
@@ -28,6 +29,8 @@ local GRACE = ARGV[6]
 local EXPECTED_MARK = ARGV[7]  -- for remark, init and reclaim; empty: none
 local EXPECTED_LIST = ARGV[8]  -- of the voting nodes, for reclaim; empty: none
 local RECEIPT = ARGV[9]  -- for a node that may evict keys: an error code, and its count of evicted keys; empty: none
+local EXPECTED_RECORD = ARGV[10]  -- every action is unneeded if the record differs; empty: none; '*': any
+local NEW_RECORD = ARGV[11]  -- empty: none
 local UNNEEDED = 0
 local MISMATCHED = -1
 --include lock/redis/scripts/parts/keys.lua
@@ -43,15 +46,26 @@ if receipt then
   done = redis.error_reply(receipt .. ' is not a failure: it lets redlock detect CONFIG RESETSTAT')
 end
 
+if RECORD_KEY and EXPECTED_RECORD ~= '*' and (redis.call('MGET', RECORD_KEY)[1] or '') ~= EXPECTED_RECORD then return UNNEEDED end
+
+-- After the deletion, Redis lets the script exceed maxmemory.
+local function store()
+  if RECORD_KEY then
+    redis.call('DEL', RECORD_KEY)
+    if NEW_RECORD ~= '' then redis.call('SET', RECORD_KEY, NEW_RECORD) end
+  end
+  redis.call('SET', MARK_KEY, NEW_MARK)
+end
+
 if action == 'remark' then
   if old ~= EXPECTED_MARK then return UNNEEDED end
-  redis.call('SET', MARK_KEY, NEW_MARK)
+  store()
   return DONE
 end
 if action == 'init' then
   if (old or '') ~= EXPECTED_MARK then return UNNEEDED end
   redis.call('DEL', QUARANTINE_KEY)
-  redis.call('SET', MARK_KEY, NEW_MARK)
+  store()
   return done
 end
 if action == 'reclaim' then
@@ -79,5 +93,5 @@ if action == 'endless' or left < duration then
   if old and not receipt then redis.pcall('PEXPIRE', QUARANTINE_KEY, string.format('%.0f', duration)) end
   redis.call('SET', QUARANTINE_KEY, string.format('%.0f', expiry), 'PX', string.format('%.0f', duration))
 end
-redis.call('SET', MARK_KEY, NEW_MARK)
+store()
 return done

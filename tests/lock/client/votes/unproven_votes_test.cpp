@@ -9,7 +9,7 @@
 namespace redlock::client::test {
 namespace {
 
-using core::Prompt;
+using Prompt = core::Prompt::Kind;
 using Prompts = std::vector<Prompt>;
 using Wait = core::PromptAnswer::Wait;
 
@@ -20,7 +20,11 @@ class UnprovenVotesTest : public ClientGuardTest {
 
   core::Reading with_replicas(std::int64_t offset, std::int64_t acknowledged) {
     core::Reading check = reading(0);
-    check.replication = {true, 2, 2, 2, acknowledged, offset};
+    check.replicas = 2;
+    check.replication = {.links = {{acknowledged, follows, true}, {0, follows, true}},
+                         .offset = offset,
+                         .syncs = syncs,
+                         .record = record};
     return check;
   }
   void SetUp() override {
@@ -40,8 +44,19 @@ class UnprovenVotesTest : public ClientGuardTest {
     });
     host.finish_iteration();
   }
-  Prompts sent() { return std::exchange(host.prompts, {}); }
+  void verify() {
+    const core::Verification found{with_replicas(200, 100), run_id(0), false};
+    host.event([&](Client& client) { client.on_verified(kMaster, &found); });
+  }
+  Prompts sent() {
+    Prompts kinds;
+    for (const core::Prompt& prompt : std::exchange(host.prompts, {})) kinds.push_back(prompt.kind);
+    return kinds;
+  }
 
+  bool follows = true;
+  std::int64_t syncs = 2;
+  std::optional<core::ReplicaRecord> record = core::ReplicaRecord{2, run_id(0), history(0), 2};
   Caller caller{host};
 };
 
@@ -66,7 +81,7 @@ TEST_F(UnprovenVotesTest, VotesComeWithOneSampleAndOneWaitAtATime) {
       }
     });
   ask();
-  EXPECT_EQ(sent(), (Prompts{Prompt::none, Prompt::after_write}));
+  EXPECT_EQ(sent(), (Prompts{Prompt::sample, Prompt::after_write}));
   answer_prompt(100);
   EXPECT_EQ(sent(), Prompts{}) << "that was the sample";
   answer_prompt(200);
@@ -88,7 +103,7 @@ TEST_F(UnprovenVotesTest, AFailureNamesTheReplicas) {
   EXPECT_EQ(caller.error->code, ErrorCode::too_slow);
   EXPECT_TRUE(redlock::test::mentions(caller.error->message(), {"node 1", "replicas"}));
   host.advance(2s);
-  EXPECT_FALSE(host.client->awaits_replicas(kMaster)) << "nobody needs the vote any more";
+  EXPECT_FALSE(host.client->awaited_replicas(kMaster)) << "nobody needs the vote any more";
 }
 
 TEST_F(UnprovenVotesTest, ALateProofStillCounts) {
@@ -98,11 +113,57 @@ TEST_F(UnprovenVotesTest, ALateProofStillCounts) {
   EXPECT_TRUE(caller.lease);
 }
 
-TEST_F(UnprovenVotesTest, ADeniedWaitLetsTheGrantCount) {
+TEST_F(UnprovenVotesTest, WithoutWaitTheGrantPollsForTheNextAcknowledgement) {
   ask();
+  EXPECT_EQ(sent().size(), 1U);
   answer_prompt(100, Wait::denied);
+  EXPECT_FALSE(caller.lease);
+  EXPECT_EQ(sent(), Prompts{});
+  host.advance(60ms);
+  EXPECT_EQ(sent(), Prompts{Prompt::sample});
+  answer_prompt(200);
   EXPECT_TRUE(caller.lease);
-  EXPECT_TRUE(host.errors.empty());
+}
+
+TEST_F(UnprovenVotesTest, AMasterWithoutFollowersIsRefusedAtOnce) {
+  follows = false;
+  ask();
+  answer(2, {core::ReplyKind::failed, Cause::loading}, reading(2));
+  ASSERT_TRUE(caller.error);
+  EXPECT_TRUE(redlock::test::mentions(caller.error->message(), {"0 of 2 replicas", "--old-is-off"}));
+  EXPECT_EQ(sent(), Prompts{});
+}
+
+TEST_F(UnprovenVotesTest, TheFirstRecordIsStoredBeforeAGrantCounts) {
+  const auto stored = std::exchange(record, std::nullopt);
+  verify();
+  ASSERT_EQ(host.orders.size(), 1U);
+  EXPECT_FALSE(host.orders[0].second.settle);
+  EXPECT_EQ(host.orders[0].second.record, (core::RecordChange{.next = stored}));
+  ask();
+  answer_prompt(200);
+  EXPECT_FALSE(caller.lease);
+  record = stored;
+  answer_prompt(200);
+  EXPECT_TRUE(caller.lease);
+}
+
+TEST_F(UnprovenVotesTest, ReplicasThatHaveAllReturnedMakeTheMasterSettle) {
+  syncs = 4;
+  verify();
+  ASSERT_EQ(host.prompts.size(), 1U);
+  EXPECT_TRUE(host.prompts[0].reads_ages);
+  EXPECT_TRUE(host.orders.empty());
+  core::PromptAnswer young{.reading = with_replicas(200, 200)};
+  young.reading.replication.ages = {3s, 2s};
+  host.event([&](Client& client) { client.on_prompt_answer(kMaster, young); });
+  EXPECT_EQ(host.verifications, std::vector{kMaster});
+  verify();
+  ASSERT_EQ(host.orders.size(), 1U);
+  const core::GuardOrder& order = host.orders[0].second;
+  EXPECT_TRUE(order.settle);
+  ASSERT_TRUE(order.record);
+  EXPECT_EQ(order.record->next, (core::ReplicaRecord{2, run_id(0), history(0), 4}));
 }
 
 TEST_F(UnprovenVotesTest, AnotherErrorNeitherExemptsNorRepeatsAtOnce) {
@@ -111,15 +172,14 @@ TEST_F(UnprovenVotesTest, AnotherErrorNeitherExemptsNorRepeatsAtOnce) {
   answer_prompt(100, Wait::failed);
   EXPECT_FALSE(caller.lease);
   EXPECT_EQ(sent(), Prompts{});
-  const core::Verification found{with_replicas(200, 100), run_id(0), false};
-  host.event([&](Client& client) { client.on_verified(kMaster, &found); });
+  verify();
   EXPECT_EQ(sent(), Prompts{Prompt::without_write});
 }
 
 TEST_F(UnprovenVotesTest, TheNextServerCannotAnswerForAGrantOfTheLast) {
   ask();
   host.event([](Client& client) { client.on_node_down(kMaster); });
-  EXPECT_FALSE(host.client->awaits_replicas(kMaster));
+  EXPECT_FALSE(host.client->awaited_replicas(kMaster));
   connect(0);  // this one has no replicas
   host.finish_iteration();
   EXPECT_FALSE(caller.lease);

@@ -33,6 +33,29 @@ TEST_F(SuccessionTest, ANodeThatHasNeverVotedRenewsNothing) {
   for (const Micros after : {0s, 60s}) EXPECT_FALSE(renews(settling(kOld), after));
 }
 
+TEST_F(SuccessionTest, TheGraceBeginsWithTheFirstProof) {  // S18
+  succession.voted(settling(kOld));
+  const Reading promoted = settling(kNew, true);
+  EXPECT_FALSE(succession.is_unrivalled(promoted, false, kLimits, kStart));
+  EXPECT_FALSE(renews(promoted, 20s));
+  EXPECT_TRUE(renews(promoted, 32s));
+}
+
+TEST_F(SuccessionTest, AVisitToAMasterWithoutAProofDoesNotSpareItTheGrace) {  // S18
+  succession.voted(settling(kNew, true));
+  succession.voted(settling(kOld), false);
+  EXPECT_FALSE(renews(settling(kOld), 0s));
+  EXPECT_TRUE(renews(settling(kOld), 12s));
+}
+
+TEST_F(SuccessionTest, ARecordRulesOutThatAServerHasRestartedAlone) {  // S18
+  succession.voted(settling(kOld));
+  Reading restarted = settling(kNew, true);
+  restarted.from_snapshot = true;
+  restarted.replication.record = ReplicaRecord{1, kOld, kOld, 1};
+  EXPECT_FALSE(renews(restarted, 0s));
+}
+
 TEST_F(SuccessionTest, SettlingLongerThanAnyLeaseShowsAPromotion) {
   succession.voted(settling(kOld));
   Reading reading = settling(kNew);

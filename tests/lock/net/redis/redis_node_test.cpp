@@ -21,7 +21,7 @@ TEST(RedisNode, TheNextVotesBringWhatAFailedVerificationDidNot) {
   std::atomic<bool> confused = false;  // then it answers with what nobody can use
   FakeServer server(after_handshake([&](int, const Arguments& arguments) -> Act {
     if (confused || arguments[0] == "SET") return {.bytes = "+OK\r\n"};
-    if (arguments[0] == "MGET") return {.bytes = "*2\r\n$-1\r\n$-1\r\n"};
+    if (arguments[0] == "MGET") return {.bytes = "*3\r\n$-1\r\n$-1\r\n$-1\r\n"};
     return {.bytes = "$-1\r\n"};
   }));
   uv_loop_t loop;

@@ -1,4 +1,4 @@
-#include "lock/core/guard/clock_watch.h"
+#include "lock/core/clocks/clock_watch.h"
 
 #include <algorithm>
 #include <chrono>

@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-#include "lock/core/guard/clock_offset.h"
+#include "lock/core/clocks/clock_offset.h"
 
 namespace redlock::core {
 

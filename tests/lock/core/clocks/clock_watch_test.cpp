@@ -1,6 +1,6 @@
 // The exact limits and conclusions of clock_watch.h. Round trips take no time here. Within a second, a gain
 // of 5 ms shows only against other nodes, one of 70 ms also against our clock, and one of 1 s is a step.
-#include "lock/core/guard/clock_watch.h"
+#include "lock/core/clocks/clock_watch.h"
 
 #include "tests/lock/core/shorthand.h"
 

@@ -15,9 +15,9 @@
 #include <vector>
 
 #include "lock/core/base/node.h"
-#include "lock/core/guard/clock_loss.h"
-#include "lock/core/guard/clock_offset.h"
-#include "lock/core/guard/guard_facts.h"
+#include "lock/core/base/server_id.h"
+#include "lock/core/clocks/clock_loss.h"
+#include "lock/core/clocks/clock_offset.h"
 
 namespace redlock::core {
 

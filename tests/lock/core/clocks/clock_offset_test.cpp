@@ -1,10 +1,10 @@
 // The interval that tracks the difference between two clocks (clock_offset.h), and what a client concludes
 // from a single node's clock (clock_watch.h). guard_clock_test.cpp has the cases with several nodes.
-#include "lock/core/guard/clock_offset.h"
+#include "lock/core/clocks/clock_offset.h"
 
 #include <gtest/gtest.h>
 
-#include "lock/core/guard/clock_watch.h"
+#include "lock/core/clocks/clock_watch.h"
 #include "tests/lock/core/shorthand.h"
 
 namespace redlock::core::test {
