@@ -46,6 +46,7 @@ std::string Handshake::begin() {
   expected_.clear();
   at_ = 0;
   identity_ = {};
+  replication_.clear();
   cause_ = Cause::none;
   complaint_.clear();
   shortcomings_.clear();
@@ -62,7 +63,7 @@ std::string Handshake::begin() {
   add(Command::client_id, {"CLIENT", "ID"});
   add(Command::set_name, {"CLIENT", "SETNAME", kClientName});
   add(Command::info, {"INFO", "server"});
-  if (wants_master_) add(Command::replication, {"INFO", "replication"});
+  if (wants_replication_) add(Command::replication, {"INFO", "replication"});
   if (!url_.tag.empty() && !has_mode(url_)) add(Command::member, {"CLUSTER", "MYID"});
   // A proxy for several shards may claim to be standalone, but it refuses keys of different slots.
   if (has_mode(url_) && url_.transport == NodeUrl::Transport::tcp && !allows_cluster_member_)
@@ -162,8 +163,9 @@ Handshake::Step Handshake::on_member_info(std::string_view info) {
 }
 
 Handshake::Step Handshake::on_replication(std::string_view info) {
+  replication_ = info;
   const auto role = redis::info_field(info, "role");
-  if (role.empty() || role == "master") return Step::more;
+  if (!wants_master_ || role.empty() || role == "master") return Step::more;
   return refuse("the Sentinels report this server as the master, but it is a replica", Cause::read_only);
 }
 

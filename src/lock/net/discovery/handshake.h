@@ -52,7 +52,8 @@ class Handshake {
 
   [[nodiscard]] bool verifies() const { return guarded_; }
   // Makes later handshakes refuse a server that is not a master. Takes effect at the next begin().
-  void want_master() { wants_master_ = true; }
+  void want_master() { wants_master_ = wants_replication_ = true; }
+  void want_replication() { wants_replication_ = true; }
   void allow_cluster_member() { allows_cluster_member_ = true; }
   // Sets the password for the next begin().
   void use_password(std::string password) {
@@ -71,6 +72,8 @@ class Handshake {
   // What the server reported for the guard. The caller must add the times of sending and receiving. Valid
   // after on_value() returned `ready`, if `guarded` was set.
   [[nodiscard]] const core::Verification& verification() const { return verification_; }
+  // The reply to INFO replication, after want_replication(). Empty if the server has refused it.
+  [[nodiscard]] const std::string& replication() const { return replication_; }
   // For a slot: the server's id in its cluster.
   [[nodiscard]] core::ServerId member() const { return member_; }
   [[nodiscard]] redis::Sections sections() const { return sections_; }
@@ -114,6 +117,7 @@ class Handshake {
   NodeUrl url_;
   bool guarded_;
   bool wants_master_ = false;
+  bool wants_replication_ = false;
   bool allows_cluster_member_ = false;
   std::vector<redis::Value> facts_;
   redis::Verifier verifier_;
@@ -122,6 +126,7 @@ class Handshake {
   std::vector<Command> expected_;
   std::size_t at_ = 0;
   Identity identity_;
+  std::string replication_;
   core::ServerId member_;
   Cause cause_ = Cause::none;
   std::string complaint_;

@@ -80,12 +80,14 @@ void SentinelQuery::end_poll() {
   while (servers_.size() < disputed.size())
     servers_.push_back(std::make_unique<ServerQuery>(shared_, url_, moved_));
   const Micros limit = os::transport_clock() + timeout_;
+  using enum ServerQuery::Topic;
+  const auto topic = shared_.guarded || shared_.administers ? verified_master : master;
   for (std::size_t i = 0; i < disputed.size() && done_ && asks_servers_; ++i) {
     NodeUrl server = url_;
     server.transport = NodeUrl::Transport::tcp;
     server.host = disputed[i].host;
     server.port = disputed[i].port;
-    servers_[i]->ask(std::move(server), shared_.guarded || shared_.administers, limit,
+    servers_[i]->ask({std::move(server), topic, limit},
                      std::bind_front(&SentinelQuery::on_described, this, disputed[i]));
   }
 }

@@ -15,26 +15,33 @@ ServerQuery::ServerQuery(HostContext& shared, const NodeUrl& node, std::function
                        .received = [this] { on_received(); },
                        .failed = [this](const StreamError&) { finish(nullptr); }}) {}
 
-void ServerQuery::ask(NodeUrl server, bool verifies, core::Micros limit, Done done) {
+void ServerQuery::ask(Question question, Done done) {
+  cancel();
   done_ = std::move(done);
-  server_ = std::move(server);
-  limit_ = limit;
-  handshake_.emplace(server_, verifies).want_master();
-  if (!NodeCredentials::are_needed(shared_, node_)) return stream_.open(server_, limit_);
+  question_ = std::move(question);
+  const Topic topic = question_.topic;
+  handshake_.emplace(question_.server, topic == Topic::verified_master);
+  if (topic == Topic::replication) handshake_->want_replication();
+  if (topic == Topic::master || topic == Topic::verified_master) handshake_->want_master();
+  if (!NodeCredentials::are_needed(shared_, node_)) return connect();
   provider_ = std::make_unique<NodeCredentials>(shared_, node_, nullptr);
-  provider_->get(server_, [this](const std::optional<Failure>& failure) {
-    failure ? finish(nullptr) : stream_.open(server_, limit_);
-  });
+  provider_->get(question_.server,
+                 [this](const std::optional<Failure>& failure) { failure ? finish(nullptr) : connect(); });
   moved_();
 }
 
 void ServerQuery::expire(core::Micros now) {
   if (stream_.is_open()) return stream_.expire(now);
-  if (is_asking() && now >= limit_) finish(nullptr);
+  if (is_asking() && now >= question_.limit) finish(nullptr);
+}
+
+void ServerQuery::connect() {
+  stream_.open(question_.server, question_.limit, question_.min_handshake);
 }
 
 void ServerQuery::log_in() {
-  auto hello = begin_login(shared_, server_, provider_ ? provider_->latest().get() : nullptr, *handshake_);
+  const Credentials* const provided = provider_ ? provider_->latest().get() : nullptr;
+  auto hello = begin_login(shared_, question_.server, provided, *handshake_);
   if (!hello) return finish(nullptr);
   stream_.write(*hello);
 }

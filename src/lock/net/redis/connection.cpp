@@ -61,8 +61,8 @@ Connection::Connection(HostContext& shared, const NodeUrl& url, Events events, S
                        .failed = [this](const StreamError& error) { on_stream_error(error); },
                        .drained = [this] { shared_.iteration_end->request(); }}),
       login_(shared, url_, [this] { renew_login(); }),
-      test_(shared, locator_.address(), login_,
-            {[this](Micros at) { arm(at); }, [this] { check_timers_soon(); }}),
+      silence_(shared, url_, locator_.address(),
+               {[this](Micros at) { arm(at); }, [this] { check_timers_soon(); }}),
       recovery_(shared, locator_.address(),
                 {[this](Micros at) { arm(at); }, [this] { check_timers_soon(); }}) {
   if (locator_.has_sentinels()) handshake_.want_master();
@@ -137,8 +137,8 @@ void Connection::check_timers() {
       locator_.expire(now);
       if (state_ != State::up) return;
       arm(locator_.deadline());
-      if (test_.finds_dead(now, pipeline_)) return on_dead();
-      if (recovery_.finds_recovered(now, test_.is_waiting())) test_.open(now);
+      if (silence_.finds_dead(now, pipeline_)) return on_dead();
+      if (recovery_.finds_recovered(now, silence_.is_testing())) silence_.test(now);
       if (write_failed_) arm(*write_failed_ + kReadAfterFailure);
       arm(pipeline_.next_deadline());
       break;
@@ -274,7 +274,7 @@ void Connection::on_ready() {
   state_ = State::up;
   tried_ = true;
   up_since_ = os::transport_clock();
-  test_.connected(up_since_);
+  silence_.connected(up_since_);
   recovery_.cancel();
   reconnect_.connected();
   pipeline_.rtt().sample(up_since_ - handshake_sent_);
@@ -303,7 +303,7 @@ void Connection::renew_login() {
 
 void Connection::on_received() {
   const Micros now = os::transport_clock();
-  test_.heard(now);
+  silence_.heard(now);
   while (state_ == State::connecting || state_ == State::up) {
     redis::Value& value = state_ == State::connecting ? value_ : pipeline_.slot();
     switch (stream_.next(value)) {
@@ -380,7 +380,7 @@ void Connection::go_down(Failure failure) {
   tried_ = true;
   stream_.close();
   locator_.cancel();
-  test_.cancel();
+  silence_.cancel();
   recovery_.cancel();
   if (login_.provider()) login_.provider()->cancel();
   write_failed_.reset();
@@ -413,7 +413,7 @@ void Connection::close() {
   state_ = State::closed;
   stream_.close();
   locator_.cancel();
-  test_.cancel();
+  silence_.cancel();
   recovery_.cancel();
   login_.close();
   pipeline_.close();

@@ -8,7 +8,7 @@
 //                    +--backoff-- waiting                  (closed, from everywhere, for good)
 //
 // MasterLocator finds the address, from the URL or from Sentinels. The connection is also replaced if nothing
-// arrives on it while the server answers on a new one (test_connection.h).
+// arrives on it while the server answers on a new one (silence_watch.h).
 //
 // If a provider gives the credentials, the connection awaits them between locating and connecting.
 //
@@ -35,7 +35,7 @@
 #include "lock/net/redis/master_locator.h"
 #include "lock/net/redis/pipeline.h"
 #include "lock/net/redis/recovery_probe.h"
-#include "lock/net/redis/test_connection.h"
+#include "lock/net/redis/silence_watch.h"
 #include "lock/net/socket/stream.h"
 #include "redlock/node_url.h"
 
@@ -111,10 +111,6 @@ class Connection {
   // The current server, as the URL, the Sentinels or a cluster name it.
   [[nodiscard]] const NodeUrl& address() const { return locator_.address(); }
   [[nodiscard]] const Identity& identity() const { return handshake_.identity(); }
-  // Null unless a provider gives them.
-  [[nodiscard]] Login credentials() const {
-    return login_.provider() ? login_.provider()->latest() : nullptr;
-  }
   // Commands for raw() must already have this tag on their keys.
   [[nodiscard]] const redis::Tag& tag() const { return pipeline_.tag(); }
   [[nodiscard]] bool is_up() const { return state_ == State::up; }
@@ -167,7 +163,7 @@ class Connection {
   redis::Value value_;  // the current reply in the handshake
   Stream stream_;
   Authenticator login_;
-  TestConnection test_;
+  SilenceWatch silence_;
   RecoveryProbe recovery_;
 
   uv_timer_t timer_{};

@@ -124,7 +124,7 @@ void MasterLocator::on_refusing_master() {
   const Micros now = os::transport_clock();
   if (!connected_ || address_query_.is_asking() || !role_.must_query(now)) return;
   if (run_id_.known()) {
-    address_query_.ask(address_, false, now + 2 * shared_.connect_timeout,
+    address_query_.ask({address_, ServerQuery::Topic::master, now + 2 * shared_.connect_timeout},
                        std::bind_front(&MasterLocator::on_address_checked, this));
   } else if (role_.has_refused_for_long(now)) {
     leave_soon(Cause::misconfigured);

@@ -10,7 +10,7 @@
 namespace redlock::net {
 
 // Any reply will do, so the probe does not log in.
-RecoveryProbe::RecoveryProbe(HostContext& shared, const NodeUrl& server, TestConnection::Events events)
+RecoveryProbe::RecoveryProbe(HostContext& shared, const NodeUrl& server, SilenceWatch::Events events)
     : shared_(shared),
       server_(server),
       events_(std::move(events)),

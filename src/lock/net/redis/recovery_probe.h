@@ -3,14 +3,16 @@
 // meanwhile. So while they do, short-lived connections ask the node about once a second.
 #pragma once
 
-#include "lock/net/redis/test_connection.h"
+#include <optional>
+
+#include "lock/net/redis/silence_watch.h"
 
 namespace redlock::net {
 
 class RecoveryProbe {
  public:
   // `server` must outlive this object.
-  RecoveryProbe(HostContext& shared, const NodeUrl& server, TestConnection::Events events);
+  RecoveryProbe(HostContext& shared, const NodeUrl& server, SilenceWatch::Events events);
 
   // Does what is due. Returns true if the handshake that `is_waiting` should begin again.
   bool finds_recovered(core::Micros now, bool is_waiting);
@@ -19,7 +21,7 @@ class RecoveryProbe {
  private:
   HostContext& shared_;
   const NodeUrl& server_;
-  const TestConnection::Events events_;
+  const SilenceWatch::Events events_;
   std::optional<core::Micros> ask_at_;
   core::Micros rests_until_{0};
   bool has_answer_ = false;

@@ -12,6 +12,9 @@
 namespace redlock::net {
 namespace {
 
+// While a node settles, every extension verifies it.
+constexpr core::Millis kBetweenFormerMasterQueries{250};
+
 // Warns, once per client, if its deployment also exists under another database number. The check shares a
 // write with the first requests of a connection, and no call waits for it.
 void check_other_databases(HostContext& shared, Connection& connection, core::ServerId server) {
@@ -86,8 +89,9 @@ core::Verification RedisNode::completed(core::Verification found) {
     doubt(found.reading);
   }
   const bool is_only_shard = found.reading.ownership && found.reading.ownership->is_alone;
-  if (connection_.url().transport == NodeUrl::Transport::sentinel || is_only_shard)
-    former_master_.complete(found, connection_);
+  const bool knows_members = connection_.url().transport == NodeUrl::Transport::sentinel || is_only_shard;
+  const NodeUrl& master = connection_.address();
+  if (knows_members && former_master_.complete(found, {master.host, master.port})) ask_former_master();
   if (found.lacks_receipt()) connection_.verifier().expect_new_receipt();
   connection_.schedule().verified(found);
   return found;
@@ -96,6 +100,25 @@ core::Verification RedisNode::completed(core::Verification found) {
 void RedisNode::on_verified(const core::Verification& found) {
   const core::Verification whole = completed(found);
   client().on_verified(node_, &whole);
+}
+
+// Asks the former master whom it follows. The answer serves later verifications, and no call waits for it.
+// Without one, the grace applies.
+void RedisNode::ask_former_master() {
+  const core::Micros now = os::transport_clock();
+  if (!connection_.is_up() || former_master_query_.is_asking() || now < ask_former_master_at_) return;
+  ask_former_master_at_ = now + kBetweenFormerMasterQueries;
+  NodeUrl server = connection_.address();
+  server.host = former_master_.address().host;
+  server.port = former_master_.address().port;
+  const core::Micros timeout = shared_.connect_timeout;
+  former_master_query_.ask(
+      {std::move(server), ServerQuery::Topic::replication, now + timeout, timeout},
+      [this](const Handshake* handshake) {
+        if (handshake == nullptr) return;
+        const core::ServerId run_id = redis::parse_server_id(handshake->identity().run_id);
+        former_master_.on_answer(slot_ ? slot_->watch.node_id(run_id) : run_id, handshake->replication());
+      });
 }
 
 void RedisNode::doubt(const core::Reading& reading) {
@@ -240,7 +263,7 @@ bool RedisNode::idle() const {
 
 void RedisNode::check_timers() {
   connection_.check_timers();
-  former_master_.check_timers();
+  if (former_master_query_.is_asking()) former_master_query_.expire(os::transport_clock());
   if (publisher_) publisher_->connection().check_timers();
 }
 
@@ -277,7 +300,7 @@ void RedisNode::flush() {
 void RedisNode::close() {
   closed_ = true;
   connection_.close();
-  former_master_.close();
+  former_master_query_.cancel();
   if (publisher_) publisher_->connection().close();
 }
 

@@ -7,12 +7,13 @@
 #include <string>
 #include <string_view>
 
+#include "lock/net/discovery/server_query.h"
 #include "lock/net/link/node_link.h"
 #include "lock/net/redis/connection.h"
-#include "lock/net/redis/former_master_query.h"
 #include "lock/net/redis/publisher.h"
 #include "lock/net/redis/slot.h"
 #include "lock/net/redis/subscription.h"
+#include "lock/redis/replication/former_master.h"
 #include "redlock/node_url.h"
 
 namespace redlock::net {
@@ -66,6 +67,7 @@ class RedisNode final : public NodeLink {
 
   core::Verification completed(core::Verification found);
   void on_verified(const core::Verification& found);
+  void ask_former_master();
   void doubt(const core::Reading& reading);
   void look_for_mark();
 
@@ -76,8 +78,11 @@ class RedisNode final : public NodeLink {
   Subscription subscription_;
   Subscription notices_;
   std::string notice_channel_;
-  FormerMasterQuery former_master_{shared_, slot_.get()};
   Connection connection_;
+  redis::FormerMaster former_master_;
+  // Needs no timer of its own, since a client with leases verifies the node every second.
+  ServerQuery former_master_query_{shared_, connection_.url(), [] {}};
+  core::Micros ask_former_master_at_{0};
   std::unique_ptr<Publisher> publisher_;  // null until the first notice, since many agents never send one
 };
 

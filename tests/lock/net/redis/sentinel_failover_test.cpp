@@ -94,7 +94,7 @@ TEST(SentinelFailover, APromotedReplicaVotesAfterSettling) {
   options.min_node_timeout = 1000ms;
   options.guard.grace = 1000ms;
   options.log = [&log](LogLevel, std::string_view line) { log.add(line); };
-  ASSERT_TRUE(admin::init(options));
+  ASSERT_TRUE(admin::init(options, {.force = true}));
   auto locks = LockManager::create(options);
   ASSERT_TRUE(locks) << locks.error().message();
   const std::string label = parse_node_url(options.nodes[0])->label();
@@ -134,9 +134,12 @@ TEST(SentinelFailover, APromotedReplicaVotesAfterSettling) {
   EXPECT_EQ(deployment.replica->command({"EXISTS", "lock:after"}), "1");
 }
 
-// The servers know each other by IP address. The lease would expire before the grace of 12 s.
+// The servers know each other by IP address, and each has a password of its own, like a token that is issued
+// for one host. The lease would expire before the grace of 12 s.
 TEST(SentinelFailover, ALeaseSurvivesASwapOfServersThatAreNamedByHostname) {
   RedisServers pair(2, volatile_server({"repl-diskless-sync-delay 0", "masterauth secret"}, "secret"));
+  for (int i = 0; i < 2; ++i)
+    pair[i].command({"ACL", "SETUSER", "locker", "on", ">for-" + number(pair[i].port()), "~*", "+@all"});
   const auto follow = [&](int replica, int master) {
     pair[replica].command({"REPLICAOF", "127.0.0.1", number(pair[master].port())});
     return eventually([&] {
@@ -149,9 +152,11 @@ TEST(SentinelFailover, ALeaseSurvivesASwapOfServersThatAreNamedByHostname) {
     const std::string port = number(named);
     return {.bytes = "*2\r\n$9\r\nlocalhost\r\n$" + std::to_string(port.size()) + "\r\n" + port + "\r\n"};
   });
-  const ClientOptions options{
-      .nodes = {"redis+sentinel://:secret@127.0.0.1:" + number(sentinel.port()) + "/mymaster"}};
-  ASSERT_TRUE(admin::init(options));
+  ClientOptions options{.nodes = {"redis+sentinel://127.0.0.1:" + number(sentinel.port()) + "/mymaster"}};
+  options.credentials = CredentialsProvider([](const CredentialsRequest& request) {
+    return Credentials{.user = "locker", .password = "for-" + number(request.port)};
+  });
+  ASSERT_TRUE(admin::init(options, {.force = true}));
   auto locks = LockManager::create(options);
   auto lease = locks->acquire("stock", {.ttl = 11s, .wait = 30s});
   ASSERT_TRUE(lease) << lease.error().message();
