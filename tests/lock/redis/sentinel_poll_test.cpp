@@ -1,4 +1,4 @@
-// Which server the answers of Sentinels choose, and when later answers end a connection (rule S19).
+// Which server the answers of Sentinels choose (rule S19).
 #include "lock/redis/replication/sentinel_poll.h"
 
 #include <gtest/gtest.h>
@@ -6,8 +6,6 @@
 #include <map>
 #include <string>
 #include <vector>
-
-#include "lock/redis/replication/chosen_master.h"
 
 namespace redlock::redis {
 namespace {
@@ -63,35 +61,12 @@ TEST(SentinelPoll, OnlyAMasterWithOurMarkAndAReplicaMayWinATie) {
   fit.replication = {.links = {{1, true, true}}};
   EXPECT_TRUE(SentinelPoll::may_win_tie(fit, "shop"));
   EXPECT_FALSE(SentinelPoll::may_win_tie(fit, "other"));
-  std::vector<core::Reading> unfit(3, fit);
+  std::vector<core::Reading> unfit(4, fit);
   unfit[0].master = false;
   unfit[1].mark_state = core::MarkState::missing;
   unfit[2].replication.links.clear();
+  unfit[3].replication.record = core::ReplicaRecord{.replicas = 3, .server = {1, 1}, .history = {2, 2}};
   for (const core::Reading& reading : unfit) EXPECT_FALSE(SentinelPoll::may_win_tie(reading, "shop"));
-}
-
-TEST(ChosenMaster, ATieKeepsTheConnectionButWithdrawsTheMajority) {
-  ChosenMaster chosen(*polled({"resumed", "resumed", "resumed"}));
-  EXPECT_FALSE(chosen.is_replaced_by(polled({"empty", "master", ""})));
-  EXPECT_EQ(chosen.naming(), Naming::minority);
-  EXPECT_FALSE(chosen.is_replaced_by(std::nullopt));
-  EXPECT_TRUE(chosen.is_replaced_by(polled({"empty", "master", "master"})));
-}
-
-TEST(ChosenMaster, AServerWithoutReplicasIsLeftForTheWinnerOfATie) {
-  ChosenMaster chosen(*polled({"resumed", "resumed", "resumed"}));
-  core::Verification found;
-  found.reading.replication.has_minimum = true;
-  chosen.on_verified(found);
-  EXPECT_TRUE(chosen.is_replaced_by(polled({"empty", "master", ""})));
-}
-
-TEST(ChosenMaster, AnotherSpellingIsTheSameServerAndEndsATie) {
-  ChosenMaster chosen(*polled({"empty", "master", ""}));
-  EXPECT_FALSE(chosen.is_replaced_by(std::nullopt));
-  EXPECT_EQ(chosen.naming(), Naming::tie);
-  EXPECT_FALSE(chosen.is_replaced_by(polled({"alias", "master", ""})));
-  EXPECT_EQ(chosen.naming(), Naming::confirmed);
 }
 
 }  // namespace

@@ -36,7 +36,6 @@ class SentinelQuery {
   // If half of the Sentinels have decided, later queries still await the others. Only a majority allows a
   // first mark.
   void require_majority(bool is_required) { needs_majority_ = is_required; }
-  [[nodiscard]] bool requires_majority() const { return needs_majority_; }
   [[nodiscard]] core::Micros deadline() const;
   void expire(core::Micros now);
   void cancel();

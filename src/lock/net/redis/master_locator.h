@@ -1,16 +1,13 @@
-// Finds the address of one node's master. Most URLs contain it. With redis+sentinel:// the client asks the
-// Sentinels, before each attempt to connect and every few seconds while connected. The connection is replaced
-// when the Sentinels name another master, or when its server reports that it is a replica. So after a
-// failover the client connects to the new master. For a slot of a cluster, its masters tell
-// (cluster_survey.h). An address in the URL may lead to a new master too, so role_watch.h decides when
-// to look for one.
+// Finds the address of one node's master. Most URLs contain it. With redis+sentinel:// the Sentinels name it,
+// and for a slot of a cluster, its masters do (cluster_survey.h). client::MasterSearch decides when to look
+// for a new master and when to leave the connected server; this class sends the queries.
 #pragma once
 
 #include <functional>
 #include <optional>
 #include <string>
 
-#include "lock/client/links/role_watch.h"
+#include "lock/client/links/master_search.h"
 #include "lock/core/base/time.h"
 #include "lock/net/discovery/sentinel_query.h"
 #include "lock/net/discovery/server_query.h"
@@ -18,7 +15,6 @@
 #include "lock/net/link/host_context.h"
 #include "lock/net/link/node_log.h"
 #include "lock/net/redis/pipeline.h"
-#include "lock/redis/replication/chosen_master.h"
 #include "redlock/node_url.h"
 
 namespace redlock::net {
@@ -41,7 +37,9 @@ class MasterLocator {
   MasterLocator(HostContext& shared, const NodeUrl& url, Slot* slot, NodeLog& log, Events events);
 
   // Returns whether Sentinels name the address. If not, the URL contains it, and it never changes.
-  [[nodiscard]] bool has_sentinels() const { return has_sentinels_; }
+  [[nodiscard]] bool has_sentinels() const {
+    return search_.source() == client::MasterSearch::Source::sentinels;
+  }
 
   // Finds the address. Call this before each attempt to connect. `done` is called once, perhaps before
   // locate() returns, but not after cancel().
@@ -51,10 +49,10 @@ class MasterLocator {
   // The master's "host:port", as the Sentinels named it. Empty if the URL contains the address, or if no
   // Sentinel knew the master.
   [[nodiscard]] std::string named() const;
-  [[nodiscard]] core::Naming naming() const { return chosen_.naming(); }
-  // Call this with the verification in the handshake. Returns true if the server needs a majority of the
-  // Sentinels, for which locate() has not waited.
-  [[nodiscard]] bool must_locate_again(const core::Verification& found);
+  [[nodiscard]] core::Naming naming() const { return search_.naming(); }
+  [[nodiscard]] bool must_locate_again(const core::Verification& found) {
+    return search_.must_locate_again(found);
+  }
   // Call this with the cluster id of the server that answered at address(). Returns false if that is not the
   // slot's owner.
   [[nodiscard]] bool confirm_member(core::ServerId member);
@@ -66,7 +64,7 @@ class MasterLocator {
   void connected(core::ServerId run_id);
   void on_verified(const core::Verification& found);
   // Each function wraps a callback for the node's replies. The locator then sees each reply first, since some
-  // replies show that the server is a replica.
+  // replies show that the server is a former master.
   Pipeline::OnReply watched(Pipeline::OnReply on_reply);
   Pipeline::OnCheck watched(Pipeline::OnCheck on_check);
   // Call this when the server reports that it is a replica. The connection does not end before
@@ -80,38 +78,30 @@ class MasterLocator {
   void cancel();
 
  private:
-  [[nodiscard]] bool is_in_url() const { return !has_sentinels_ && slot_ == nullptr; }
-  void query(SentinelQuery::Done done);
-  void ask_again(core::Micros now);
-  void ask_soon();
-  void on_refusing_master();
+  void poll(core::Micros now, std::function<void(const SentinelAnswer&, bool is_replaced)> done);
+  void poll_again(core::Micros now);
+  void decide_soon();
   void on_address_checked(const Handshake* handshake);
-  void leave_soon(Cause cause);
+  void leave(Cause cause, const char* why);
   void locate_owner(Done done);
   std::optional<NodeUrl::Endpoint> new_owner();
   void follow_owner(core::Micros now);
 
   HostContext& shared_;
-  const bool has_sentinels_;
   const NodeUrl url_;
   NodeUrl address_;
-  Slot* slot_;
-  core::ServerId member_;     // the cluster id of the server at address()
-  Done locating_;             // while the slot's owner is searched, until ask_at_
-  bool was_delayed_ = false;  // that search has been waiting for a credentials provider
   NodeLog& log_;
   Events events_;
+  client::MasterSearch search_;
   SentinelQuery query_;
-  ServerQuery address_query_;   // asks where the address in the URL leads now
-  core::ServerId run_id_;       // of the connected server
-  redis::ChosenMaster chosen_;  // by the latest query
-  bool is_unproven_ = false;    // no connection to it has succeeded since
-  int timeouts_ = 0;            // of recent queries
-  client::RoleWatch role_;
-  bool connected_ = false;
-  Cause refusal_ = Cause::none;  // why the connection ends with this loop iteration
-  core::Micros asked_at_{0};     // when the Sentinels, or a cluster's masters, were last asked
-  core::Micros ask_at_{0};       // when to ask them next, while connected
+  ServerQuery address_query_;  // asks where the address in the URL leads now
+  // ---- only for a slot
+  Slot* slot_;
+  core::ServerId member_;  // the cluster id of the server at address()
+  Done locating_;          // while the owner is searched
+  core::Micros locating_since_{0};
+  core::Micros locating_until_{0};
+  bool was_delayed_ = false;  // that search has been waiting for a credentials provider
 };
 
 }  // namespace redlock::net

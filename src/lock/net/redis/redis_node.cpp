@@ -189,7 +189,6 @@ void RedisNode::verify() {
       connection_.schedule().unanswered();
       return client().on_verified(node_, nullptr);
     }
-    if (found->reading.failed == Cause::none && !found->reading.master) connection_.on_replica();
     found->reading.sent = sent;
     found->reading.received = os::read_clocks();
     on_verified(*found);

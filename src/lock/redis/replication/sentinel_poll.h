@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "lock/core/guard/guard_facts.h"
+#include "lock/core/guard/master_choice.h"
 #include "redlock/node_url.h"
 
 namespace redlock::redis {
@@ -24,11 +24,7 @@ class SentinelPoll {
     core::ServerId run_id{};
     bool may_win_tie = false;
   };
-  struct Choice {
-    Address address;
-    core::Naming naming = core::Naming::confirmed;
-    core::ServerId run_id{};  // known only if the server was asked
-  };
+  using Choice = core::MasterChoice;
 
   // Only the members of our node have its mark, and of those only the current master has replicas. A former
   // one may claim them after a hang, which core::ReplicaProof then refutes.

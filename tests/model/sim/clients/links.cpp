@@ -128,11 +128,12 @@ void Process::transmit(Link& link, const Outstanding& o, bool continues_batch) {
   flight.prompt = o.prompt;
   flight.asked = o.wanted;
   flight.sent = o.sent;
-  const bool examines = o.ask == Ask::check || o.ask == Ask::verify;
+  const bool examines = o.ask == Ask::check || o.ask == Ask::verify || o.ask == Ask::prompt;
   if (examines && !world_.calm() && dice_.chance(world_.swarm.split_per_million)) {
     const auto cut = static_cast<RedisModel::Command>(dice_.between(1, RedisModel::all_commands - 1));
     Flight first = flight;
     first.to = flight.from = cut;
+    flight.prompt.kind = core::Prompt::Kind::sample;
     link.connection->send(std::move(first));
   }
   link.connection->send(std::move(flight));
@@ -248,6 +249,7 @@ void Process::drop(int node, Cause why) {
   const bool was_up = std::exchange(link.state, LinkState::down) == LinkState::up;
   link.why_down = why == Cause::disconnected ? Cause::connecting : why;
   if (was_up) links_changed_at_ = truth();
+  link.search.disconnected();
   auto gone = std::exchange(link.outstanding, {});
   link.unsent = 0;
   link.next_due = Micros::max();
@@ -262,6 +264,7 @@ void Process::on_connected(int node, const Readable& made) {
   auto& link = links_[static_cast<std::size_t>(node)];
   if (link.connection == nullptr || link.connection->id() != made.connection)
     return;  // the connection ended before this event was handled
+  if (!accepts_server(node, made.answer->found)) return;
   // Before on_node_up, report the requests that could not be sent. If the removal of a key is among them, the
   // client repeats it in on_node_up.
   const auto unsent = [&](const Readable& r) { return r.kind == Readable::Kind::unsent && r.node == node; };
@@ -275,7 +278,6 @@ void Process::on_connected(int node, const Readable& made) {
   link.state = LinkState::up;
   links_changed_at_ = truth();
   link.silence.connected(truth());
-  link.role.connected(truth());
   const auto took = truth() - link.attempt_began;
   if (link.rtt.smoothed() == Micros{0}) link.rtt.sample(took);
   for (auto& o : link.outstanding)
@@ -283,7 +285,7 @@ void Process::on_connected(int node, const Readable& made) {
   world_.trace(truth(), name_, "connected to node", node, "by", link.connection->id());
   const core::ServerId run_id = made.answer->found.server;
   client_->on_identified(core::node_at(node), link.slot ? link.slot->node_id(run_id) : run_id);
-  link.chosen.connected(run_id);
+  link.search.connected(run_id, truth());
   link.schedule.sent(link.hello);
   if (world_.swarm.guard) on_verification(node, made.answer->found, link.hello);
   link.unsent -= std::erase_if(link.outstanding, [&](const Outstanding& o) { return withhold(node, o); });
@@ -305,7 +307,7 @@ Micros Process::until_next_attempt(const Server& server) {
 // Connects after one round trip, if the server is up.
 void Process::try_connect(int node) {
   auto& link = links_[static_cast<std::size_t>(node)];
-  if (link.slot && !aim_at_owner(node)) return connect(node, Micros{world_.swarm.named_for} / 10);
+  if (cluster_ != nullptr && !aim_at_owner(node)) return connect(node, Micros{world_.swarm.named_for} / 10);
   if (replica_sets_ != nullptr && !aim_at_master(node)) return connect(node, world_.swarm.reconnect_max);
   auto& server = this->server(node);
   const auto now = world_.queue.now();

@@ -318,8 +318,7 @@ void Process::answer(int node, const client::RequestTag& tag, const core::Reply&
   world_.trace(truth(), name_, "hears from node", node, "round", static_cast<std::uint32_t>(tag.round),
                "reply", reply.kind, "cause", to_string(reply.cause));
   if (!reply.is_vote() || reply.rejected()) links_[static_cast<std::size_t>(node)].unheard_at = truth();
-  if (client::RoleWatch::suggests_failover(reply.cause))
-    reply.cause == Cause::misconfigured ? on_refusing_master(node) : on_former_master(node);
+  links_[static_cast<std::size_t>(node)].search.on_reply(reply.cause);
   client_->on_reply(core::node_at(node), tag, reply, text);
 }
 

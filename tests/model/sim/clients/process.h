@@ -20,11 +20,10 @@
 
 #include "lock/client/client.h"
 #include "lock/client/interface/host.h"
-#include "lock/client/links/role_watch.h"
+#include "lock/client/links/master_search.h"
 #include "lock/client/links/silence.h"
 #include "lock/core/guard/verification_schedule.h"
 #include "lock/core/vote/rtt.h"
-#include "lock/redis/replication/chosen_master.h"
 #include "lock/redis/replication/former_master.h"
 #include "tests/lock/client/node_host.h"
 #include "tests/model/sim/clients/observer.h"
@@ -107,7 +106,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   [[nodiscard]] client::Random random() override;
   void verify(core::Node node) override;
   void read_clock(core::Node node) override;
-  void prompt_replicas(core::Node node, core::Prompt prompt) override;
+  void prompt_replicas(core::Node node, const core::Prompt& prompt) override;
   void carry_out(core::Node node, const core::GuardOrder& order) override;
   void write_voters(core::Node node, const core::Voters::Write& write) override;
   void trim(core::Node node, std::string_view key, const core::DeploymentSettings& ours) override;
@@ -135,7 +134,7 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
     std::string key;
     core::GuardOrder guard_order;
     core::Voters::Write voters;
-    core::Prompt prompt = core::Prompt::none;
+    core::Prompt prompt;
     core::Instant asked{};  // for a check or a verification: when the process sent it
     core::Micros cap{0};
     core::Micros wanted{0};  // when the client wanted to send it
@@ -173,11 +172,9 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
     core::Micros next_due = core::Micros::max();    // no request times out before this
     core::Micros unheard_at = core::Micros::min();  // see count_unheard_nodes()
     client::Silence silence;
-    client::RoleWatch role;
-    bool is_leaving = false;  // it reconnects at the end of this loop iteration
+    client::MasterSearch search;
+    std::optional<core::Micros> poll_at;  // of the Sentinels; the process wakes then
     redis::FormerMaster former_master;
-    redis::ChosenMaster chosen;
-    bool needs_majority = false;  // of the Sentinels
     bool has_unsent_votes = false;
     Way way;
     core::ServerId server;  // according to the latest check
@@ -269,12 +266,11 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   void complete(int node, core::Reading& reading, bool is_whole);
 
   // ---- in process_failovers.cpp
-  void on_former_master(int node);
-  void on_refusing_master(int node);
   bool aim_at_master(int node);
-  void watch_master(int node, core::Verification& found);
-  void ask_sentinels(int node);
-  void keep_asking_sentinels();
+  [[nodiscard]] std::optional<core::MasterChoice> ask_sentinels(int node);
+  [[nodiscard]] bool accepts_server(int node, const core::Verification& found);
+  void plan_poll(int node);
+  [[nodiscard]] std::optional<core::ServerId> master_at_address(int node);
   void leave_former_masters();
   [[nodiscard]] bool sentinels_name_master(int node);
   void poll_sentinels();

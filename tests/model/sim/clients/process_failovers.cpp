@@ -1,5 +1,6 @@
-// How a simulated process finds the master after a failover. client::RoleWatch, redis::SentinelPoll,
-// redis::ChosenMaster and redis::FormerMaster decide, as in a real client.
+// How a simulated process finds the master after a failover. client::MasterSearch, redis::SentinelPoll and
+// redis::FormerMaster decide, as in a real client. Their queries take no time here.
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -8,63 +9,72 @@
 
 namespace redlock::sim {
 
-// In the other modes, connections break at random anyway.
-void Process::on_former_master(int node) {
-  Link& link = links_[static_cast<std::size_t>(node)];
-  const bool follows_roles = world_.swarm.is_routine || replica_sets_ != nullptr;
-  if (follows_roles && link.state == LinkState::up && link.role.must_reconnect(truth()))
-    link.is_leaving = true;
-}
-
-// The second connection takes no time here.
-void Process::on_refusing_master(int node) {
-  Link& link = links_[static_cast<std::size_t>(node)];
-  if (replica_sets_ == nullptr || link.state != LinkState::up || !link.role.must_query(truth())) return;
-  if (world_.swarm.sentinels > 0) return ask_sentinels(node);
-  const Server& named = *servers_[static_cast<std::size_t>(replica_sets_->resolve(node, id_))];
-  link.is_leaving |= &named != &server(node) && named.state() == Server::State::up && !named.demoted();
-}
+using client::MasterSearch;
 
 void Process::use_replica_sets(ReplicaSets& sets) {
   replica_sets_ = &sets;
-  if (world_.swarm.sentinels > 0) post(world_.queue.now(), [this] { keep_asking_sentinels(); });
+  if (world_.swarm.sentinels == 0) return;
+  const MasterSearch::Timing timing{world_.swarm.connect_timeout, std::chrono::seconds(5)};
+  for (Link& link : links_) link.search = MasterSearch(MasterSearch::Source::sentinels, timing);
 }
 
 // Returns false if the Sentinels determine no master.
 bool Process::aim_at_master(int node) {
   if (world_.swarm.sentinels == 0) return aim_at(node, replica_sets_->resolve(node, id_)), true;
+  const auto choice = ask_sentinels(node);
+  links_[static_cast<std::size_t>(node)].search.on_polled(choice, false, truth());
+  if (choice) aim_at(node, ReplicaSets::server_at(choice->address));
+  return choice.has_value();
+}
+
+std::optional<core::MasterChoice> Process::ask_sentinels(int node) {
+  const MasterSearch::Poll poll = links_[static_cast<std::size_t>(node)].search.begin_poll(truth());
+  return replica_sets_->poll(node, poll.needs_majority, dice_);
+}
+
+// Behind Sentinels, the handshake refuses a replica. If this returns false, the connection has ended.
+bool Process::accepts_server(int node, const core::Verification& found) {
   Link& link = links_[static_cast<std::size_t>(node)];
-  const auto choice = replica_sets_->poll(node, link.needs_majority, dice_);
-  if (!choice) return false;
-  link.chosen = redis::ChosenMaster(*choice);
-  aim_at(node, ReplicaSets::server_at(choice->address));
-  return true;
+  if (link.search.source() != MasterSearch::Source::sentinels) return true;
+  const bool is_replica = found.reading.failed == Cause::none && !found.reading.master;
+  if (!is_replica && !(world_.swarm.guard && link.search.must_locate_again(found))) return true;
+  link.connection->detach_listener();
+  link.connection->sever(false);
+  link.connection.reset();
+  if (is_replica) drop(node, Cause::read_only);
+  connect(node, is_replica ? until_next_attempt(server(node)) : core::Micros{0});
+  return false;
 }
 
-void Process::watch_master(int node, core::Verification& found) {
+void Process::plan_poll(int node) {
   Link& link = links_[static_cast<std::size_t>(node)];
-  found.naming = link.chosen.naming();
-  if (found.reading.failed != Cause::none || !found.reading.master) return;
-  link.chosen.on_verified(found);
-  link.needs_majority = found.reading.mark_state == core::MarkState::missing;
-  if (link.chosen.is_useless()) on_refusing_master(node);
+  const auto at = link.search.next_poll();
+  if (std::exchange(link.poll_at, at) == at || !at) return;
+  post(std::max(*at, truth()), [this, node, &search = link.search] {
+    if (truth() < search.next_poll().value_or(core::Micros::max())) return;
+    if (search.on_polled(ask_sentinels(node), false, truth())) reconnect(node);
+  });
 }
 
-void Process::keep_asking_sentinels() {
-  post(truth() + std::chrono::seconds(5), [this] { keep_asking_sentinels(); });
-  for (int node = 0; node < std::ssize(links_); ++node) ask_sentinels(node);
+std::optional<core::ServerId> Process::master_at_address(int node) {
+  if (replica_sets_ == nullptr) return std::nullopt;
+  Server& named = *servers_[static_cast<std::size_t>(replica_sets_->resolve(node, id_))];
+  if (named.state() != Server::State::up || named.demoted()) return std::nullopt;
+  return named.introduce().server;
 }
 
-void Process::ask_sentinels(int node) {
-  Link& link = links_[static_cast<std::size_t>(node)];
-  if (link.state == LinkState::up)
-    link.is_leaving |= link.chosen.is_replaced_by(replica_sets_->poll(node, link.needs_majority, dice_));
-}
-
+// In the other modes, connections break at random anyway.
 void Process::leave_former_masters() {
-  for (int node = 0; Link & link : links_) {
-    if (std::exchange(link.is_leaving, false) && link.connection != nullptr) reconnect(node);
-    ++node;
+  using enum MasterSearch::Step;
+  if (!world_.swarm.is_routine && replica_sets_ == nullptr) return;
+  for (int node = 0; node < std::ssize(links_); ++node) {
+    MasterSearch& search = links_[static_cast<std::size_t>(node)].search;
+    while (search.has_findings()) {
+      const MasterSearch::Step step = search.decide(truth());
+      if (step == ask_address) search.on_address_answer(master_at_address(node));
+      if (step == leave_replica || step == leave_master) reconnect(node);
+    }
+    plan_poll(node);
   }
 }
 
@@ -83,7 +93,9 @@ bool Process::sentinels_name_master(int node) {
 void Process::poll_sentinels() {
   if (world_.calm()) return;
   post(truth() + std::chrono::seconds(5), [this] { poll_sentinels(); });
-  for (int node = 0; Link & link : links_) link.is_leaving |= !sentinels_name_master(node++);
+  for (int node = 0; node < std::ssize(links_); ++node)
+    if (!sentinels_name_master(node) && links_[static_cast<std::size_t>(node)].connection != nullptr)
+      reconnect(node);
 }
 
 // The two servers of the only shard have swapped roles once the former owner has given up the slot.

@@ -35,7 +35,7 @@ core::Instant Process::ask_for_facts(core::Node node, Ask what) {
 }
 
 // The prompt follows the check of the earlier votes.
-void Process::prompt_replicas(core::Node node, core::Prompt prompt) {
+void Process::prompt_replicas(core::Node node, const core::Prompt& prompt) {
   append_check(links_[core::position(node)]);
   Outstanding o;
   o.ask = Ask::prompt;
@@ -49,6 +49,7 @@ void Process::on_prompt_answer(int node, const Outstanding& o, const Answer& fou
   core::PromptAnswer answer{found.wait, found.found.reading};
   answer.reading.sent = o.asked;
   answer.reading.received = read_clocks();
+  complete(node, answer.reading, false);
   client_->on_prompt_answer(core::node_at(node), answer);
 }
 
@@ -161,6 +162,7 @@ void Process::on_check(int node, const Outstanding& o, const Answer& found) {
   if (o.verifies) on_verification(node, found.found, o.asked);
   complete(node, reading, o.verifies);
   link.schedule.checked(reading);
+  link.search.on_check(reading);
   client_->on_check(core::node_at(node), reading);
   if (reading.mark.server.known()) link.server = reading.mark.server;
   // S12 identifies a node by its address. A server that the client knows under no other address is its
@@ -205,9 +207,9 @@ void Process::on_verification(int node, core::Verification found, core::Instant 
   links_[static_cast<std::size_t>(node)].list_read_at = asked;
   has_met_list_ = has_met_list_ || shows_our_list(found);
   if (auto& slot = links_[static_cast<std::size_t>(node)].slot) slot->complete(found);
-  find_demoted(node, found);
-  if (replica_sets_ != nullptr) watch_master(node, found);
-  if (found.reading.failed == Cause::none && !found.reading.master) on_former_master(node);
+  if (cluster_ != nullptr) find_demoted(node, found);
+  found.naming = links_[static_cast<std::size_t>(node)].search.naming();
+  links_[static_cast<std::size_t>(node)].search.on_verified(found);
   links_[static_cast<std::size_t>(node)].schedule.verified(found);
   if (found.reading.failed == Cause::none)
     links_[static_cast<std::size_t>(node)].clock_read_at = world_.queue.now();
