@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 using core::MasterChoice;
 using core::Naming;
 using Source = MasterSearch::Source;
-using Step = MasterSearch::Step;
+using SearchStep = MasterSearch::Step;
 
 constexpr core::ServerId kFormer{1, 1};
 constexpr core::ServerId kSuccessor{1, 2};
@@ -48,9 +48,9 @@ TEST(MasterSearch, AReplicaIsLeftAtOnceUnlessTheUrlHasItsAddress) {
   for (const Source source : {Source::url, Source::sentinels, Source::cluster}) {
     MasterSearch search = connected(source);
     search.on_reply(Cause::read_only);
-    EXPECT_EQ(search.decide(kStart), source == Source::url ? Step::stay : Step::leave_replica);
+    EXPECT_EQ(search.decide(kStart), source == Source::url ? SearchStep::stay : SearchStep::leave_replica);
     search.on_check({});
-    EXPECT_EQ(search.decide(kStart + 1s), Step::leave_replica);
+    EXPECT_EQ(search.decide(kStart + 1s), SearchStep::leave_replica);
   }
 }
 
@@ -60,22 +60,22 @@ TEST(MasterSearch, AMasterWithoutItsReplicasIsLeftOnceItsAddressLeadsToAnother) 
     search.on_check(master_with(replicas));
     return search.decide(now);
   };
-  EXPECT_EQ(step_at(kStart + 1s, 1), Step::stay);
-  EXPECT_EQ(step_at(kStart + 1s, 0), Step::ask_address);
-  EXPECT_EQ(step_at(kStart + 2s, 0), Step::stay) << "one query at a time";
+  EXPECT_EQ(step_at(kStart + 1s, 1), SearchStep::stay);
+  EXPECT_EQ(step_at(kStart + 1s, 0), SearchStep::ask_address);
+  EXPECT_EQ(step_at(kStart + 2s, 0), SearchStep::stay) << "one query at a time";
   search.on_address_answer(std::nullopt);
-  EXPECT_EQ(step_at(kStart + 2s, 0), Step::ask_address);
+  EXPECT_EQ(step_at(kStart + 2s, 0), SearchStep::ask_address);
   search.on_address_answer(kFormer);
-  EXPECT_EQ(step_at(kStart + 3s, 0), Step::ask_address);
+  EXPECT_EQ(step_at(kStart + 3s, 0), SearchStep::ask_address);
   search.on_address_answer(kSuccessor);
-  EXPECT_EQ(step_at(kStart + 3s, 0), Step::leave_master);
+  EXPECT_EQ(step_at(kStart + 3s, 0), SearchStep::leave_master);
 }
 
 TEST(MasterSearch, SentinelsArePolledEverySecondWhileTheMasterLacksItsReplicas) {
   MasterSearch search = connected(Source::sentinels);
   EXPECT_EQ(search.next_poll(), kStart + 5s);
   search.on_check(master_with(0));
-  EXPECT_EQ(search.decide(kStart), Step::stay);
+  EXPECT_EQ(search.decide(kStart), SearchStep::stay);
   EXPECT_EQ(search.next_poll(), kStart + 1s);
   EXPECT_FALSE(polls(search, named("former"), kStart + 1s));
   search.on_check(master_with(1));
