@@ -38,7 +38,7 @@ enum class KeyState : std::uint8_t {
   no_expiry,    // a string without an expiry (PTTL is -1): a fault, since redlock always sets one
   wrong_type,   // not a string: a fault
   unreachable,  // the node did not answer
-  refused       // the node answered with an error
+  refused       // the node answered with an error, or lacks the key but cannot vote, and so may have lost it
 };
 
 // How the holder of a lock describes itself: HolderIdentity, AcquireOptions::note, and when it got the lock.
@@ -77,12 +77,12 @@ struct NodeKey {
 
 // What the answers of all nodes together say about the lock.
 enum class Verdict : std::uint8_t {
-  free,  // q nodes do not have the key
+  free,  // q nodes that may vote do not have the key
   held,  // q nodes store the key of the same owner
   // Some nodes store keys, but no owner has q of them. The nodes that did not answer cannot change that. So
   // nobody holds the lock.
   split,
-  uncertain  // too few nodes answered to decide
+  uncertain  // too few nodes answered to decide, or too few of them may vote
 };
 
 // The state of one lock on all nodes.
@@ -134,7 +134,7 @@ struct FindOptions {
 // The result of find_locks().
 struct FoundLocks {
   std::vector<LockName> names;  // sorted
-  // False if fewer nodes answered than are needed to find every lock, or if `stop` was requested. `nodes`
+  // False if too few nodes answered and may vote to find every lock, or if `stop` was requested. `nodes`
   // says why, for instance which permission is missing.
   bool complete = false;
   std::vector<NodeReport> nodes;  // only the nodes that were asked

@@ -40,6 +40,8 @@ struct ProbeOptions {
   std::function<void(const Probed&)> progress{};  // called about every second, on this thread
 };
 
+// Acquires and releases a reserved key on the node, unless the user may not write it.
+//
 // Writes to no other node. It writes nothing if a node that answers has other settings than `options`, or if
 // the nodes' list lacks this one. Before it marks an empty node, it waits for a majority of the nodes, but no
 // longer than the connect timeout. The other nodes need not run yet. Errors: invalid, overloaded.

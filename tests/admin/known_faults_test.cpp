@@ -103,25 +103,5 @@ TEST(KnownFaults, RepliesSentBeforeTheFileIsSyncedAreReported) {
   EXPECT_FALSE(has());
 }
 
-// With min-replicas-to-write, a server refuses writes while it has too few replicas. Before Redis 6.2.7, this
-// did not hold for writes by scripts. The client extends locks by scripts, so `doctor` must warn.
-TEST(KnownFaults, OldServersWhoseScriptsIgnoreReplicasAreReported) {
-  ClientOptions options;
-  options.nodes = {"redis://a"};
-  std::vector<admin::NodeFacts> nodes(1);
-  nodes[0].probe.state = admin::GuardState::ready;
-  nodes[0].config = {{"min-replicas-to-write", "1"}, {"min-replicas-max-lag", "10"}};
-  const auto unbound = [&](const std::string& version, const std::string& replicas) {
-    nodes[0].probe.product = {"redis", version};
-    nodes[0].probe.replication = "role:master\r\nconnected_slaves:" + replicas + "\r\n";
-    const auto found = admin::run_checks(options, nodes);
-    return std::any_of(found.begin(), found.end(),
-                       [](const Finding& each) { return each.id == "replicas-unbound"; });
-  };
-  EXPECT_TRUE(unbound("6.2.6", "1"));
-  EXPECT_FALSE(unbound("6.2.6", "0"));
-  EXPECT_FALSE(unbound("6.2.7", "1"));
-}
-
 }  // namespace
 }  // namespace redlock::test

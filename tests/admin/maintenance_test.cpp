@@ -22,22 +22,25 @@ class Maintenance : public testing::Test {
       probe.node = probe.run_id = std::to_string(i);
       probe.state = GuardState::ready;
       probe.found.reading.master = true;
-      probe.found.reading.replicas = replicas;
+      if (replicas > 0) attach(i, replicas, replicas);
     }
+  }
+  void attach(std::size_t node, std::uint16_t following, std::uint16_t recorded) {
+    core::Reading& reading = nodes[node].probe.found.reading;
+    reading.replicas = following;
+    reading.replication.links.assign(following, {0, true, true});
+    reading.replication.offset = reading.replication.syncs = 0;
+    reading.replication.record = core::ReplicaRecord{recorded, {}, {}, 0};
   }
   void use_slots(std::size_t count, std::uint16_t replicas, bool is_alone) {
     use(count, replicas);
     for (NodeFacts& node : nodes) node.probe.found.reading.ownership = core::Ownership{.is_alone = is_alone};
   }
-  // Gives each node `good` replicas that are not lagging.
-  void require_replicas(int minimum, int good) {
+  void require_replicas(int minimum) {
     for (NodeFacts& node : nodes) {
-      node.probe.replication = "min_slaves_good_slaves:" + std::to_string(good) + "\r\n";
-      node.config = limits(minimum);
+      node.probe.found.reading.replication.has_minimum = minimum > 0;
+      node.config["min-replicas-to-write"] = std::to_string(minimum);
     }
-  }
-  static ServerConfig limits(int minimum) {
-    return {{"min-replicas-to-write", std::to_string(minimum)}, {"min-replicas-max-lag", "10"}};
   }
   void settle(std::size_t node, core::Millis left) {
     nodes[node].probe.state = GuardState::settling;
@@ -47,7 +50,7 @@ class Maintenance : public testing::Test {
   [[nodiscard]] std::string stranding_events() const {
     std::string events;
     for (const MaintenanceCost& cost : forecast(options, nodes))
-      if (cost.what.find("replica") != std::string::npos) events += std::string(cost.event) + "; ";
+      if (cost.what.find("former master") != std::string::npos) events += std::string(cost.event) + "; ";
     return events;
   }
   // Each event with its pause, the survived downtime and the advised TTL, in seconds.
@@ -70,14 +73,17 @@ TEST_F(Maintenance, TheOnlyNodePausesLocking) {
   use(1);
   EXPECT_EQ(costs(), "restart 30 4 -; ");
   use(1, 1);
-  EXPECT_EQ(costs(), "restart 42 0 30; failover 42 0 30; ");
+  EXPECT_EQ(costs(), "restart 42 0 30; replica restart 42 4 -; failover 42 0 30; ");
+  use(1, 2);
   options.default_ttl = 30s;
-  EXPECT_EQ(costs(), "restart 42 3 -; failover 42 3 -; ");
+  EXPECT_EQ(costs(), "restart 42 3 -; replica restart 0 - -; failover 42 3 -; ");
+  attach(0, 1, 2);
+  EXPECT_EQ(costs(), "restart 42 3 -; replica restart 42 14 -; planned failover 42 3 -; failover 42 3 -; ");
 }
 
 TEST_F(Maintenance, ASpareNodeRemovesTheCost) {
   use(3, 1);
-  EXPECT_EQ(costs(), "restart 0 - -; failover 0 - -; ");
+  EXPECT_EQ(costs(), "restart 0 - -; replica restart 0 - -; failover 0 - -; ");
   use(3);
   nodes[0].probe.cause = Cause::not_connected;
   EXPECT_EQ(costs(), "restart 30 4 -; ");
@@ -110,58 +116,42 @@ TEST_F(Maintenance, APauseEndsWhenAnotherNodeHasSettled) {
   settle(1, 20s);
   EXPECT_EQ(costs(), "restart 20 4 -; ");
   use(3, 1);
-  require_replicas(1, 1);
+  require_replicas(1);
   settle(0, 7s);
-  EXPECT_EQ(costs(), "restart 7 0 30; failover 7 0 30; ");
+  EXPECT_EQ(costs(), "restart 7 0 30; replica restart 7 4 -; failover 7 0 30; ");
 }
 
 TEST_F(Maintenance, AFailoverOfANodeThatDoesNotVoteCostsNothing) {
   use(3);
-  nodes[0].probe.found.reading.replicas = 2;
+  attach(0, 2, 2);
   settle(0, 7s);
-  EXPECT_EQ(costs(), "restart 7 4 -; failover 0 - -; ");
+  EXPECT_EQ(costs(), "restart 7 4 -; replica restart 0 - -; failover 0 - -; ");
 }
 
 TEST_F(Maintenance, ASuccessorNeedsEnoughReplicasOfItsOwn) {
   struct Row {
-    std::uint16_t connected;
-    int good, minimum;
+    std::uint16_t following, recorded;
+    int minimum;
     bool recovers;
   };
-  for (const Row row : {Row{1, 1, 1, false}, Row{2, 2, 1, true}, Row{2, 1, 1, false}, Row{2, 2, 2, false},
-                        Row{3, 3, 2, true}, Row{3, 2, 2, false}, Row{1, 1, 0, true}}) {
+  for (const Row row : {Row{1, 1, 0, true}, Row{1, 1, 1, false}, Row{2, 2, 0, true}, Row{2, 2, 1, true},
+                        Row{1, 2, 0, false}, Row{2, 2, 2, false}, Row{3, 3, 0, true}, Row{2, 3, 0, false}}) {
     for (const std::size_t count : {1U, 3U}) {
-      use(count, row.connected);
-      require_replicas(row.minimum, row.good);
+      use(count);
+      attach(0, row.following, row.recorded);
+      require_replicas(row.minimum);
       EXPECT_EQ(stranding_events(), row.recovers ? "" : "failover; ")
-          << row.good << " of " << row.connected << " replicas, and a minimum of " << row.minimum;
+          << row.following << " of " << row.recorded << " replicas, and a minimum of " << row.minimum;
     }
   }
   use(1, 1);
-  require_replicas(1, 1);
-  EXPECT_EQ(costs(), "restart 42 0 30; planned failover 42 0 30; failover 42 0 30; ");
-}
-
-TEST_F(Maintenance, AMinimumThatCannotBeReadIsTakenToBeTheAdvisedOne) {
-  use(1, 2);
-  require_replicas(1, 2);
-  nodes[0].config.clear();
-  EXPECT_EQ(stranding_events(), "");
-  nodes[0].known_replicas = 3;
-  EXPECT_EQ(stranding_events(), "failover; ");
+  nodes[0].probe.product = {"redis", "6.2.14"};
+  EXPECT_EQ(stranding_events(), "failover; ") << "its only replica cannot become an heir";
 }
 
 TEST_F(Maintenance, AFailoverNeedsAReplicaThatCanBePromoted) {
-  use(1);
-  nodes[0].known_replicas = 2;
-  EXPECT_EQ(stranding_events(), "failover; ") << "both are down";
   use(1, 2);
-  require_replicas(1, 2);
-  nodes[0].replicas = {{"a", "", limits(1)}, {"b", "", limits(2)}};
-  EXPECT_EQ(stranding_events(), "failover; ") << "a successor applies its own minimum";
-  nodes[0].replicas[1].replication = "connected_slaves:1\r\n";
-  EXPECT_EQ(stranding_events(), "") << "it keeps its own replica";
-  nodes[0].replicas[1].replication = "slave_priority:0\r\n";
+  nodes[0].replicas = {{"a", ""}, {"b", "slave_priority:0\r\n"}};
   EXPECT_EQ(stranding_events(), "");
   nodes[0].replicas[0].replication = "slave_priority:0\r\n";
   EXPECT_EQ(stranding_events(), "failover; ");
@@ -178,9 +168,9 @@ TEST_F(Maintenance, APlannedFailoverOfAClusterMayCostLess) {
   use_slots(1, 2, false);
   EXPECT_EQ(costs(), "restart 42 4 -; planned failover 42 4 -; failover 42 0 30; ");
   use_slots(1, 1, true);
-  EXPECT_EQ(costs(), "restart 42 0 30; planned failover 42 4 -; failover 42 0 30; ");
+  EXPECT_EQ(costs(), "restart 42 0 30; replica restart 42 4 -; planned failover 42 4 -; failover 42 0 30; ");
   use_slots(1, 2, true);
-  EXPECT_EQ(costs(), "restart 42 0 30; failover 42 0 30; ");
+  EXPECT_EQ(costs(), "restart 42 0 30; replica restart 0 - -; failover 42 0 30; ");
 }
 
 TEST_F(Maintenance, SlotsOnOneMasterFailTogether) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "admin/access/node_probe.h"
+#include "admin/access/replica_view.h"
 #include "lock/config/check.h"
 #include "lock/config/node_mode.h"
 #include "lock/core/guard/guard.h"
@@ -149,25 +150,43 @@ GuardState state_of(const NodeProbe& probe, const ClientOptions& options) {
   core::Guard guard = make_guard(options);
   core::GuardCommands commands;
   guard.connected(node, probe.found.server, reading.received);
-  guard.verified(node, probe.found, reading.received, commands);
+  const core::GroupReport group = replica_proof_of(probe, options).report();
+  guard.verified(node, probe.found, reading.received, commands, false, group);
   const auto command =
       std::ranges::find(commands, core::GuardCommand::Kind::order, &core::GuardCommand::kind);
   const bool must_settle = command != commands.end() && command->order.settle;
   // A node that needs only a new mark gets it from the next client, and votes at once.
   if (command != commands.end() && !must_settle) reading.mark = command->order.mark;
   const Cause verdict = guard.judge(node, reading, reading.received).cause;
-  if (verdict == Cause::none) return GuardState::ready;
   if (verdict == Cause::evicting) return GuardState::evicting;
   if (verdict == Cause::mismatch || reading.mark_state == core::MarkState::garbled)
     return GuardState::mismatched;
+  if (group.is_refused) return GuardState::refused;  // the end of a quarantine would not help
+  if (verdict == Cause::none && !must_settle) return GuardState::ready;
   if (reading.mark_state == core::MarkState::missing) return GuardState::unmarked;
   return verdict == Cause::settling && !must_settle ? GuardState::settling : GuardState::changed;
 }
 
+std::optional<core::GuardOrder> order_of(const NodeProbe& probe, const ClientOptions& options) {
+  const core::Node node{};
+  core::Guard guard = make_guard(options);
+  core::GuardCommands commands;
+  guard.connected(node, probe.found.server, probe.found.reading.received);
+  guard.verified(node, probe.found, probe.found.reading.received, commands, false,
+                 replica_proof_of(probe, options).report());
+  const auto command =
+      std::ranges::find(commands, core::GuardCommand::Kind::order, &core::GuardCommand::kind);
+  return command == commands.end() ? std::nullopt : std::optional(command->order);
+}
+
 void set_states(std::vector<NodeProbe>& probes, const ClientOptions& options, const net::Engine& engine) {
   for (std::size_t i = 0; i < probes.size(); ++i) probes[i].node = engine.labels()[i];
-  for (NodeProbe& probe : probes)
-    if (probe.known()) probe.state = state_of(probe, options);
+  for (NodeProbe& probe : probes) {
+    if (!probe.known()) continue;
+    probe.state = state_of(probe, options);
+    if (probe.state == GuardState::refused && probe.write_error.cause == Cause::none)
+      probe.refuse_for_replicas(replica_proof_of(probe, options).group());
+  }
   find_aliases(probes, core::names_on_list(engine.labels(), engine.machine()), options);
   if (options::is_development(options)) find_marks(probes, options);
   if (!options.guard.enabled) return;

@@ -72,8 +72,8 @@ struct ClockAnswer {
 
 // The arguments of NodeAdmin::write_mark().
 struct MarkOrder {
-  // If set, only this order of core::Why::reclaim is carried out. Only Redis servers can be reclaimed.
-  std::optional<core::GuardOrder> reclaim;
+  // If set, a Redis server gets only this order, exactly as from a client. A database ignores it.
+  std::optional<core::GuardOrder> as_client;
   core::Mark mark;
   std::string expected;  // the mark that the node has now, as NodeProbe::mark; empty if it has none
   // If true, overwrite the mark whatever deployment settings it has, and make the node settle. If false, the
@@ -86,6 +86,7 @@ struct MarkOrder {
   bool settles_anew = false;
   std::string voters{};  // with reconfigure: the list of nodes to store; empty: none
   std::optional<core::Receipt> receipt{};
+  std::optional<core::RecordChange> record{};
 };
 // The order that gives this node the settings of `options`.
 MarkOrder mark_order(const NodeProbe& probe, const ClientOptions& options);
@@ -102,10 +103,6 @@ struct Written {
   bool done = false;      // false if the node did not answer, refused, or stored an unexpected value
   std::string refusal{};  // the node's error if it refused the write, for example because its disk is full
 };
-
-// Who checks for writes. An operator may be logged in as a read-only user, which says nothing about the
-// clients' user.
-enum class CheckAs : bool { operator_user, lock_client };
 
 class NodeAdmin {
  public:
@@ -148,19 +145,17 @@ class NodeAdmin {
   // read. `guarded` says whether the guard is on. If so, a server whose INFO lacks fields that the guard
   // needs counts as refused.
   virtual void probe(bool guarded, Done<NodeProbe> done) = 0;
-  // Finds out whether the node would store a lock, without changing any data. If writes are paused, later
-  // requests on the node's connection are blocked as well, so run this check last.
-  virtual void check_writes(CheckAs user, Done<WriteError> done) = 0;
-  // Checks a database user's privileges, which takes three statements. On Redis, check_writes() covers the
-  // ACL.
-  virtual void check_privileges(CheckAs /*user*/, Done<WriteError> done) { done({}); }
+  // Like probe(true), but reads only what the guard needs, and so does not wait for a locked table.
+  virtual void verify(Done<NodeProbe> done) { probe(true, std::move(done)); }
+  // Infers whether the node would store a lock, for callers that must not change any data. Others ask for a
+  // vote (trial_votes.h). A user who may only read passes, since it says nothing about the clients' user. If
+  // writes are paused, later requests on the node's connection are blocked as well, so run this check last.
+  virtual void check_writes(Done<WriteError> done) = 0;
   // Returns the GRANT statements that the user of a database still needs, or an empty text.
   virtual void missing_grants(const NodeProbe& /*probe*/, Done<std::string> done) { done({}); }
   // Returns why the database's missing tables would not be created, or why its tables are ambiguous, or an
   // empty text.
   virtual void table_conflict(Done<std::string> done) { done({}); }
-  // Returns the kind of cluster in which other database servers accept writes too, or an empty text.
-  virtual void multi_primary_cluster(Done<std::string> done) { done({}); }
   virtual void read_clock(Done<ClockAnswer> done) = 0;
   virtual void write_mark(const MarkOrder& order, Done<MarkAnswer> done) = 0;
   // write_voters() and settle_for_ever() work only on Redis servers. A database keeps no list of the nodes

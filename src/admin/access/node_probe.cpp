@@ -5,6 +5,7 @@
 
 #include "admin/access/key_probe.h"
 #include "admin/access/node_admin.h"
+#include "admin/access/replica_view.h"
 #include "lock/core/guard/voters.h"
 #include "redlock/duration.h"
 #include "redlock/name.h"
@@ -19,12 +20,12 @@ std::vector<NodeProbe> probe_nodes(OneShot& shot, const ClientOptions& options) 
   return probes;
 }
 
-void check_writes(OneShot& shot, core::NodeSet nodes, std::vector<NodeProbe>& probes) {
+void check_writes(OneShot& shot, const ClientOptions& options, core::NodeSet nodes,
+                  std::vector<NodeProbe>& probes) {
+  check_replica_lag(shot, options, nodes, probes);
   auto errors = shot.ask_all<WriteError>([&](std::size_t i, auto done) {
     if (!nodes.has(core::node_at(static_cast<int>(i))) || !will_vote(probes[i].state)) return done({});
-    // The probe of a database has already checked for blocked writes.
-    if (probes[i].database) return shot.node(i).check_privileges(CheckAs::operator_user, std::move(done));
-    shot.node(i).check_writes(CheckAs::operator_user, std::move(done));
+    shot.node(i).check_writes(std::move(done));
   });
   for (std::size_t i = 0; i < probes.size(); ++i) {
     WriteError& error = errors[i];
@@ -73,6 +74,12 @@ void NodeProbe::fail(Cause why, std::string said) {
   state = unreachable ? GuardState::unreachable : GuardState::refused;
 }
 
+void NodeProbe::refuse_for_replicas(const core::ReplicaGroup& group) {
+  state = GuardState::refused;
+  write_error = {Cause::misconfigured, group.describe()};
+  lacks_replicas = true;
+}
+
 core::DeploymentSettings settings_of(const ClientOptions& options) {
   return {static_cast<std::uint8_t>(options.nodes.size()), options.max_ttl,
           core::Deployment(options.guard.deployment)};
@@ -116,6 +123,7 @@ MarkOrder mark_order(const NodeProbe& probe, const ClientOptions& options) {
   order.mark = {probe.found.server, reading.history, reading.lost, settings_of(options)};
   order.expected = probe.mark;
   order.receipt = probe.found.needed_receipt();
+  order.record = current_record(probe, options);
   order.grace = reading.needs_grace() ? options.guard.grace : core::Millis{0};
   order.settling = settling_of(probe, options);
   return order;
@@ -128,6 +136,20 @@ std::string message_of(Cause cause, std::string_view text) {
   std::string name(to_string(cause));
   std::replace(name.begin(), name.end(), '_', ' ');
   return text.empty() ? name : name.append(": ").append(text);
+}
+
+std::string_view to_string(InitOutcome outcome) {
+  switch (outcome) {
+    case InitOutcome::marked:
+      return "marked";
+    case InitOutcome::untouched:
+      return "untouched";
+    case InitOutcome::refused:
+      return "refused";
+    case InitOutcome::failed:
+      return "failed";
+  }
+  return "?";
 }
 
 std::string_view to_string(GuardState state) {

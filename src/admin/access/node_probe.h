@@ -11,6 +11,7 @@
 #include "admin/access/one_shot.h"
 #include "admin/base/server_version.h"
 #include "lock/core/guard/guard_facts.h"
+#include "lock/core/guard/replica_proof.h"
 #include "lock/core/guard/voters.h"
 #include "lock/net/socket/tls_context.h"
 #include "redlock/guard_admin.h"
@@ -26,6 +27,8 @@ struct WriteError {
 struct NodeProbe {
   // Records that the node could not be read. `said` is the error text.
   void fail(Cause why, std::string said);
+  // Records that the node's votes do not count, because too few of its replicas follow or keep up.
+  void refuse_for_replicas(const core::ReplicaGroup& group);
 
   std::string node;
   Cause cause = Cause::none;  // why the node could not be read; if set, the facts below are not known
@@ -50,6 +53,8 @@ struct NodeProbe {
   std::optional<std::chrono::sys_seconds> certificate_expiry;  // the earliest of these
   GuardState state = GuardState::unreachable;  // how a client with the same options treats the node
   bool database = false;                       // the node is a database, not a Redis server
+  bool wants_replica_proof = true;             // false with replica_proof=off
+  bool lacks_replicas = false;                 // `write_error` says so
   bool lacks_tables = false;
   bool blocked = false;    // another session has locked the table against writes
   bool unguarded = false;  // a database with lock=session, which stores no mark
@@ -71,9 +76,10 @@ struct NodeProbe {
 std::vector<NodeProbe> probe_nodes(OneShot& shot, const ClientOptions& options);
 // The second half of probe_nodes(): sets the names and states of nodes that NodeAdmin::probe() has read.
 void set_states(std::vector<NodeProbe>& probes, const ClientOptions& options, const net::Engine& engine);
-// Checks whether those of `nodes` that will vote also accept writes, and sets the state of each one that does
-// not.
-void check_writes(OneShot& shot, core::NodeSet nodes, std::vector<NodeProbe>& probes);
+// Infers whether those of `nodes` that will vote also accept writes, and whether their replicas keep up. Sets
+// the state of each one that does not.
+void check_writes(OneShot& shot, const ClientOptions& options, core::NodeSet nodes,
+                  std::vector<NodeProbe>& probes);
 // Whether a node in this state votes now, or will after settling.
 bool will_vote(GuardState state);
 // Returns the position of the node that has this URL or label. Error: invalid.
@@ -84,6 +90,8 @@ expected<std::vector<bool>, Error> find_nodes(const std::vector<std::string>& na
 // How a client's guard treats a node that answered, if the node is on the list of those that vote and is no
 // alias.
 GuardState state_of(const NodeProbe& probe, const ClientOptions& options);
+// What a client's guard would order that node to do, if anything.
+std::optional<core::GuardOrder> order_of(const NodeProbe& probe, const ClientOptions& options);
 // What a client would know about the list of the nodes that vote.
 core::Voters voters_of(const std::vector<NodeProbe>& probes, const ClientOptions& options,
                        const net::Engine& engine);

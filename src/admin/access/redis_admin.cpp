@@ -16,6 +16,7 @@
 #include "admin/base/verdict.h"
 #include "admin/base/wait_queue.h"
 #include "admin/rules/replacement.h"
+#include "lock/config/node_parameters.h"
 #include "lock/core/messages/holder_note.h"
 #include "lock/net/redis/redis_node.h"
 #include "lock/redis/codec.h"
@@ -138,12 +139,13 @@ void add_slot_facts(net::Slot& slot, NodeProbe& probe) {
 
 class RedisAdmin final : public NodeAdmin {
  public:
-  RedisAdmin(net::UvHost& host, core::Node node, std::uint32_t database, const ClientOptions& options)
+  RedisAdmin(net::UvHost& host, core::Node node, const NodeUrl& url, const ClientOptions& options)
       : host_(host),
         node_(node),
         link_(dynamic_cast<net::RedisNode&>(host.link(node))),
         slot_(link_.slot()),
-        database_(database),
+        database_(url.database),
+        wants_replica_proof_(options::wants_replica_proof(url)),
         prefix_(options.prefix),
         timeout_(options.connect_timeout) {}
 
@@ -228,7 +230,9 @@ class RedisAdmin final : public NodeAdmin {
   void probe(bool guarded, Done<NodeProbe> done) override {
     probe_server(
         link_, redis::Verifier(link_.tag()), guarded, timeout_,
-        [&link = link_, slot = slot_, database = database_, done = std::move(done)](NodeProbe found) {
+        [&link = link_, slot = slot_, database = database_, wants_proof = wants_replica_proof_, guarded,
+         timeout = timeout_, done = std::move(done)](NodeProbe found) {
+          found.wants_replica_proof = wants_proof;
           found.found.set_lock_space(database);
           found.found.naming = link.naming();
           found.certificates = link.certificate_chain();
@@ -237,12 +241,12 @@ class RedisAdmin final : public NodeAdmin {
                 std::ranges::min(found.certificates, {}, &net::CertificateDates::not_after).not_after;
           if (slot != nullptr) found.master = master_of(*slot);
           if (slot != nullptr && found.known()) add_slot_facts(*slot, found);
-          done(std::move(found));
+          guarded ? add_link_ages(link, std::move(found), timeout, done) : done(std::move(found));
         });
   }
 
-  void check_writes(CheckAs user, Done<WriteError> done) override {
-    check_redis_writes(host_, node_, prefix_, user, timeout_, std::move(done));
+  void check_writes(Done<WriteError> done) override {
+    check_redis_writes(host_, node_, prefix_, timeout_, std::move(done));
   }
 
   void read_clock(Done<ClockAnswer> done) override {
@@ -253,21 +257,22 @@ class RedisAdmin final : public NodeAdmin {
   }
 
   void write_mark(const MarkOrder& order, Done<MarkAnswer> done) override {
-    if (!order.reclaim && order.expected.empty() && link_.naming() != core::Naming::confirmed)
+    if (order.expected.empty() && link_.naming() != core::Naming::confirmed)
       return done({{}, true, Cause::other, std::string(core::kUnconfirmedServer)});
     const redis::Tag& tag = link_.tag();
     std::string resp;
     int replies = 1;
-    if (order.reclaim) {
-      redis::append_order(resp, tag, *order.reclaim);
+    if (order.as_client) {
+      redis::append_order(resp, tag, *order.as_client);
     } else if (order.reconfigure) {
       core::GuardOrder settling;
       settling.mark = order.mark;
       settling.grace = order.grace;
       settling.receipt = order.receipt;
+      settling.record = order.record;
       redis::append_order(resp, tag, settling, true);
       if (order.settles_anew) {
-        settling.settle = true;
+        settling.record.reset();
         settling.why = core::Why::endless;
         redis::append_order(resp, tag, settling, false);
         ++replies;
@@ -277,7 +282,7 @@ class RedisAdmin final : public NodeAdmin {
                            : redis::append_command(resp, {"SET", tag.key(redis::kVotersKey), order.voters});
       ++replies;
     } else {
-      redis::append_init(resp, tag, order.mark, order.expected, order.receipt);
+      redis::append_init(resp, tag, order.mark, order.expected, order.receipt, order.record);
     }
     send(resp, replies, [done = std::move(done)](const net::RawAnswer& answer) {
       if (answer.cause != Cause::none) return done({{}, false, answer.cause, redis::clean_text(answer.text)});
@@ -327,6 +332,7 @@ class RedisAdmin final : public NodeAdmin {
   net::RedisNode& link_;
   net::Slot* const slot_;  // null unless the node is a slot of a cluster
   const std::uint32_t database_;
+  const bool wants_replica_proof_;
   const std::string prefix_;
   const Millis timeout_;
 };
@@ -335,7 +341,7 @@ class RedisAdmin final : public NodeAdmin {
 
 std::unique_ptr<NodeAdmin> make_redis_admin(net::UvHost& host, core::Node node, const NodeUrl& url,
                                             const ClientOptions& options) {
-  return std::make_unique<RedisAdmin>(host, node, url.database, options);
+  return std::make_unique<RedisAdmin>(host, node, url, options);
 }
 
 }  // namespace redlock::admin

@@ -6,7 +6,9 @@
 #include <cstdint>
 #include <string_view>
 
+#include "admin/access/ask.h"
 #include "lock/redis/info.h"
+#include "lock/redis/replication/replica_wire.h"
 #include "redlock/name.h"
 
 namespace redlock::admin {
@@ -45,6 +47,8 @@ void read(const net::RawAnswer& answer, redis::Verifier& verifier, bool guarded,
       return value.type == redis::Value::Type::error;
     });
     probe.fail(found->reading.failed, error == values.end() ? "" : redis::clean_text(error->text));
+    if (error == values.begin() && probe.cause == Cause::permission)  // Redis 7.0 does not name the key
+      probe.text += "; the guard needs MGET on redlock:guard, redlock:settling and redlock:replicas";
     if (!probe.missing.empty())
       probe.text = core::describe_missing(probe.missing) + "; " + std::string(core::kMissingRemedy);
     return;
@@ -75,6 +79,22 @@ void probe_server(net::RedisNode& link, redis::Verifier verifier, bool guarded, 
              read(answer, verifier, guarded, probe);
              if (probe.answered && verifier.must_repeat())
                return probe_server(link, verifier, guarded, timeout, done);
+             done(std::move(probe));
+           });
+}
+
+void add_link_ages(net::RedisNode& link, NodeProbe probe, core::Millis timeout,
+                   std::function<void(NodeProbe)> done) {
+  core::ReplicaProof proof({}, {}, probe.wants_replica_proof);  // the times do not matter for this question
+  if (probe.known()) proof.verified(probe.found);
+  if (!proof.group().needs_ages()) return done(std::move(probe));
+  std::string resp;
+  redis::append_command(resp, {"CLIENT", "LIST", "TYPE", "replica"});
+  link.raw(resp, 1, timeout,
+           [probe = std::move(probe), done = std::move(done)](const net::RawAnswer& answer) mutable {
+             const bool is_listed = has_reply(answer, redis::Value::Type::bulk);
+             probe.found.reading.replication.ages = redis::read_link_ages(
+                 is_listed ? std::string_view(answer.values.front().text) : std::string_view());
              done(std::move(probe));
            });
 }

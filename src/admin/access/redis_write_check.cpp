@@ -1,3 +1,5 @@
+// Infers whether a Redis server would store a lock, for `status` and `doctor`, which change no data.
+//
 // Redis decides whether to accept a write command before it looks at the key. So a conditional write to a key
 // that does not exist meets the same obstacles as a lock: the ACL, MISCONF, NOREPLICAS, OOM and CLIENT PAUSE.
 #include <string>
@@ -5,6 +7,7 @@
 
 #include "admin/access/ask.h"
 #include "admin/access/redis_admin.h"
+#include "lock/client/interface/trial_vote.h"
 #include "lock/redis/info.h"
 #include "lock/redis/scripts.h"
 
@@ -15,12 +18,9 @@ bool is_denied(const redis::Value& reply) {
   return reply.type == redis::Value::Type::error && redis::cause_of_error(reply.text) == Cause::permission;
 }
 
-// Positions in lock_commands().
-constexpr std::size_t kSetReply = 0;
-constexpr std::size_t kGetReply = 1;
-
-bool denies(const net::RawAnswer& answer, std::size_t command) {
-  return answer.cause == Cause::none && is_denied(answer.values[command]);
+// SET is the first of lock_commands().
+bool denies_set(const net::RawAnswer& answer) {
+  return answer.cause == Cause::none && is_denied(answer.values.front());
 }
 
 Question writes_to(std::string_view key) {
@@ -79,11 +79,9 @@ struct WriteCheck {
   net::UvHost& host;
   core::Node node;
   core::Millis timeout;
-  CheckAs user;
   std::string own_key;
   std::string lock_key;
   NodeAdmin::Done<WriteError> done;
-  bool hides_own_key = false;
   WriteError denial{};
 
   void send(const Question& question, void (WriteCheck::*next)(const net::RawAnswer&)) {
@@ -92,15 +90,13 @@ struct WriteCheck {
   }
 
   void on_own_key(const net::RawAnswer& answer) {
-    if (!denies(answer, kSetReply)) return done(first_write_error(answer));
-    hides_own_key = denies(answer, kGetReply);
+    if (!denies_set(answer)) return done(first_write_error(answer));
     send(writes_to(lock_key), &WriteCheck::on_lock_key);
   }
 
   void on_lock_key(const net::RawAnswer& answer) {
     denial = first_write_error(answer);
-    const bool hides_both_keys = hides_own_key && denies(answer, kGetReply);
-    if (!denies(answer, kSetReply) || (user == CheckAs::lock_client && !hides_both_keys)) return done(denial);
+    if (!denies_set(answer)) return done(denial);
     send(read_only_check(own_key), &WriteCheck::on_facts);
   }
 
@@ -124,14 +120,14 @@ std::vector<std::vector<std::string_view>> lock_commands(std::string_view key) {
           {"EVALSHA", extend.sha1(), "1", key, "", "1", "0", "0"}};
 }
 
-void check_redis_writes(net::UvHost& host, core::Node node, const std::string& prefix, CheckAs user,
-                        core::Millis timeout, NodeAdmin::Done<WriteError> done) {
+void check_redis_writes(net::UvHost& host, core::Node node, const std::string& prefix, core::Millis timeout,
+                        NodeAdmin::Done<WriteError> done) {
   // Random, so that no lock has this name. Constant, so that error messages that quote it do not change.
-  static const std::string name = "redlock:line:check:" + host.random().token.to_string();
+  static const std::string name = std::string(client::kTrialKeys) + host.random().token.to_string();
   // A user may be limited to some of the lock names, which it cannot look up. So try a key of redlock's own
   // first.
-  WriteCheck{host, node, timeout, user, name, prefix + name, std::move(done)}.send(writes_to(name),
-                                                                                   &WriteCheck::on_own_key);
+  WriteCheck{host, node, timeout, name, prefix + name, std::move(done)}.send(writes_to(name),
+                                                                             &WriteCheck::on_own_key);
 }
 
 }  // namespace redlock::admin

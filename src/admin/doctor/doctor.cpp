@@ -21,15 +21,10 @@ std::vector<NodeFacts> gather_facts(const ClientOptions& options, OneShot& shot,
   auto conflicts = shot.ask_all<std::string>([&](std::size_t i, auto done) {
     probes[i].known() ? shot.node(i).table_conflict(std::move(done)) : done(std::string());
   });
-  auto clusters = shot.ask_all<std::string>([&](std::size_t i, auto done) {
-    const bool has_session_locks = probes[i].known() && probes[i].unguarded;
-    has_session_locks ? shot.node(i).multi_primary_cluster(std::move(done)) : done(std::string());
-  });
   std::vector<NodeFacts> nodes(probes.size());
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     nodes[i].probe = probes[i];
     nodes[i].table_conflict = std::move(conflicts[i]);
-    nodes[i].multi_primary_cluster = std::move(clusters[i]);
     nodes[i].missing_grants = std::move(grants[i]);
     nodes[i].clock = clocks[i];
     nodes[i].scan = std::move(scans[i]);
@@ -38,7 +33,7 @@ std::vector<NodeFacts> gather_facts(const ClientOptions& options, OneShot& shot,
   find_other_databases(options, shot, nodes);
   add_replica_facts(options, shot, nodes);
   nodes.front().long_locks = find_long_locks(shot, probes, options);
-  check_writes(shot, core::NodeSet::first(static_cast<int>(probes.size())), probes);
+  check_writes(shot, options, core::NodeSet::first(static_cast<int>(probes.size())), probes);
   for (std::size_t i = 0; i < nodes.size(); ++i) nodes[i].probe = std::move(probes[i]);
   return nodes;
 }

@@ -67,7 +67,7 @@ void check_hidden_replication(const NodeFacts& node, Findings& out);
 void check_backlog(const NodeFacts& node, Findings& out);
 void check_persistence(const NodeFacts& node, Findings& out);
 
-// In doctor_replicas.cpp: can a failover cause split brain?
+// In doctor_replicas.cpp: does a master have the replicas that it needs?
 void check_replicas(const NodeFacts& node, Findings& out);
 
 // In doctor_environment.cpp: clocks, round trips, permissions, and keys.

@@ -166,7 +166,7 @@ void check_unknown(const NodeFacts& node, Findings& out) {
             "specify the user to check with --lock-user NAME");
   if (!node.config_refusal.empty())
     out.add(Severity::note, "config-unknown", node,
-            "could not read the replication, persistence and backlog settings (" + node.config_refusal + ")",
+            "could not read the persistence and backlog settings (" + node.config_refusal + ")",
             "grant +config|get to the user that doctor connects as");
   if (!node.scan.permitted)
     out.add(Severity::note, "keys-unknown", node, "could not scan the node for lock keys",

@@ -31,11 +31,10 @@ using ServerConfig = std::map<std::string, std::string, std::less<>>;  // from C
 struct ReplicaFacts {
   std::string address;
   std::string replication;  // the reply to INFO replication
-  ServerConfig config;
 };
 
-// Why clients count a master's votes without proof that a replica follows it.
-enum class ProofExemption : std::uint8_t { none, wait_denied, wait_missing, turned_off };
+// Whether the lock user can run a command that the replica proof can do without.
+enum class CommandAccess : std::uint8_t { granted, denied, missing };
 
 struct NodeFacts {
   NodeProbe probe;
@@ -45,11 +44,12 @@ struct NodeFacts {
   ServerConfig config;
   core::Fencing fencing_ceiling = core::kNoFencing;  // see fencing_floor.lua
 
-  int known_replicas = 0;  // according to Sentinel or the cluster, including those that are down
+  int known_replicas = 0;  // according to Sentinel, including those that are down or chained
   std::vector<ReplicaFacts> replicas;
-  std::vector<std::string> unread_replicas;  // their addresses
-  std::string sentinel_refusal;              // why no Sentinel listed the replicas
-  ProofExemption proof_exemption = ProofExemption::none;
+  std::vector<std::string> unread_replicas;            // their addresses
+  std::string sentinel_refusal;                        // why no Sentinel listed the replicas
+  CommandAccess wait_access = CommandAccess::granted;  // also if it is not known, or not needed
+  CommandAccess client_list_access = CommandAccess::granted;
 
   LongLocks long_locks;  // of the deployment, so only the first node has them
 
@@ -62,10 +62,9 @@ struct NodeFacts {
   std::string acl_refusal;
   std::string missing_grants;  // how to grant the privileges that the lock user lacks
   std::string limited_keys;    // the pattern of the lock keys, if the lock user may not access all of them
-  bool lacks_adoption_keys = false;   // its user may acquire locks, but not the adoption lock
-  std::string table_conflict;         // see NodeAdmin::table_conflict()
-  std::string multi_primary_cluster;  // see NodeAdmin; read only for session locks
-  bool open = false;                  // the node serves clients without a password
+  bool lacks_adoption_keys = false;  // its user may acquire locks, but not the adoption lock
+  std::string table_conflict;        // see NodeAdmin::table_conflict()
+  bool open = false;                 // the node serves clients without a password
   int connections = 0;
   int max_connections = 0;                     // 0: not known
   std::vector<std::uint32_t> other_databases;  // that the user may select, and that have our deployment

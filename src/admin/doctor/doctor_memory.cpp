@@ -52,12 +52,21 @@ void report_refusal(const NodeFacts& node, Findings& out) {
   if (!probe.missing.empty())
     return out.add(Severity::error, "refused", node, core::describe_missing(probe.missing),
                    std::string(core::kMissingRemedy));
+  if (probe.lacks_replicas) {
+    const std::string& refusal = probe.write_error.text;  // the problem, and after a semicolon the cure
+    const std::size_t end = refusal.find("; ");
+    if (end != std::string::npos)
+      return out.add(Severity::error, "refused", node, refusal.substr(0, end), refusal.substr(end + 2));
+  }
   if (probe.blocked)
     return out.add(
         Severity::error, "refused", node, probe.text,
         "terminate the session that is blocking the lock table, or move the locks to a separate database");
   if (probe.database && probe.write_error.cause == Cause::permission)
     return;  // reported as missing-privileges
+  if (probe.database && probe.write_error.cause == Cause::misconfigured)
+    return out.add(Severity::error, "refused", node, probe.write_error.text,
+                   "check the database's replicas; locks resume as soon as it commits again");
   if (probe.write_error.cause != Cause::none)
     return out.add(Severity::error, "refused", node, probe.write_error.text,
                    remedy_of_write_error(probe.write_error.cause));
@@ -78,8 +87,8 @@ void report_unmarked(const NodeFacts& node, Findings& out) {
         "--print-sql'");
   out.add(Severity::warning, "guard-unmarked", node,
           "the node is new or has lost its data, and will be quarantined on first use",
-          "for a new deployment, run 'redlock init'; otherwise, wait for the quarantine. For development "
-          "only, add dev=true");
+          "run 'redlock init', which starts the quarantine and waits for its end. For development only, add "
+          "dev=true");
 }
 
 void report_evicting(const NodeFacts& node, Findings& out) {
@@ -100,7 +109,8 @@ void report_quarantine(const NodeFacts& node, Findings& out) {
     return add(Severity::note, "settling", "the node is settling (quarantined) and cannot vote yet",
                "'redlock status' shows the remaining time");
   add(Severity::warning, "guard-changed",
-      "the node was restarted or promoted, or may have evicted keys; it will be quarantined on next use",
+      "the node was restarted, promoted or left by its replicas, or may have evicted keys; it will be "
+      "quarantined on next use",
       "the node will vote again after its quarantine");
 }
 
@@ -112,10 +122,9 @@ void check_lock_permissions(const NodeFacts& node, Findings& out) {
   if (!node.missing_grants.empty())
     out.add(Severity::error, "missing-privileges", node,
             "the user lacks the privileges required to acquire locks", node.missing_grants);
-  if (node.lacks_adoption_keys)  // a note, since a warning would change the exit code of a working deployment
+  if (node.lacks_adoption_keys)  // a note, since most deployments never adopt a lease
     out.add(Severity::note, "adoption-keys", node,
-            "the user may not access the keys redlock:adoption:*, so a user who may could adopt the same "
-            "lease at the same time",
+            "the user may not access the keys redlock:adoption:*, so it cannot adopt leases",
             "add ~redlock:adoption:* to the user's permissions (ACL)");
   if (!node.limited_keys.empty())
     out.add(Severity::note, "limited-user", node,

@@ -1,5 +1,5 @@
-// Checks for `redlock doctor`: does a database number, a mistyped prefix or the choice of a cluster member
-// separate this client's locks from those of the other clients?
+// Checks for `redlock doctor`: does a database number or a mistyped prefix separate this client's locks from
+// those of the other clients?
 #include <algorithm>
 #include <cstdint>
 #include <string>
@@ -65,13 +65,6 @@ void check_lock_space(const std::vector<NodeFacts>& nodes, Findings& out) {
       out.add(Severity::warning, "other-database", nodes[i],
               redis::other_database_problem(out.urls[i].database, other, out.options.guard.deployment),
               std::string(redis::kOtherDatabaseRemedy));
-  for (const NodeFacts& node : nodes)
-    if (!node.multi_primary_cluster.empty())
-      out.add(Severity::warning, "multi-primary", node,
-              "the server is a member of a " + node.multi_primary_cluster +
-                  " cluster, which does not replicate session locks: clients of different members can hold "
-                  "the same lock",
-              "connect all clients to the same member, without load balancing or automatic failover");
 }
 
 }  // namespace redlock::admin

@@ -7,10 +7,11 @@
 #include <chrono>
 #include <cstdint>
 
-#include "admin/doctor/replica_counts.h"
+#include "admin/access/replica_view.h"
 #include "lock/config/default_ttl.h"
 #include "lock/core/api/lease_survival.h"
 #include "lock/core/vote/quorum.h"
+#include "lock/redis/info.h"
 
 namespace redlock::admin {
 namespace {
@@ -18,7 +19,7 @@ namespace {
 using core::duration_text;
 using core::Millis;
 
-enum class ServerEvent : std::uint8_t { restart, planned_failover, failover };
+enum class ServerEvent : std::uint8_t { restart, replica_restart, planned_failover, failover };
 
 constexpr Millis kNeverVotes = Millis::max();
 
@@ -42,6 +43,30 @@ bool share_server(const NodeFacts& one, const NodeFacts& other) {
   return &one == &other || (one.probe.found.reading.ownership && one.probe.run_id == other.probe.run_id);
 }
 
+// The min-replicas-to-write that is in effect. The replicas are taken to have the same.
+int minimum_for_writes(const NodeFacts& node) {
+  if (!node.probe.found.reading.replication.has_minimum) return 0;
+  return redis::parse_number<int>(node.setting("min-replicas-to-write")).value_or(1);
+}
+
+// Whether a replica can be promoted now, and would then have enough replicas of its own to vote. After a
+// planned failover, the former master is one of them.
+bool has_voting_successor(const NodeFacts& node, const core::ReplicaGroup& group, bool is_planned) {
+  const core::Reading& reading = node.probe.found.reading;
+  const int following =
+      reading.replication.links.empty() ? reading.replicas : reading.replication.following();
+  const auto is_barred = [](const ReplicaFacts& replica) {
+    return redis::info_field(replica.replication, "slave_priority") == "0";
+  };
+  if (following <= std::ranges::count_if(node.replicas, is_barred)) return false;
+  // Redis 6 does not show that a server has received data, so its only replica cannot become an heir.
+  const Product& product = node.probe.product;
+  const bool has_heir =
+      group.size() == 1 && !(product.name == "redis" && read_version(product.version) < Version{{7, 0, 0}});
+  return (is_planned ? following : following - 1) >=
+         std::max(has_heir ? 0 : group.needed(), minimum_for_writes(node));
+}
+
 // How a node comes back from an event on its server.
 struct Recovery {
   Millis quarantine{0};
@@ -49,11 +74,12 @@ struct Recovery {
   bool needs_replica = false;  // the node stays down until another server joins it
 };
 
-// Empty if the event cannot happen to this node.
+// Empty if the event cannot happen to this node, or does not stop it from voting.
 std::optional<Recovery> recovery_from(ServerEvent event, const NodeFacts& node,
                                       const ClientOptions& options) {
   const core::Reading& reading = node.probe.found.reading;
-  const int replicas = std::max<int>(reading.replicas, node.known_replicas);
+  const core::ReplicaGroup group = replica_proof_of(node.probe, options).group();
+  const int replicas = std::max({int{reading.replicas}, group.size(), node.known_replicas});
   const auto quarantine = [&](bool with_grace) {
     return core::settle_time(options.max_ttl, with_grace ? options.guard.grace : Millis{0});
   };
@@ -62,12 +88,17 @@ std::optional<Recovery> recovery_from(ServerEvent event, const NodeFacts& node,
     return Recovery{node.probe.database ? Millis{0} : quarantine(replicas > 0 || reading.needs_grace()),
                     !reading.has_witnesses() && (replicas > 0 || was_promoted || reading.ownership)};
   }
+  if (event == ServerEvent::replica_restart) {
+    if (group.needed() == 0 || group.following() > std::max(group.needed(), minimum_for_writes(node)))
+      return std::nullopt;
+    return Recovery{group.following() > group.needed() ? Millis{0} : quarantine(true)};
+  }
   const bool hides_replicas = node.probe.database || reading.history == core::kHiddenHistory;
   if (replicas == 0 && !hides_replicas) return std::nullopt;
   const bool is_planned = event == ServerEvent::planned_failover;
   const bool is_handed_over = is_planned && (reading.has_witnesses() || (reading.ownership && replicas == 1));
   return Recovery{quarantine(true), !is_handed_over,
-                  !hides_replicas && !has_writable_successor(node, is_planned)};
+                  !hides_replicas && !has_voting_successor(node, group, is_planned)};
 }
 
 // What an event costs, if it hits the server that is needed most.
@@ -132,7 +163,7 @@ MaintenanceCost with_spare_node(std::string_view event, Millis ttl, const Outage
 
 std::string pause_text(const Outage& outage) {
   if (outage.awaits_replica)
-    return "too few replicas would remain to accept writes, so the node is down until its former master "
+    return "too few replicas would remain, so the node is down until its former master "
            "returns or a replica is added; no new locks until about " +
            seconds_text(outage.pause) + " after that";
   if (outage.pause > Millis{0})
@@ -162,13 +193,37 @@ MaintenanceCost without_spare_node(std::string_view event, Millis ttl, const Out
   cost.what =
       pause_text(outage) + "; leases with a TTL of " + duration_text(ttl) +
       (survived == Millis{0} ? " can be lost" : " survive " + duration_text(survived) + " of downtime");
-  if (outage.awaits_replica) cost.remedy = "keep more replicas running than min-replicas-to-write requires; ";
+  if (outage.awaits_replica)
+    cost.remedy =
+        "keep two replicas running, and remove min-replicas-to-write, which locks do not need and which "
+        "stops all writes while replicas are missing; ";
   if (survived < core::kUsualDowntime) {
     cost.advised_ttl = core::ttl_to_survive(core::kUsualDowntime, grace);
     cost.remedy += "use a TTL of " + duration_text(*cost.advised_ttl) + ", with a max_ttl that permits it; ";
   }
   cost.remedy += "the TTL must be at least " + duration_text(core::ttl_to_survive(Millis{0}, grace)) +
                  " plus twice the downtime, which includes detecting a crash";
+  return cost;
+}
+
+constexpr std::string_view kReplicaRestart = "replica restart";
+
+// The master cannot tell a replica that is down from one that was promoted. Holders need no grace, since they
+// stay with the same server.
+MaintenanceCost cost_of_replica_restart(Millis ttl, const Outage& outage) {
+  if (!outage.stops_locking)
+    return {.event = kReplicaRestart,
+            .ttl = ttl,
+            .what = "no pause, and no lease is lost",
+            .remedy = "restart one replica at a time, and wait until it has caught up"};
+  MaintenanceCost cost = without_spare_node(kReplicaRestart, ttl, outage, Millis{0});
+  cost.what =
+      "no new locks while the replica is away" +
+      (outage.pause > Millis{0} ? ", and for about " + seconds_text(outage.pause) + " after it is back"
+                                : "") +
+      "; leases with a TTL of " + duration_text(ttl) + " can be lost after " +
+      duration_text(*cost.max_downtime) + "; a rolling patch pauses locking from its first restart on";
+  cost.remedy = "keep one more replica running than the master needs, which means two replicas or none";
   return cost;
 }
 
@@ -203,6 +258,11 @@ std::vector<MaintenanceCost> forecast(const ClientOptions& options, const std::v
     return cost;
   };
   std::vector costs{cost_of("restart", restart)};
+  const auto needs_replicas = [&](const NodeFacts& node) {
+    return replica_proof_of(node.probe, options).is_needed();
+  };
+  if (std::ranges::any_of(nodes, needs_replicas))
+    costs.push_back(cost_of_replica_restart(ttl, worst_outage(ServerEvent::replica_restart, options, nodes)));
   if (!failover.is_possible) return costs;
   const bool planning_helps = planned.stops_locking != failover.stops_locking ||
                               planned.needs_grace != failover.needs_grace ||

@@ -12,8 +12,9 @@
 namespace redlock::admin {
 
 struct MaintenanceCost {
-  std::string_view event;  // "restart", "failover", or "planned failover" if that costs less
-  core::Millis pause{0};   // without new locks, after the node accepts writes again
+  std::string_view
+      event;  // "restart", "replica restart", "failover", or "planned failover" if that costs less
+  core::Millis pause{0};  // without new locks, after the node accepts writes again
   core::Millis ttl{0};
   std::optional<core::Millis> max_downtime{};  // that such leases survive; empty: any
   std::optional<core::Millis> advised_ttl{};   // set if they do not survive core::kUsualDowntime

@@ -13,15 +13,15 @@
 
 #include "admin/access/ask.h"
 #include "admin/access/redis_admin.h"
+#include "admin/access/replica_view.h"
 #include "admin/doctor/acl_rules.h"
 #include "admin/doctor/doctor_facts.h"
-#include "lock/config/node_parameters.h"
 #include "lock/config/redis_parameters.h"
 #include "lock/core/messages/holder_note.h"
 #include "lock/redis/codec.h"
 #include "lock/redis/holder_note.h"
 #include "lock/redis/info.h"
-#include "lock/redis/replication/replica_layout.h"
+#include "lock/redis/replication/replica_wire.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
 
@@ -30,9 +30,13 @@ namespace {
 
 using Type = redis::Value::Type;
 
-constexpr std::array<std::string_view, 8> kConfig = {
-    "min-replicas-to-write", "min-replicas-max-lag", "appendonly", "appendfsync",
-    "repl-backlog-ttl",      "io-threads",           "maxclients", "cluster-require-full-coverage"};
+constexpr std::array<std::string_view, 7> kConfig = {"min-replicas-to-write",
+                                                     "appendonly",
+                                                     "appendfsync",
+                                                     "repl-backlog-ttl",
+                                                     "io-threads",
+                                                     "maxclients",
+                                                     "cluster-require-full-coverage"};
 // `redlock doctor` reads the remaining TTL of at most this many keys per node. A problem usually affects many
 // keys, so a sample finds it.
 constexpr std::size_t kMaxKeys = 2000;
@@ -99,6 +103,15 @@ void read_user(const net::RawAnswer& answer, NodeFacts& node) {
       node.dangerous->emplace_back(each.arguments.front());
 }
 
+// `command` is WAIT, or CLIENT for its subcommand LIST.
+bool allows_proof_command(std::string_view rules, std::string_view command, const Product& product) {
+  const bool is_before_7 = read_version(product.version) < Version{{7, 0, 0}};
+  if (command == "WAIT")
+    return allowed_by_rules(rules, "wait", {"slow", is_before_7 ? "keyspace" : "connection"});
+  return allowed_by_rules(rules, "client|list", {}) ||
+         allowed_by_rules(rules, "client", {"admin", "slow", "dangerous", "connection"});
+}
+
 bool is_refused_by_acl(const net::RawAnswer& answer, std::size_t at) {
   return has_reply(answer, Type::error, at) &&
          redis::cause_of_error(answer.values[at].text) == Cause::permission;
@@ -130,7 +143,9 @@ class Gathering {
     ask_connections();
     ask_permissions(lock_user);
     lock_user.empty() ? ask_own_prefix_access() : ask_lock_permissions();
-    lock_user.empty() ? ask_own_wait_access() : ask_wait_permission();
+    // This WAIT returns at once.
+    ask_proof_command({"WAIT", "0", "1"}, lock_user, &NodeFacts::wait_access);
+    ask_proof_command({"CLIENT", "LIST", "TYPE", "replica"}, lock_user, &NodeFacts::client_list_access);
     check_open();
   }
 
@@ -269,6 +284,7 @@ class Gathering {
       for (const std::string& key : {tagged(node, options_.prefix + "name"), tagged(node, "redlock:guard")})
         for (const auto& command : lock_commands(key)) add_dry_run(question, node.user, command);
       add_dry_run(question, node.user, {"PTTL", tagged(node, "redlock:adoption:0")});
+      add_dry_run(question, node.user, {"SET", tagged(node, redis::kReplicasKey), ""});
     };
     const auto commands = lock_commands({});
     for (const auto& [node, answer] : ask_each(dry_runs)) {
@@ -285,51 +301,33 @@ class Gathering {
       if (!denied.empty())
         node.missing_grants =
             printable("allow the user " + node.user + " to run " + denied + " on the keys " + keys);
+      else if (options_.guard.enabled && has_reply(answer, Type::bulk, 2 * commands.size() + 1))
+        node.missing_grants = printable("add ~" + tagged(node, redis::kReplicasKey) +
+                                        " to the permissions (ACL) of the user " + node.user);
     }
   }
 
-  // Adds a WAIT that returns at once, but only where clients send one too, since a proxy may disconnect on
-  // it.
-  bool add_wait(NodeFacts& node, Question& question) const {
-    const bool requires_replicas = redis::read_replica_layout(node.probe.replication).min_replicas != 0;
-    if (!options_.guard.enabled || !requires_replicas || node.probe.found.reading.has_witnesses())
-      return false;
-    if (!options::wants_replica_proof(url_of(node))) {
-      node.proof_exemption = ProofExemption::turned_off;
-      return false;
-    }
-    question.add({"WAIT", "0", "1"});
-    return true;
-  }
-
-  // A user who may not run scripts takes no locks, and so does not need WAIT.
-  void ask_own_wait_access() {
-    const auto wait = [this](NodeFacts& node, Question& question) {
-      if (add_wait(node, question)) question.add({"EVAL", "return 0", "0"});
-    };
-    for (const auto& [node, answer] : ask_each(wait)) {
-      if (is_unknown_command(answer)) node.proof_exemption = ProofExemption::wait_missing;
-      if (is_refused_by_acl(answer, 0) && !is_refused_by_acl(answer, 1))
-        node.proof_exemption = ProofExemption::wait_denied;
-    }
-  }
-
-  void ask_wait_permission() {
-    const auto wait = [this](NodeFacts& node, Question& question) {
-      if (!add_wait(node, question)) return;
-      if (node.acl_refusal.empty())  // ACL DRYRUN has worked
-        add_dry_run(question, node.user, {"WAIT", "0", "1"});
+  // Sends the command only where clients send it too, since a proxy may disconnect on it. Without
+  // `lock_user`, a user who may not run scripts takes no locks, and so does not need the command.
+  void ask_proof_command(const std::vector<std::string_view>& command, const std::string& lock_user,
+                         CommandAccess NodeFacts::*access) {
+    const auto make = [&](const NodeFacts& node, Question& question) {
+      if (replica_proof_of(node.probe, options_).group().needed() == 0) return;
+      question.add(command);
+      if (lock_user.empty())
+        question.add({"EVAL", "return 0", "0"});
+      else if (node.acl_refusal.empty())  // ACL DRYRUN has worked
+        add_dry_run(question, node.user, command);
       else
         question.add({"ACL", "GETUSER", node.user});
     };
-    for (const auto& [node, answer] : ask_each(wait)) {
-      const bool is_before_7 = read_version(node.probe.product.version) < Version{{7, 0, 0}};
+    for (const auto& [node, answer] : ask_each(make)) {
       const auto rules = command_rules(answer, 1);
-      const bool is_denied =
-          rules ? !allowed_by_rules(*rules, "wait", {"slow", is_before_7 ? "keyspace" : "connection"})
-                : has_reply(answer, Type::bulk, 1);
-      if (is_denied) node.proof_exemption = ProofExemption::wait_denied;
-      if (is_unknown_command(answer)) node.proof_exemption = ProofExemption::wait_missing;
+      const bool is_denied = lock_user.empty() ? is_refused_by_acl(answer, 0) && !is_refused_by_acl(answer, 1)
+                             : rules ? !allows_proof_command(*rules, command.front(), node.probe.product)
+                                     : has_reply(answer, Type::bulk, 1);
+      if (is_denied) node.*access = CommandAccess::denied;
+      if (is_unknown_command(answer)) node.*access = CommandAccess::missing;
     }
   }
 

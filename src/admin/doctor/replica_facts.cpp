@@ -1,14 +1,11 @@
-// Finds the replicas that a master does not list, because they are down or follow another replica, and reads
-// the settings that a replica would apply after its promotion.
+// Finds the replicas that a master does not list, because they are down or follow another replica,
+// and reads which of them can be promoted.
 //
 // Only replicas that a Sentinel can reach are contacted. Clients would send them the password after a
 // failover anyway, whereas an address from a master's INFO may belong to a stranger in our own network.
-#include <algorithm>
-#include <array>
 #include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 #include <utility>
 
 #include "admin/access/ask.h"
@@ -16,14 +13,11 @@
 #include "lock/net/discovery/sentinel_query.h"
 #include "lock/net/redis/redis_node.h"
 #include "lock/os/clocks.h"
-#include "lock/redis/replication/replica_layout.h"
+#include "lock/redis/replication/replica_wire.h"
 #include "redlock/node_url.h"
 
 namespace redlock::admin {
 namespace {
-
-constexpr std::array<std::string_view, 2> kReplicaSettings = {"min-replicas-to-write",
-                                                              "min-replicas-max-lag"};
 
 net::SentinelAnswer ask_sentinels(OneShot& shot, std::size_t node) {
   constexpr core::Millis kTick{20};
@@ -55,14 +49,10 @@ std::optional<ReplicaFacts> read_replica(const ClientOptions& options, const Nod
   }
   auto shot = OneShot::open_read_only(direct);
   if (!shot) return std::nullopt;
-  Question question;
-  for (const auto name : kReplicaSettings) question.add({"CONFIG", "GET", name});
-  const auto answer = ask_all(*shot, question.add({"INFO", "replication"}), options.connect_timeout).front();
-  if (!has_reply(answer, redis::Value::Type::bulk, kReplicaSettings.size())) return std::nullopt;
-  ReplicaFacts facts{replica.label(), answer.values.back().text, {}};
-  for (const redis::Value& reply : answer.values)
-    if (reply.items.size() == 2) facts.config[reply.items[0].text] = reply.items[1].text;
-  return facts;
+  const auto answer =
+      ask_all(*shot, Question().add({"INFO", "replication"}), options.connect_timeout).front();
+  if (!has_reply(answer, redis::Value::Type::bulk)) return std::nullopt;
+  return ReplicaFacts{replica.label(), answer.values.front().text};
 }
 
 void add_sentinel_replicas(const ClientOptions& options, OneShot& shot, std::size_t index, NodeFacts& node) {
@@ -88,33 +78,12 @@ void add_sentinel_replicas(const ClientOptions& options, OneShot& shot, std::siz
   node.known_replicas = static_cast<int>(known.size());
 }
 
-// In the reply to CLUSTER NODES, each line begins with a member's ID, and a replica's line also has its
-// master's.
-int count_cluster_replicas(std::string_view members) {
-  const auto myself = members.find(" myself,");
-  if (myself == std::string_view::npos) return 0;
-  const auto line = members.substr(members.rfind('\n', myself) + 1);
-  const std::string master = ' ' + std::string(line.substr(0, line.find(' '))) + ' ';
-  int count = 0;
-  for (auto at = members.find(master); at != std::string_view::npos; at = members.find(master, at + 1))
-    ++count;
-  return count;
-}
-
 }  // namespace
 
 void add_replica_facts(const ClientOptions& options, OneShot& shot, std::vector<NodeFacts>& nodes) {
-  std::vector<Question> questions(nodes.size());
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
-    if (!nodes[i].probe.known()) continue;
-    const auto transport = shot.engine().urls()[i].transport;
-    if (transport == NodeUrl::Transport::sentinel) add_sentinel_replicas(options, shot, i, nodes[i]);
-    if (transport == NodeUrl::Transport::cluster) questions[i].add({"CLUSTER", "NODES"});
-  }
-  const auto answers = ask(shot, questions, options.connect_timeout);
   for (std::size_t i = 0; i < nodes.size(); ++i)
-    if (has_reply(answers[i], redis::Value::Type::bulk))
-      nodes[i].known_replicas = count_cluster_replicas(answers[i].values.front().text);
+    if (nodes[i].probe.known() && shot.engine().urls()[i].transport == NodeUrl::Transport::sentinel)
+      add_sentinel_replicas(options, shot, i, nodes[i]);
 }
 
 }  // namespace redlock::admin

@@ -3,7 +3,8 @@
 // A held lock has a key on a quorum q of the N nodes. So any N - q + 1 nodes together have a key of every
 // held lock, and the other nodes need not be searched. The search uses the nodes that answer first. If one of
 // them fails, another takes its place, and is searched from the beginning. A leftover key may be on any
-// single node, so `redlock break` searches all of them.
+// single node, so `redlock break` searches all of them. A node that cannot vote may have lost keys, so it
+// counts as failed, but the keys that it has are kept.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -11,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/access/absence.h"
 #include "admin/access/key_probe.h"
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
@@ -63,6 +65,7 @@ class Search {
   void step(std::size_t i, const std::string& from);
   void fail(std::size_t i, Cause cause, const std::string& text);
   bool is_over();
+  bool reject_doubtful_nodes();
   void report_progress() const;
   [[nodiscard]] std::size_t count(Phase phase) const;
   [[nodiscard]] FoundLocks result();
@@ -133,6 +136,22 @@ bool Search::is_over() {
   return count(Phase::searching) == 0 && count(Phase::greeted) == 0;
 }
 
+// Returns whether there were any.
+bool Search::reject_doubtful_nodes() {
+  const core::NodeSet searched =
+      core::NodeSet::first(static_cast<int>(nodes_.size())).where([&](core::Node node) {
+        return nodes_[core::position(node)].phase == Phase::searched;
+      });
+  const Doubts doubts = ask_for_doubts(shot_, options_, searched);
+  const core::NodeSet doubtful =
+      searched.where([&](core::Node node) { return doubts[core::position(node)].has_value(); });
+  doubtful.each([&](core::Node node) {
+    const NodeKey& doubt = *doubts[core::position(node)];
+    fail(core::position(node), doubt.cause, doubt.text);
+  });
+  return !doubtful.empty();
+}
+
 // Reports the node that has most keys left, since its search will end last.
 void Search::report_progress() const {
   if (!call_.progress) return;
@@ -146,7 +165,7 @@ void Search::report_progress() const {
 
 FoundLocks Search::result() {
   FoundLocks found;
-  found.complete = count(Phase::searched) >= needed_;
+  found.complete = count(Phase::searched) >= needed_ && !call_.stop.stop_requested();
   std::vector<std::string> keys;
   for (SearchedNode& node : nodes_) {
     if (node.phase != Phase::greeted && node.phase != Phase::up)
@@ -164,7 +183,9 @@ FoundLocks Search::result() {
 
 FoundLocks Search::run() {
   for (std::size_t i = 0; i < nodes_.size(); ++i) greet(i);
-  while (!shot_.engine().run_until([this] { return is_over(); }, kProgressEvery)) report_progress();
+  do {
+    while (!shot_.engine().run_until([this] { return is_over(); }, kProgressEvery)) report_progress();
+  } while (!call_.stop.stop_requested() && reject_doubtful_nodes());
   return result();
 }
 

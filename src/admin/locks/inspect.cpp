@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "admin/access/absence.h"
 #include "admin/access/key_probe.h"
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
@@ -107,10 +108,26 @@ class Inspector {
     auto inspections = probe_keys(*shot_, options_, names, before, await_);
     note_silent_nodes(inspections.back(), before);
     describe_holders(*shot_, options_.prefix, inspections);
+    if (await_ == Await::all) doubt_missing_keys(inspections);
     return inspections;
   }
 
  private:
+  // Held locks need no further request.
+  void doubt_missing_keys(std::vector<Inspection>& inspections) {
+    const auto is_open = [](const Inspection& lock) { return lock.verdict != Verdict::held; };
+    if (std::ranges::none_of(inspections, is_open)) return;
+    const auto has_answered_any = [&](core::Node node) {
+      return std::ranges::any_of(inspections, [&](const Inspection& lock) {
+        return has_answered(lock.nodes[core::position(node)]);
+      });
+    };
+    const Doubts doubts = ask_for_doubts(
+        *shot_, options_, core::NodeSet::first(static_cast<int>(shot_->size())).where(has_answered_any));
+    for (Inspection& lock : inspections)
+      if (is_open(lock)) apply_doubts(doubts, lock);
+  }
+
   // Sends a request to each node that is left out, without waiting for the answer. A node that answers is
   // included again.
   void ask_silent_nodes(const std::string& key) {

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/access/absence.h"
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
 #include "admin/base/unanswered.h"
@@ -22,7 +23,8 @@ class LeaderPoll {
  public:
   expected<void, Error> open(const ClientOptions& options, std::string_view name) {
     if (auto valid = LockName::make(std::string(name)); !valid) return unexpected<Error>(valid.error());
-    auto shot = OneShot::open_read_only(options::with_split_nodes(options));
+    options_ = options::with_split_nodes(options);
+    auto shot = OneShot::open_read_only(options_);
     if (!shot) return unexpected<Error>(std::move(shot.error()));
     key_ = options.prefix + std::string(name);
     nodes_.resize(shot->size());
@@ -43,7 +45,8 @@ class LeaderPoll {
     Inspection lock;
     for (const Polled& node : nodes_) lock.nodes.push_back(node.key);
     set_verdict(lock);
-    if (lock.verdict == Verdict::uncertain) return unexpected<Error>(unanswered(reports()));
+    if (lock.verdict != Verdict::held) apply_doubts(doubts(), lock);
+    if (lock.verdict == Verdict::uncertain) return unexpected<Error>(unanswered(reports(lock)));
     // Readers and permit holders do not lead, and a key without expiry is not a lock.
     if (lock.verdict != Verdict::held || !lock.holders.empty() || !lock.time_left) return std::nullopt;
     // Keep what is known about the same leader, since a node may lose its note or still have an earlier one.
@@ -60,6 +63,7 @@ class LeaderPoll {
     std::optional<HolderInfo> info{};  // about key.owner
     bool has_answered = false;
     bool is_asked = false;
+    std::optional<NodeProbe> probe{};  // read after `key`, if that is missing
   };
 
   void ask(std::size_t n) {
@@ -68,15 +72,26 @@ class LeaderPoll {
       const auto finish = [this, n, key](const std::vector<HolderAnswer>& found) {
         nodes_[n] = {key, found.empty() ? std::nullopt : found.front().holders.front(), true};
       };
+      if (key.state == KeyState::free && options_.guard.enabled)
+        return node.verify([this, n, key](NodeProbe probe) {
+          nodes_[n] = {key, {}, true, false, std::move(probe)};
+        });
       if (key.state != KeyState::held || !key.holders.empty()) return finish({});
       node.describe({HolderQuestion{key_, {key.owner}}}, finish);
     });
   }
 
-  std::vector<NodeReport> reports() {
+  Doubts doubts() {
+    std::vector<NodeProbe> probes(nodes_.size());
+    for (std::size_t n = 0; n < nodes_.size(); ++n)
+      nodes_[n].probe ? void(probes[n] = *nodes_[n].probe) : probes[n].fail(Cause::timed_out, {});
+    return doubts_of(std::move(probes), options_, shot_->engine());
+  }
+
+  std::vector<NodeReport> reports(const Inspection& lock) {
     std::vector<NodeReport> all;
     for (const std::string& label : shot_->engine().labels()) {
-      const NodeKey& key = nodes_[all.size()].key;
+      const NodeKey& key = lock.nodes[all.size()];
       const Cause answer = key.state == KeyState::free ? Cause::missing : Cause::held;
       all.push_back({label, key.state == KeyState::unreachable ? Vote::unknown : Vote::refused,
                      key.cause == Cause::none ? answer : key.cause, key.text, key.elapsed, key.time_left});
@@ -84,6 +99,7 @@ class LeaderPoll {
     return all;
   }
 
+  ClientOptions options_;
   std::string key_;
   std::vector<Polled> nodes_;
   Leader leader_;

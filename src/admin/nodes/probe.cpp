@@ -1,7 +1,7 @@
 // The library's part of `redlock probe`. An ordinary client runs, and its guard makes the node settle and
 // decides whether it votes. But this client may write to one server only, and only after a *survey* of all
 // nodes has found no problem. The survey is that of `redlock status`, and also explains why a node does not
-// vote. It can only turn the guard's yes into a no.
+// vote. It can only turn the guard's yes into a no. So can the trial vote, which comes last.
 #include "redlock/probe.h"
 
 #include <algorithm>
@@ -11,6 +11,7 @@
 
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
+#include "admin/nodes/trial_votes.h"
 #include "lock/config/node_url_list.h"
 #include "lock/core/guard/eviction_advice.h"
 #include "lock/core/guard/voter_list.h"
@@ -88,16 +89,20 @@ std::string refusal_of_identity(const std::vector<NodeProbe>& probes, std::size_
 
 class NodeWatch {
  public:
-  NodeWatch(OneShot shot, std::size_t ours, const ClientOptions& options, const ProbeOptions& call)
+  NodeWatch(OneShot shot, std::size_t ours, const ClientOptions& options, const ProbeOptions& call,
+            std::optional<Token>& trial_id)
       : options_(options), call_(call), ours_(ours), shot_(std::move(shot)) {
-    shot_.engine().host().client().set_guard_hooks(
+    net::UvHost& host = shot_.engine().host();
+    if (!trial_id) trial_id = host.random().token;
+    host.client().admit(trials_.emplace(host, *trial_id));
+    host.client().set_guard_hooks(
         {[this](core::Node to, core::ServerId server) {
            const bool allowed = addresses_.has(to) && approved_ == server;
            wrote_ = wrote_ || allowed;
            return allowed;
          },
          [this](core::Node from, const core::Verification& found, core::NodeVerdict verdict) {
-           if (addresses_.has(from) && verdict.cause != Cause::same_server) latest_ = {found, verdict};
+           if (addresses_.has(from) && verdict.cause != Cause::same_server) latest_ = {from, found, verdict};
          }});
   }
   NodeWatch(const NodeWatch&) = delete;
@@ -105,7 +110,8 @@ class NodeWatch {
 
   Probed look() {
     Probed result = survey();
-    if (!result.why.empty() || result.state == GuardState::off) return result;
+    if (!result.why.empty()) return result;
+    if (result.state == GuardState::off) return with_trial(std::move(result), node());
     wrote_ = false;
     ask_guard();
     if (wrote_) result = survey();
@@ -115,20 +121,22 @@ class NodeWatch {
     if (result.state == GuardState::evicting) {
       result.why = (current ? core::why_evicting(latest_->found) : core::kUnsafePolicy).text();
     } else if (result.state == GuardState::unmarked || result.state == GuardState::changed) {
-      result.why =
-          "the client could not write to the node to start the quarantine; check the "
-          "user's permissions";
+      result.why = infer_write_error().text;
+      if (result.why.empty())
+        result.why =
+            "the client could not write to the node to start the quarantine; check the user's permissions";
     } else if (verdict.cause == Cause::settling || verdict.cause == Cause::own_clock) {
       result.votes_in = verdict.time_left;
       result.why =
           verdict.cause == Cause::settling ? "the node is settling" : "this machine's clock was paused";
       if (verdict.cause == Cause::settling && core::has_evicted(latest_->found))
         result.why += ": " + core::kEvicted.text();
-    } else if (verdict.cause != Cause::none) {
+    } else if (verdict.cause != Cause::none &&
+               verdict.cause != Cause::misconfigured) {  // the trial explains that
       result.why = message_of(verdict.cause, "");
     } else {
-      result.votes = true;
       result.state = GuardState::ready;  // it may have settled since the survey
+      return with_trial(std::move(result), latest_->address);
     }
     return result;
   }
@@ -152,6 +160,7 @@ class NodeWatch {
 
  private:
   struct Verified {
+    core::Node address;
     core::Verification found;
     core::NodeVerdict verdict;
   };
@@ -192,7 +201,6 @@ class NodeWatch {
   Probed survey() {
     approved_.reset();
     auto probes = read_nodes();
-    check_writes(shot_, core::NodeSet::of(node()), probes);
     certificate_expiry_ = probes[ours_].certificate_expiry;
     const NodeProbe& own = probes[ours_];
     addresses_ = core::NodeSet::first(static_cast<int>(probes.size())).where([&](core::Node other) {
@@ -213,7 +221,7 @@ class NodeWatch {
       result.why = kNeedsSingle;
     }
     if (result.why.empty()) approved_ = own.found.server;
-    result.votes = result.why.empty() && own.state == GuardState::off;
+    surveyed_ = std::move(probes);
     return result;
   }
 
@@ -222,6 +230,10 @@ class NodeWatch {
     latest_.reset();
     addresses_.each([this](core::Node address) { shot_.engine().host().link(address).verify(); });
     shot_.engine().run_until([this] { return latest_.has_value(); }, kMaxVerification);
+    // The guard asks for the ages of the replicas' links first, and acts on them with its next verification.
+    const NodeProbe& own = surveyed_[ours_];
+    if (own.state == GuardState::changed && own.found.reading.replication.ages)
+      shot_.engine().run_until([this] { return wrote_; }, 2 * kMaxVerification);
     if (!wrote_) return;
     shot_.engine().run_until(
         [this] {
@@ -230,20 +242,48 @@ class NodeWatch {
         kMaxVerification);
   }
 
+  // What `redlock status` finds. Not for every look, since it may wait for the replicas.
+  WriteError infer_write_error() {
+    check_writes(shot_, options_, core::NodeSet::of(node()), surveyed_);
+    const NodeProbe& own = surveyed_[ours_];
+    return own.known() ? own.write_error : WriteError{own.cause, message_of(own.cause, own.text)};
+  }
+
+  // Completes the result for a node that the guard accepts.
+  Probed with_trial(Probed result, core::Node address) {
+    do {
+      trials_->start(address);
+      const auto is_decided = [&] { return trials_->is_decided(address); };
+      shot_.engine().run_until(is_decided, kStopNoticedIn);
+    } while (!trials_->is_decided(address) && !call_.stop.stop_requested());
+    WriteError error =
+        trials_->result(address).value_or(WriteError{Cause::timed_out, "the probe was interrupted"});
+    // A user who may only read, or only some locks, gets no trial vote from a healthy node.
+    if (error.cause == Cause::permission) error = infer_write_error();
+    result.votes = error.cause == Cause::none;
+    if (result.votes) return result;
+    result.state = GuardState::refused;
+    result.why = std::move(error.text);
+    doubts_addresses_ = true;
+    return result;
+  }
+
   const ClientOptions& options_;
   const ProbeOptions& call_;
   const std::size_t ours_;
   core::NodeSet addresses_;  // of the node, with its aliases: the guard uses whichever connected first
   std::optional<core::ServerId> approved_;  // the only server to which the client may write
   std::optional<Verified> latest_;
+  std::vector<NodeProbe> surveyed_;
+  std::optional<TrialVotes> trials_;
   std::optional<std::chrono::sys_seconds> certificate_expiry_;
   bool wrote_ = false;
   bool doubts_addresses_ = false;
   OneShot shot_;  // the last member, since its hooks use the others
 };
 
-expected<std::unique_ptr<NodeWatch>, Error> watch_node(const ClientOptions& options,
-                                                       const ProbeOptions& call) {
+expected<std::unique_ptr<NodeWatch>, Error> watch_node(const ClientOptions& options, const ProbeOptions& call,
+                                                       std::optional<Token>& trial_id) {
   ClientOptions watching = options;
   // With an observer, the guard verifies all nodes every second although the client takes no lock.
   if (!watching.observer) watching.observer = std::make_shared<Observer>();
@@ -251,7 +291,7 @@ expected<std::unique_ptr<NodeWatch>, Error> watch_node(const ClientOptions& opti
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   auto ours = find_node(call.node, shot->engine().labels());
   if (!ours) return unexpected<Error>(std::move(ours.error()));
-  return std::make_unique<NodeWatch>(std::move(*shot), *ours, options, call);
+  return std::make_unique<NodeWatch>(std::move(*shot), *ours, options, call, trial_id);
 }
 
 // An ordinary client creates missing tables and SQLite files as soon as it connects. So refuse what can be
@@ -283,10 +323,11 @@ expected<Probed, Error> probe(const ClientOptions& given, const ProbeOptions& ca
   const ClientOptions options = options::with_split_nodes(given);
   const auto start = steady_clock::now();
   if (auto refused = refusal_for_databases(options, call)) return std::move(*refused);
+  std::optional<Token> trial_id;
   std::unique_ptr<NodeWatch> watch;
   while (true) {
     if (!watch) {
-      auto made = watch_node(options, call);
+      auto made = watch_node(options, call, trial_id);
       if (!made) return unexpected<Error>(std::move(made.error()));
       watch = std::move(*made);
     }

@@ -85,7 +85,7 @@ expected<FullStatus, Error> full_status(const ClientOptions& given, const FullSt
   FullStatus found;
   Status& result = found.status;
   if (call.count_locks || call.find_long_locks) result.long_locks = find_long_locks(*shot, probes, options);
-  check_writes(*shot, core::NodeSet::first(static_cast<int>(probes.size())), probes);
+  check_writes(*shot, options, core::NodeSet::first(static_cast<int>(probes.size())), probes);
   for (std::size_t i = 0; i < probes.size(); ++i) {
     NodeStatus& node = result.nodes.emplace_back(status_of(probes[i], options));
     found.masters.push_back(probes[i].master);

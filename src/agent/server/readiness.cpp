@@ -4,7 +4,6 @@
 #include <map>
 #include <utility>
 
-#include "admin/admin.h"
 #include "lock/core/guard/eviction_advice.h"
 #include "lock/core/vote/quorum.h"
 #include "redlock/node_url.h"
@@ -13,8 +12,6 @@ namespace redlock::agent {
 namespace {
 
 constexpr std::chrono::milliseconds kCheckInterval{1000};
-// Privileges rarely change, and checking them delays the lock requests on the same connection.
-constexpr std::chrono::seconds kPrivilegeCheckInterval{10};
 constexpr std::chrono::seconds kMaxVerdictAge{5};
 // Shorter outages, such as connecting at startup, are not logged.
 constexpr std::chrono::seconds kMinLoggedOutage{3};
@@ -32,6 +29,8 @@ std::string explain_verdict(Cause verdict, const core::Verification& found, cons
   if (verdict == Cause::settling && core::has_evicted(found)) return "settling: " + core::kEvicted.text();
   if (verdict == Cause::evicting && found.at_error_limit) return core::kErrorLimit.text();
   switch (verdict) {
+    case Cause::misconfigured:
+      return "too few replicas follow it";
     case Cause::mismatch:
       return "another node has different settings";
     case Cause::evicting:
@@ -50,11 +49,12 @@ std::string explain_verdict(Cause verdict, const core::Verification& found, cons
 }  // namespace
 
 Readiness::Readiness(uv_loop_t* loop, net::UvHost& host, ClientOptions client, Report report)
-    : client_(std::move(client)), report_(std::move(report)) {
+    : client_(std::move(client)), report_(std::move(report)), trials_(host, host.random().token) {
+  trials_.on_result = [this] { publish(); };
   for (const std::string& text : client_.nodes) {
     const NodeUrl url = *parse_node_url(text);
     const core::Node node = core::node_at(static_cast<int>(nodes_.size()));
-    nodes_.push_back({url.label(), admin::make_node_admin(host, node, url, client_)});
+    nodes_.push_back({url.label(), node});
   }
   uv_timer_init(loop, &timer_);
   timer_.data = this;
@@ -76,33 +76,24 @@ void Readiness::on_verdict(core::Node node, const core::Verification& found, Cau
 }
 
 void Readiness::check_nodes() {
-  for (NodeState& state : nodes_) {
-    if (std::exchange(state.is_checking, true)) continue;
-    const auto done = [this, &state](const admin::WriteError& error) {
-      state.is_checking = false;
-      const bool lacks_text = error.cause != Cause::none && error.text.empty();
-      const std::string text = lacks_text ? admin::message_of(error.cause, "") : error.text;
-      if (std::exchange(state.write_error, text) != text) publish();
-    };
-    const auto then_privileges = [this, &state, done](const admin::WriteError& error) {
-      if (error.cause != Cause::none || !report_ || Clock::now() < state.privileges_valid_until)
-        return done(error);
-      state.checks->check_privileges(
-          admin::CheckAs::lock_client, [&state, done](const admin::WriteError& denied) {
-            if (denied.cause == Cause::none)
-              state.privileges_valid_until = Clock::now() + kPrivilegeCheckInterval;
-            done(denied);
-          });
-    };
-    state.checks->check_writes(admin::CheckAs::lock_client, then_privileges);
-  }
+  for (const NodeState& state : nodes_) trials_.start(state.node);
   publish();
 }
 
+// Empty if the node has voted, or if the guard's verdict says better why it has not.
+std::string Readiness::trial_error(const NodeState& node) const {
+  const auto result = trials_.result(node.node);
+  if (!result) return "no response yet";
+  const bool is_explained =
+      client_.guard.enabled && result->cause == node.verdict && node.verdict != Cause::misconfigured;
+  return is_explained ? "" : result->text;
+}
+
 std::string Readiness::problem_of(const NodeState& node) const {
-  if (!node.write_error.empty()) return node.write_error;
-  if (!client_.guard.enabled)
-    return node.verdict == Cause::mismatch ? "a client without dev=true has used it" : "";
+  if (!client_.guard.enabled && node.verdict == Cause::mismatch)
+    return "a client without dev=true has used it";
+  if (std::string error = trial_error(node); !error.empty()) return error;
+  if (!client_.guard.enabled) return "";
   return Clock::now() - node.verified_at > kMaxVerdictAge ? "not verified" : node.verdict_text;
 }
 
@@ -131,8 +122,10 @@ void Readiness::publish() {
 // The level is `error`, as for everything that the agent logs without -v.
 void Readiness::log_outage(const std::string& reasons) {
   // The server logs that case itself, along with the remaining time.
-  const bool only_settling = std::ranges::all_of(nodes_, [](const NodeState& node) {
-    return node.write_error.empty() && (node.verdict == Cause::none || node.verdict == Cause::settling);
+  const bool only_settling = std::ranges::all_of(nodes_, [this](const NodeState& node) {
+    const auto is_passing = [](Cause cause) { return cause == Cause::none || cause == Cause::settling; };
+    const auto trial = trials_.result(node.node);
+    return trial && is_passing(trial->cause) && is_passing(node.verdict);
   });
   if (only_settling) return failing_since_.reset();
   const auto now = Clock::now();

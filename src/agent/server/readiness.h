@@ -1,17 +1,16 @@
 // Tracks whether the agent could acquire a lock, and logs why not. A node counts if the guard accepts its
-// votes and it passes a write check. Both use the agent's own connections, once a second.
+// votes and it grants a trial vote. Both use the agent's own connections, once a second.
 #pragma once
 
 #include <uv.h>
 
 #include <chrono>
 #include <functional>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "admin/access/node_admin.h"
+#include "admin/nodes/trial_votes.h"
 #include "lock/core/guard/guard.h"
 #include "lock/net/uv_host.h"
 #include "redlock/options.h"
@@ -28,6 +27,8 @@ class Readiness {
   Readiness(const Readiness&) = delete;
   Readiness& operator=(const Readiness&) = delete;
 
+  // The client's guest must pass the replies to trial votes on to this object.
+  client::Guest& trials() { return trials_; }
   void on_verdict(core::Node node, const core::Verification& found, Cause verdict);
   // The object must live until the loop has closed all handles.
   void close();
@@ -37,16 +38,14 @@ class Readiness {
 
   struct NodeState {
     std::string label;
-    std::unique_ptr<admin::NodeAdmin> checks;
+    core::Node node{};
     Cause verdict = Cause::unverified;
     std::string verdict_text{};
     Clock::time_point verified_at{};
-    std::string write_error = "no response yet";
-    Clock::time_point privileges_valid_until{};
-    bool is_checking = false;
   };
 
   void check_nodes();
+  [[nodiscard]] std::string trial_error(const NodeState& node) const;
   [[nodiscard]] std::string problem_of(const NodeState& node) const;
   void publish();
   void log_outage(const std::string& reasons);
@@ -54,6 +53,7 @@ class Readiness {
   const ClientOptions client_;
   Report report_;  // empty after close()
   std::vector<NodeState> nodes_;
+  admin::TrialVotes trials_;
   uv_timer_t timer_{};
   std::optional<Clock::time_point> failing_since_;
   Clock::time_point next_log_{};

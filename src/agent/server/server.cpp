@@ -154,7 +154,8 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
     host_.link(node).listen("redlock:line:agents:" + core::hex(client.prefix),
                             [this](std::string_view notice) { channels_.on_notice(notice); });
   });
-  if (options.on_readiness) readiness_.emplace(loop, host_, client, options.on_readiness);
+  if (options.on_readiness)
+    keeper_.nodes.trials = &readiness_.emplace(loop, host_, client, options.on_readiness).trials();
   const auto on_verdict = [this, log_settling = settling_logger(client)](core::Node node,
                                                                          const core::Verification& found,
                                                                          core::NodeVerdict verdict) mutable {

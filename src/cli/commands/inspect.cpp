@@ -67,9 +67,10 @@ int answer_held(const std::vector<admin::Inspection>& inspections, Output& outpu
     if (lock.verdict == admin::Verdict::uncertain) unknown = &lock;
   }
   if (unknown == nullptr) return number(Exit::ok);
-  output.note("'" + unknown->name +
-              "': too few nodes responded to determine whether the lock is held; run without --held to see "
-              "the details");
+  output.note(
+      "'" + unknown->name +
+      "': too few nodes responded reliably to determine whether the lock is held; run without --held to see "
+      "the details");
   return number(not_permitted(*unknown) ? Exit::denied : Exit::no_quorum);
 }
 
@@ -123,7 +124,8 @@ extern const Command kInspectCommand{
         "Shows the state, owner and remaining TTL of each lock on every node, and whether a majority agrees "
         "on a holder. Exits with 65 if a lock's key never expires or contains something other than a lock. "
         "Also exits with 65 if a lock is stuck because no owner holds it on a majority of the nodes and too "
-        "few nodes are free to grant it.",
+        "few nodes are free to grant it. Exits with 69 if the nodes cannot tell, as when they are "
+        "quarantined and may have lost the key.",
     .footer =
         "NAME can be any name as 'redlock list' shows it. Put -- before a name that begins with a dash.",
     .prepare = prepare_inspect,

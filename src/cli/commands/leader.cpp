@@ -61,7 +61,8 @@ extern const Command kLeaderCommand{
     .summary = "show or watch the leader of an election",
     .description =
         "Prints 'leader' and the value, fencing token and host of the lock's holder, separated by tabs; '-' "
-        "stands for a missing field. If there is no leader, prints 'none' and exits with 1."
+        "stands for a missing field. If there is no leader, prints 'none' and exits with 1. Exits with 69 if "
+        "the nodes cannot tell, as when they are quarantined."
         "\n\n  redlock run --campaign --fence --value 10.0.0.7:8080 NAME -- CMD"
         "\n  redlock leader NAME | cut -sf2",
     .footer =

@@ -94,7 +94,8 @@ extern const Command kProbeCommand{
     .arguments = "NODE",
     .summary = "check whether a node can vote",
     .description =
-        "Exits with 0 if NODE can vote, and with 69 otherwise. Probing a new or restarted node starts the "
+        "Exits with 0 if NODE grants a trial vote, and with 69 otherwise. Probing a new or restarted node "
+        "starts the "
         "quarantine (settling) that the node must complete before it can vote. NODE is the URL or host:port "
         "of an entry in --nodes. Run the probe with the same settings as the clients, including the full "
         "node list. The probe works even if the other nodes are down. As a safeguard, it does not start the "

@@ -167,7 +167,7 @@ extern const Command kStatusCommand{
         "agents up to version 0.8 grant them."
         "\n\n  ready          can vote on lock requests"
         "\n  settling       quarantined until any locks it may have lost have expired"
-        "\n  unmarked       new (run 'redlock init') or emptied; will be quarantined"
+        "\n  unmarked       new or emptied; will be quarantined"
         "\n  changed        restart, promotion or eviction detected; will be quarantined"
         "\n  evicting       may evict keys undetected: set maxmemory-policy noeviction"
         "\n  mismatched     deployment settings differ from this client's or are corrupt"
@@ -176,7 +176,7 @@ extern const Command kStatusCommand{
         "\n  joining        will vote when 'redlock replace' finishes"
         "\n  not listed     was replaced, or was never a voting member"
         "\n  refused, unreachable"
-        "\n                 could not be queried",
+        "\n                 could not be queried, refuses writes, or lacks replicas",
     .footer = "CLOCK is the node's clock minus this host's clock. Columns that do not fit are omitted.",
     .prepare = prepare_status};
 

@@ -96,7 +96,7 @@ std::string verdict_text(const Inspection& lock) {
     case Verdict::split:
       return "split: no owner has a majority, but the existing keys block other clients";
     case Verdict::uncertain:
-      return fmt::format("uncertain: only {} of {} nodes answered", count([](const NodeKey& key) {
+      return fmt::format("uncertain: only {} of {} nodes answered reliably", count([](const NodeKey& key) {
                            return key.state != KeyState::unreachable && key.state != KeyState::refused;
                          }),
                          nodes);

@@ -1,5 +1,5 @@
 // Knows whether a majority of the nodes could grant a lock, from the latest results of the client's guard and
-// of the write checks. So a health check costs no request to the nodes.
+// of the trial votes. So a health check costs no request to the nodes.
 #pragma once
 
 #include <atomic>

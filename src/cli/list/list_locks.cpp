@@ -180,10 +180,10 @@ std::optional<Failure> incomplete_search(const ClientOptions& client, const admi
   if (found.complete) return std::nullopt;
   std::string nodes;
   for (const NodeReport& node : found.nodes)
-    if (node.cause == Cause::permission) nodes += (nodes.empty() ? "" : ", ") + node.node;
+    if (node.cause == Cause::permission && node.text.starts_with("NOPERM"))
+      nodes += (nodes.empty() ? "" : ", ") + node.node;
   if (nodes.empty()) {
-    const bool denied = std::ranges::any_of(
-        found.nodes, [](const NodeReport& node) { return node.cause == Cause::authentication; });
+    const bool denied = std::ranges::any_of(found.nodes, is_denied, &NodeReport::cause);
     return failure(client, Error{denied ? ErrorCode::denied : ErrorCode::no_quorum,
                                  "the list of locks may be incomplete",
                                  found.nodes,

@@ -5,7 +5,7 @@
 #include <system_error>
 #include <utility>
 
-#include "admin/nodes/write_watch.h"
+#include "admin/nodes/vote_watch.h"
 
 namespace redlock::cli {
 
@@ -31,7 +31,7 @@ void RunHealth::on_wait() {
   set_all(Writes::awaiting_check);
   try {
     write_checks_ = std::jthread([this](const std::stop_token& stop) {
-      admin::watch_writes(client_, stop, [this](std::size_t node, bool refuses) {
+      admin::watch_votes(client_, stop, [this](std::size_t node, bool refuses) {
         majority_->set_writes(node, refuses ? Writes::refused : Writes::not_refused);
       });
     });

@@ -1,5 +1,5 @@
 // What `redlock run --health` answers. A standby is ready, too, or a rollout would wait for it for ever. But
-// it is ready only while it could take over: a majority of the nodes must vote and accept writes.
+// it is ready only while it could take over: a majority of the nodes must grant a trial vote.
 #pragma once
 
 #include <memory>

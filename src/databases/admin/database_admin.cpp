@@ -206,15 +206,11 @@ class DatabaseAdmin final : public NodeAdmin {
     });
   }
 
+  void verify(Done<NodeProbe> done) override;
   void probe(bool guarded, Done<NodeProbe> done) override;
 
-  void check_writes(CheckAs /*user*/, Done<WriteError> done) override {
-    check_table_writes(node_, std::move(done));
-  }
-
-  void check_privileges(CheckAs user, Done<WriteError> done) override {
-    check_table_privileges(node_, user, std::move(done));
-  }
+  // probe() has already looked for blocked writes.
+  void check_writes(Done<WriteError> done) override { check_table_privileges(node_, std::move(done)); }
 
   void missing_grants(const NodeProbe& probe, Done<std::string> done) override {
     if (probe.known()) return find_missing_grants(node_, std::move(done));
@@ -222,10 +218,6 @@ class DatabaseAdmin final : public NodeAdmin {
   }
 
   void table_conflict(Done<std::string> done) override { find_table_conflict(node_, std::move(done)); }
-
-  void multi_primary_cluster(Done<std::string> done) override {
-    find_multi_primary_cluster(node_, std::move(done));
-  }
 
   void read_clock(Done<ClockAnswer> done) override {
     queries_.execute(node_.facts(), {},
@@ -359,7 +351,7 @@ void DatabaseAdmin::find_keys(const std::string& pattern, const std::string& fro
                    });
 }
 
-void DatabaseAdmin::probe(bool /*guarded*/, Done<NodeProbe> done) {
+void DatabaseAdmin::verify(Done<NodeProbe> done) {
   queries_.execute(node_.facts(), {}, [this, done = std::move(done)](const Outcome& outcome) {
     NodeProbe probe;
     probe.database = true;
@@ -377,6 +369,13 @@ void DatabaseAdmin::probe(bool /*guarded*/, Done<NodeProbe> done) {
     if (probe.lacks_tables) probe.text = kNoTables;
     probe.mark = outcome.rows.front()[4].value_or("");
     probe.role = facts->reading.master ? "master" : "replica";
+    done(std::move(probe));
+  });
+}
+
+void DatabaseAdmin::probe(bool /*guarded*/, Done<NodeProbe> done) {
+  verify([this, done = std::move(done)](NodeProbe probe) {
+    if (!probe.known()) return done(std::move(probe));
     queries_.execute(dialect().about, {}, [this, probe, done](const Outcome& about) mutable {
       if (!about.rows.empty() && about.rows.front().size() == 2) {
         const sql::Row& row = about.rows.front();

@@ -17,6 +17,18 @@ std::string blocked_text(const sql::DatabaseNode& node) {
   return "writes are blocked: " + node.dialect().blocked_hint;
 }
 
+void check_commits(sql::DatabaseNode& node, NodeProbe probe, std::function<void(NodeProbe)> done) {
+  if (!node.driver().has(&sql::Dialect::commit_veto)) return done(std::move(probe));
+  node.query(node.dialect().commit_veto, {},
+             [probe = std::move(probe), done = std::move(done)](const sql::Outcome& outcome) mutable {
+               if (!outcome.rows.empty())
+                 probe.write_error = {
+                     Cause::misconfigured,
+                     "the database commits nothing: " + printable(outcome.rows.front().at(0).value_or(""))};
+               done(std::move(probe));
+             });
+}
+
 }  // namespace
 
 void check_blocked_writes(sql::DatabaseNode& node, NodeProbe probe, std::function<void(NodeProbe)> done) {
@@ -26,22 +38,13 @@ void check_blocked_writes(sql::DatabaseNode& node, NodeProbe probe, std::functio
   node.query(node.dialect().write_probe, {},
              [&node, probe = std::move(probe), done = std::move(done)](const sql::Outcome& outcome) mutable {
                probe.blocked = is_blocked(outcome);
-               if (probe.blocked) probe.fail(Cause::other, blocked_text(node));
+               if (!probe.blocked) return check_commits(node, std::move(probe), std::move(done));
+               probe.fail(Cause::other, blocked_text(node));
                done(std::move(probe));
              });
 }
 
-void check_table_writes(sql::DatabaseNode& node, std::function<void(WriteError)> done) {
-  const bool can_probe = node.has_tables() && node.driver().has(&sql::Dialect::write_probe);
-  node.query(can_probe ? node.dialect().write_probe : node.dialect().about, {},
-             [&node, can_probe, done = std::move(done)](const sql::Outcome& outcome) {
-               if (outcome.end == sql::Outcome::End::done) return done({});
-               if (can_probe && is_blocked(outcome)) return done({Cause::other, blocked_text(node)});
-               done({outcome.cause == Cause::none ? Cause::other : outcome.cause, printable(outcome.text)});
-             });
-}
-
-void check_table_privileges(sql::DatabaseNode& node, CheckAs user, std::function<void(WriteError)> done) {
+void check_table_privileges(sql::DatabaseNode& node, std::function<void(WriteError)> done) {
   if (!node.has_tables() || node.lacks_tables() || !node.driver().has(&sql::Dialect::grantee))
     return done({});
   struct Tally {
@@ -53,14 +56,13 @@ void check_table_privileges(sql::DatabaseNode& node, CheckAs user, std::function
   for (const auto& privilege : node.dialect().privileges) {
     if (privilege.table != "redlock_locks" || privilege.name == "SELECT") continue;
     ++tally->pending;
-    node.query(privilege.check, {}, [tally, &privilege, user, done](const sql::Outcome& outcome) {
+    node.query(privilege.check, {}, [tally, &privilege, done](const sql::Outcome& outcome) {
       if (outcome.cause != Cause::permission)
         tally->read_only = false;
       else if (privilege.name != "DELETE")  // only the cleanup of old rows needs it
         tally->error = {Cause::permission,
                         "the user lacks the " + privilege.name + " privilege on redlock_locks"};
-      if (--tally->pending == 0)
-        done(user == CheckAs::operator_user && tally->read_only ? WriteError{} : tally->error);
+      if (--tally->pending == 0) done(tally->read_only ? WriteError{} : tally->error);
     });
   }
 }
@@ -102,25 +104,6 @@ void find_table_conflict(sql::DatabaseNode& node, std::function<void(std::string
     done(cell(2).empty() ? ""
                          : "the pooled connection uses the lock tables in the schema " + cell(0) +
                                ", but a search_path or role on another one could select those in " + cell(2));
-  });
-}
-
-void find_multi_primary_cluster(sql::DatabaseNode& node, std::function<void(std::string)> done) {
-  if (node.driver().transport != NodeUrl::Transport::mariadb) return done({});
-  // SHOW needs no privilege, and omits the variables that a product lacks. Without GLOBAL, it covers both
-  // scopes.
-  static const auto& statement = *new sql::Statement{
-      "SHOW VARIABLES WHERE Variable_name IN ('wsrep_on', 'wsrep_provider', 'group_replication_group_name',"
-      " 'group_replication_single_primary_mode')"};
-  node.query(statement, {}, [done = std::move(done)](const sql::Outcome& outcome) {
-    std::map<std::string, std::string> values;
-    for (const sql::Row& row : outcome.rows)
-      if (row.size() == 2) values[row[0].value_or("")] = row[1].value_or("");
-    if (values["wsrep_on"] == "ON" && values["wsrep_provider"] != "none") return done("Galera");
-    // In single-primary mode, the other members are read-only, and so grant no locks.
-    const bool is_multi_primary = !values["group_replication_group_name"].empty() &&
-                                  values["group_replication_single_primary_mode"] == "OFF";
-    done(is_multi_primary ? "multi-primary Group Replication" : "");
   });
 }
 

@@ -9,15 +9,13 @@
 
 namespace redlock::admin {
 
-// Passes the probe on, as failed if another session blocks writes to the lock table.
+// Passes the probe on, as failed if another session blocks writes to the lock table, and with a
+// write error if commits wait for a replica that is away.
 void check_blocked_writes(sql::DatabaseNode& node, NodeProbe probe, std::function<void(NodeProbe)> done);
-
-// The same check for a lock client, to which any error matters.
-void check_table_writes(sql::DatabaseNode& node, std::function<void(WriteError)> done);
 
 // Reports an error if the user cannot insert or update lock rows. An operator without any write privilege
 // passes.
-void check_table_privileges(sql::DatabaseNode& node, CheckAs user, std::function<void(WriteError)> done);
+void check_table_privileges(sql::DatabaseNode& node, std::function<void(WriteError)> done);
 
 // `done` gets the GRANT statements for the privileges that the user lacks, or an empty text.
 void find_missing_grants(sql::DatabaseNode& node, std::function<void(std::string)> done);
@@ -25,10 +23,6 @@ void find_missing_grants(sql::DatabaseNode& node, std::function<void(std::string
 // `done` gets the reason why missing tables would not be created, or why existing ones are ambiguous, or an
 // empty text.
 void find_table_conflict(sql::DatabaseNode& node, std::function<void(std::string)> done);
-
-// For MariaDB and MySQL: `done` gets the kind of cluster in which other members accept writes too, such as
-// "Galera", or an empty text.
-void find_multi_primary_cluster(sql::DatabaseNode& node, std::function<void(std::string)> done);
 
 // Returns the GRANT statement for all privileges, for a user who cannot even read the tables. Empty if there
 // are no tables or no users.

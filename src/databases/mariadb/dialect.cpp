@@ -42,9 +42,10 @@ constexpr sql::Placeholder kPlaceholders[] = {
     {"{one guard}", "(SELECT 1) one LEFT JOIN redlock_locks g ON g.name = 'redlock:guard'"},
     {"{guard}", "redlock_locks g WHERE g.name = 'redlock:guard'"},
     // A replica has the same rows, but must have another server_id. In MySQL it also has another server_uuid.
-    {"{server}",
-     "IF({weakened}, 'weakened', CONCAT(IFNULL(g.owner, 'new'), '.', "
-     "@@server_id/*!80000 , '.', @@server_uuid*/))"},
+    {"{server}", "IF({weakened}, 'weakened', CONCAT(IFNULL(g.owner, 'new'), {server id}))"},
+    {"{server id}", "'.', @@server_id/*!80000 , '.', @@server_uuid*/"},
+    // The end of the data's id if this server gave them that id under the present mark (rename_copy()).
+    {"{renamed here}", "SHA2(CONCAT_WS(' ', @@server_id, more), 224)"},
     {"{insert}", "INSERT INTO redlock_locks (name, version, owner, expires, fence, more, used) SELECT"},
     {"{else}", "FROM DUAL WHERE {writable} ON DUPLICATE KEY UPDATE"},
     // Whether the row may be changed. The assignments after ON DUPLICATE KEY UPDATE are executed in their
@@ -86,6 +87,12 @@ std::string text(std::string written) {
   return sql::expanded(std::move(written), kPlaceholders);
 }
 
+// The condition for storing a row that was read before, given the number of the parameter with its source
+// (driver.h). A proxy may have moved the connection to another server in between.
+std::string on_same_server(int source) {
+  return "{writable} AND ($" + std::to_string(source) + " LIKE CONCAT('%', {server id})) IS NOT FALSE";
+}
+
 void add_tables(sql::Dialect& d) {
   d.create = {
       {"CREATE TABLE IF NOT EXISTS redlock_locks (name VARBINARY(2100) NOT NULL PRIMARY KEY, version BIGINT "
@@ -111,15 +118,18 @@ void add_records(sql::Dialect& d) {
   // If nobody holds or waits for the lock, `expires` is stored as 0, since {free} does not look at `owner`.
   d.insert = {
       text("{insert} $1, {us}, $2, IF($2 IS NULL AND $5 IS NULL, 0, IFNULL($3, 0)), $4, $5, {now}"
-           " FROM DUAL WHERE {writable}")};
+           " FROM DUAL WHERE " +
+           on_same_server(7))};
   d.write = {
       text("UPDATE redlock_locks SET version = version + 1, owner = $3,"
            " expires = IF($3 IS NULL AND $6 IS NULL, 0, IFNULL($4, 0)), fence = $5, more = $6, used = {now}"
-           " WHERE name = $1 AND version = $2 AND {writable}")};
+           " WHERE name = $1 AND version = $2 AND " +
+           on_same_server(8))};
   d.renew = {
       text("UPDATE redlock_locks SET version = version + 1, expires = $5, fence = $6, used = {now}"
-           " WHERE name = $1 AND owner = $2 AND expires = $3 AND fence = $4 AND {writable}")};
-  sql::add_queue_statements(d, kPlaceholders, [](int /*source*/) { return std::string("{writable}"); });
+           " WHERE name = $1 AND owner = $2 AND expires = $3 AND fence = $4 AND " +
+           on_same_server(7))};
+  sql::add_queue_statements(d, kPlaceholders, on_same_server);
 }
 
 void add_simple_case(sql::Dialect& d) {
@@ -141,6 +151,7 @@ void add_simple_case(sql::Dialect& d) {
            " used = IF({ours}, VALUES(used), redlock_locks.used),"
            " expires = IF({ours}, GREATEST(redlock_locks.expires, VALUES(expires)), redlock_locks.expires)"
            " RETURNING owner = $2 AND expires >= {now} + $3 AS applied, {returned facts}*/")};
+  d.discard = {text("DELETE FROM redlock_locks WHERE name = $1 AND owner = $2 AND {writable}")};
   d.release = {
       text("UPDATE redlock_locks SET version = version + 1, owner = NULL, expires = 0, used = {now}"
            " WHERE name = $1 AND owner = $2 AND more IS NULL AND expires >= {now} AND {writable}")};
@@ -202,7 +213,9 @@ void add_values(sql::Dialect& d) {
       "$3),"
       " IF(two.note, {now} + $9, IF($3 IS NULL AND $6 IS NULL, 0, IFNULL($4, 0))), IF(two.note, 0, $5),"
       " IF(two.note, $8, $6), {now} FROM redlock_locks l JOIN (SELECT 0 AS note UNION ALL SELECT 1) two"
-      " WHERE l.name = $1 AND l.version = $2 AND {writable} FOR UPDATE"
+      " WHERE l.name = $1 AND l.version = $2 AND " +
+      on_same_server(11) +
+      " FOR UPDATE"
       " ON DUPLICATE KEY UPDATE version = VALUES(version), owner = VALUES(owner), expires = VALUES(expires),"
       " fence = VALUES(fence), more = VALUES(more), used = VALUES(used)")};
   d.index = {
@@ -225,6 +238,19 @@ void add_administration(sql::Dialect& d) {
       " CONCAT(QUOTE(LEFT(account, CHAR_LENGTH(account) - CHAR_LENGTH(host) - 1)), '@', QUOTE(host))"
       " FROM (SELECT CURRENT_USER() AS account, SUBSTRING_INDEX(CURRENT_USER(), '@', -1) AS host) me"};
   d.write_probe = {"SELECT 1 FROM redlock_locks WHERE name = '' FOR UPDATE"};
+  // After its timeout, which is 10 s by default, the server commits without a replica. MySQL has two sets of
+  // names for these variables.
+  d.commit_veto = {
+      "SELECT 'no semi-synchronous replica is connected; start one, or turn semi-synchronous replication off'"
+      " FROM (SELECT REPLACE(LOWER(variable_name), 'source', 'master') AS name, variable_value AS shown FROM"
+      " /*M! information_schema.global_status*//*!80000 performance_schema.global_status*/ UNION ALL"
+      " SELECT REPLACE(LOWER(variable_name), 'source', 'master'), variable_value FROM"
+      " /*M! information_schema.global_variables*//*!80000 performance_schema.global_variables*/) AS known"
+      " HAVING MAX(name = 'rpl_semi_sync_master_status' AND shown = 'ON')"
+      " AND MAX(name = 'rpl_semi_sync_master_clients' AND shown = '0')"
+      " AND MAX(name LIKE 'rpl_semi_sync_master_wait_no_%' AND shown = 'ON')"
+      " AND MAX(CASE name WHEN 'rpl_semi_sync_master_timeout' THEN shown + 0 > 10000"
+      " WHEN 'rpl_semi_sync_master_wait_sessions' THEN shown <> '0' END)"};
   d.blocked_hint =
       "a backup or another session has locked redlock_locks; run mysqldump with --single-transaction";
 }
@@ -288,7 +314,14 @@ std::string set_up(const Server& server, bool for_session_locks) {
 
 std::string check() {
   return "SELECT CONNECTION_ID(), VERSION(), (SELECT engine FROM information_schema.tables"
-         " WHERE table_schema = DATABASE() AND table_name = 'redlock_locks')";
+         " WHERE table_schema = DATABASE() AND table_name = 'redlock_locks'), " +
+         text("{primary}");
+}
+
+std::string guard_origin() {
+  return text(
+      "SELECT g.more, CONCAT(g.owner, {server id}), CONCAT('new', {server id}),"
+      " g.owner LIKE CONCAT('%/', {renamed here}) FROM {one guard}");
 }
 
 std::string count_copies() {
@@ -296,7 +329,9 @@ std::string count_copies() {
 }
 
 std::string rename_copy() {
-  return text("UPDATE redlock_locks SET owner = UUID(), fence = {made}, used = {started} WHERE {is copy}");
+  return text(
+      "UPDATE redlock_locks SET owner = CONCAT(UUID(), '/', {renamed here}), fence = {made},"
+      " used = {started} WHERE {is copy}");
 }
 
 }  // namespace redlock::mariadb

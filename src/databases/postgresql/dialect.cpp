@@ -161,6 +161,8 @@ void add_guard(sql::Dialect& d) {
       "WHERE $1::text IS NULL OR EXISTS (SELECT FROM redlock_guard WHERE id = 1) "
       "ON CONFLICT (id) DO UPDATE SET mark = excluded.mark, settles = NULL "
       "WHERE g.mark IS NOT DISTINCT FROM $1::text"};
+  // Two standbys that were promoted may have the same identity and timeline, but not the same start time.
+  d.instance = make("SELECT {writable}, {started} || '.' || {database}");
   d.settled = make("UPDATE redlock_guard SET settles = NULL WHERE settles < {ms}");
 }
 
@@ -218,6 +220,21 @@ void add_diagnosis(sql::Dialect& d) {
       " AND c.oid <> ours.oid AND current_setting('redlock.default_path', true) = 'true')"
       " FROM pg_class ours WHERE oid = 'redlock_locks'::regclass"};
   d.write_probe = {"EXPLAIN UPDATE redlock_locks SET used = 0 WHERE false"};
+  // Any user sees the names of the connected standbys. Only the same user, or one with pg_monitor, sees
+  // statements that wait for a standby that hangs.
+  d.commit_veto = {
+      "SELECT 'it waits for a synchronous standby (synchronous_standby_names = ' || quote_literal(names) ||"
+      " '); start the standby, or change that setting' FROM current_setting('synchronous_standby_names') "
+      "names,"
+      " substring(names FROM '(?i)^ *(?:any|first)? *[0-9]+ *[(]') head"
+      " WHERE btrim(names) <> '' AND current_setting('synchronous_commit') NOT IN ('off', 'local')"
+      " AND (coalesce(substring(head FROM '[0-9]+')::integer, 1) > (SELECT count(*) FROM pg_stat_replication "
+      "r"
+      " WHERE EXISTS (SELECT FROM regexp_matches(substr(names, coalesce(length(head), 0) + 1),"
+      " '\"([^\"]*)\"|([^ ,)]+)', 'g') listed"
+      " WHERE lower(coalesce(listed[1], listed[2])) IN ('*', lower(r.application_name))))"
+      " OR EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query ~ 'redlock_'"
+      " AND query_start < now() - interval '3 s'))"};
   d.blocked_hint = "another session has locked redlock_locks; find it in pg_locks";
 }
 

@@ -87,7 +87,7 @@ class AdminInMemory : public NodeAdmin {
       return page;
     });
   }
-  void check_writes(CheckAs /*user*/, Done<WriteError> done) override {
+  void check_writes(Done<WriteError> done) override {
     done(node_.refuses_writes ? WriteError{Cause::other, kWriteError} : WriteError{});
   }
   void write_mark(const MarkOrder& order, Done<MarkAnswer> done) override {
@@ -98,9 +98,9 @@ class AdminInMemory : public NodeAdmin {
       node_.marked_at = BreakDriver::now();
       node_.state.reading.mark_state = core::MarkState::present;
       node_.state.reading.mark = order.mark;
-      if (!order.reconfigure || order.settles_anew) node_.settles_until.reset();
+      if ((!order.reconfigure && !order.as_client) || order.settles_anew) node_.settles_until.reset();
       if (order.reconfigure) {
-        node_.state.voters = order.voters;
+        if (!order.as_client) node_.state.voters = order.voters;
         node_.settles_until =
             std::max(node_.settles_until.value_or(0ms),
                      BreakDriver::now() + core::settle_time(order.mark.settings.max_ttl, order.grace));
@@ -167,8 +167,14 @@ class LinkInMemory : public net::NodeLink {
   void send(const client::RequestTag& tag, const core::Request& /*request*/, std::string_view /*key*/,
             core::Micros /*cap*/) override {
     server_.asked_at = BreakDriver::now();
-    BreakDriver::at(BreakDriver::now() + server_.delay,
-                    [this, tag] { client().on_reply(node_, tag, {server_.reply}, {}); });
+    BreakDriver::at(BreakDriver::now() + server_.delay, [this, tag] {
+      if (server_.on_verify) {  // the client has a guard
+        core::Verification found = current_state(server_);
+        server_.on_verify(found);
+        client().on_check(node_, found.reading);
+      }
+      client().on_reply(node_, tag, {server_.reply}, {});
+    });
   }
   void verify() override {
     if (!server_.on_verify) return;

@@ -90,7 +90,7 @@ class DoctorTest : public ::testing::Test {
       servers()[i].start();
       servers()[i].command({"FLUSHALL"});
     }
-    const auto made = admin::init(as("locker"));
+    const auto made = admin::init(as("locker"), {.force = true});
     ASSERT_TRUE(made && made->done);
   }
 
@@ -223,38 +223,6 @@ TEST_F(DoctorTest, Persistence) {
   found = doctor();
   set(1, "appendonly", "yes");
   EXPECT_TRUE(found.only(Severity::note, "persistence", 1, "appendonly no")) << found.text();
-}
-
-TEST_F(DoctorTest, Replicas) {
-  const auto seen = admin::read_product(servers()[0].command({"INFO", "server"}));
-  if (seen.name == "redis" && admin::read_version(seen.version) < admin::Version{{6, 2, 7}})
-    GTEST_SKIP() << "no settings bind scripts to replicas there; see known_faults_test.cpp";
-  auto& replica = servers()[3];
-  replica.command({"REPLICAOF", "127.0.0.1", std::to_string(servers()[0].port())});
-  ASSERT_TRUE(eventually([] {
-    return has_substr(servers()[0].command({"INFO", "replication"}), "state=online");
-  }));
-  auto found = doctor();
-  EXPECT_TRUE(found.only(Severity::warning, "replicas-unbound", 0)) << found.text();
-  set(0, "min-replicas-to-write", "1");
-  set(0, "min-replicas-max-lag", "10");
-  found = doctor();
-  EXPECT_TRUE(found.empty()) << found.text();
-  set(0, "min-replicas-max-lag", "20");
-  found = doctor();
-  EXPECT_TRUE(found.only(Severity::warning, "grace-short", 0, "22s")) << found.text();
-
-  auto hasty = as("doctor");
-  hasty.guard.grace = 100ms;
-  replica.hang();
-  EXPECT_TRUE(eventually([&] { return doctor(hasty).has(Severity::warning, "replica-lag", 0); }));
-  replica.resume();
-  replica.command({"REPLICAOF", "NO", "ONE"});
-  set(0, "min-replicas-to-write", "0");
-  ASSERT_TRUE(eventually([] {
-    return has_substr(servers()[0].command({"INFO", "replication"}), "connected_slaves:0");
-  }));
-  EXPECT_TRUE(doctor(hasty).lacks("replica-lag"));
 }
 
 TEST_F(DoctorTest, AReplicationBacklogThatExpiresTooSoon) {

@@ -84,6 +84,15 @@ TEST_F(ProbeSteps, ANodeThatLacksALongLockIsReady) {
   EXPECT_TRUE(nodes[1].index_pages.empty());
 }
 
+TEST_F(ProbeSteps, ANodeThatTheGuardAcceptsMustAlsoGrantATrialVote) {
+  for (const auto reply : {core::ReplyKind::failed, core::ReplyKind::held}) {
+    nodes[0].reply = reply;
+    const Probed found = run();
+    EXPECT_FALSE(found.votes);
+    EXPECT_EQ(found.state, GuardState::refused);
+  }
+}
+
 TEST_F(ProbeSteps, ANodeIsReadyWhileTheOthersHang) {
   nodes[1].hangs = nodes[2].hangs = true;
   EXPECT_TRUE(run().votes);

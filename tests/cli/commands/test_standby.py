@@ -65,7 +65,16 @@ class Faults(StandbyTest):
 
 
 for name in (
-    *("killed", "frozen", "replica", "out_of_memory", "snapshot_fails", "too_few_replicas", "endless_script", "writes_paused"),
+    *(
+        "killed",
+        "frozen",
+        "replica",
+        "out_of_memory",
+        "snapshot_fails",
+        "too_few_replicas",
+        "endless_script",
+        "writes_paused",
+    ),
     *("limited_to_required_keys", "limited_and_too_few_replicas"),
 ):
     (entry,) = (fault for fault in FAULTS if fault.name == name)
@@ -102,11 +111,12 @@ class Changes(StandbyTest):
 
     @staticmethod
     def checker_of(node: Node) -> str:
-        """Returns the ID of the connection that checks writes. It comes from the next DEL in the slow log."""
+        """Returns the ID of the connection that checks writes. It comes from the next trial vote in the slow log."""
         node.command("CONFIG", "SET", "slowlog-log-slower-than", 0)
 
         def senders() -> list[str]:
-            return [entry[4] for entry in node.command("SLOWLOG", "GET", 128) if entry[3][0] == "DEL"]
+            sets = (entry for entry in node.command("SLOWLOG", "GET", 128) if entry[3][0] == "SET")
+            return [entry[4] for entry in sets if entry[3][1].startswith("redlock:line:check:")]
 
         address = eventually(senders, "the standby checks writes")[0]
         (line,) = (line for line in node.command("CLIENT", "LIST").splitlines() if f" addr={address} " in line)
@@ -119,7 +129,10 @@ class Changes(StandbyTest):
         for each in self.nodes:
             each.command("DEL", "lock:job")
         becomes(address, 200, path="/leader")
-        eventually(lambda: f"id={checker} " not in node.command("CLIENT", "LIST"), "the connection is closed")
+        eventually(
+            lambda: f"id={checker} " not in node.command("CLIENT", "LIST"),
+            "the connection is closed",
+        )
 
 
 class Failover(StandbyTest):
@@ -139,13 +152,17 @@ class Failover(StandbyTest):
 class Databases(NewNodesTest):
     count = 1
 
-    def check(self, kind: type[MariaDBStore | PostgreSQLStore | SQLiteStore], parameters: str = "") -> None:
+    def check(
+        self,
+        kind: type[MariaDBStore | PostgreSQLStore | SQLiteStore],
+        parameters: str = "",
+    ) -> None:
         store = kind(Path(self.directory))
         self.addCleanup(store.end)
         store.start()
         nodes = ("--max-ttl", "30s", "--nodes", store.nodes() + parameters)
         if not parameters:
-            self.expect(self.redlock(*nodes, "init"), 0)
+            self.expect(self.redlock(*nodes, "init", "--force", "--yes"), 0)
         becomes(self.serving("run", *nodes, *JOB)[1], 200, path="/leader")
         becomes(self.serving("run", *nodes, *JOB)[1], 200, "waiting")
 

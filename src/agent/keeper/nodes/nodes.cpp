@@ -6,6 +6,7 @@
 
 #include "agent/keeper/state/drift.h"
 #include "lock/client/context/reporter.h"
+#include "lock/client/interface/trial_vote.h"
 #include "lock/client/loop/scheduler.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/core/vote/quorum.h"
@@ -133,6 +134,7 @@ void Nodes::record(Round& round, Node node, const core::Reply& reply, std::strin
 }
 
 void Nodes::on_reply(Node node, client::RequestTag tag, const core::Reply& reply, std::string_view text) {
+  if (client::is_trial(tag)) return trials->on_reply(node, tag, reply, text);
   overdue_.set(node, !reply.final());
   auto* const entry = closed_ ? nullptr : rounds_.find(tag.slot, tag.generation);
   if (entry == nullptr) return;

@@ -70,6 +70,8 @@ class Nodes final : public client::Guest {
 
   std::function<void()> clock_stopped;              // called if this machine's clock stood still
   std::function<void(const Round&, Node)> written;  // called for each reply to a write
+  // Gets the replies to trial votes, which the agent's server requests on the same connections.
+  client::Guest* trials = nullptr;
 
   // Calls a function at a time. Destroy it before the Nodes.
   class Alarm {

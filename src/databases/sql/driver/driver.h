@@ -91,6 +91,8 @@ class Connection {
   [[nodiscard]] virtual bool is_pooled() const { return false; }
   // Whether the messages of all other clients arrive. If not, the client also polls for hand-overs.
   [[nodiscard]] virtual bool hears_all() const { return true; }
+  // Whether this mark, which names another server, may be replaced. If not, a new connection has to decide.
+  [[nodiscard]] virtual bool may_replace(std::string_view /*mark*/) const { return true; }
 };
 
 // The statements for lock nodes that keep locks in a table, in the language of one database.
@@ -119,8 +121,8 @@ class Connection {
 // A restore or a failover between a read and its write can bring back a version that was overwritten. So
 // `insert`, `write`, `write_value`, `renew` and the queue statements take one more parameter after those
 // listed: the row's *source*, which is the facts `server` and `history` concatenated. Unless it is NULL, they
-// change nothing if these facts are different now. MariaDB ignores it, since only its `facts` statement
-// detects a restore.
+// change nothing if these facts are different now. MariaDB compares only the id of the server, since only its
+// `facts` statement detects a restore.
 struct Dialect {
   // The statements that delete those rows of one table that nobody has used for a day. Neither needs an index
   // besides the primary key.
@@ -159,6 +161,8 @@ struct Dialect {
   Statement extend;
   // $1 key, $2 token. Changes one row, and frees the lock, if the token has it. Otherwise changes none.
   Statement release;
+  // Like `release`, but deletes the row. For trial votes, whose keys have no fencing counter to keep.
+  Statement discard;
 
   // ---- the guard
   // $1 expected mark, $2 new mark. Changes the mark if it is as expected.
@@ -168,6 +172,9 @@ struct Dialect {
   Statement settle;
   // $1 expected mark or NULL, $2 new mark. Sets the mark if it is as expected, and ends settling.
   Statement ready;
+  // Returns the fact `writable`, and a text that tells this running server from every other, even from a
+  // copy. Needs no tables. Empty if a URL cannot name several hosts.
+  Statement instance;
   // Deletes the time until which the node settled, once it has passed. Otherwise the node would settle again
   // if its clock was set back.
   Statement settled;
@@ -237,6 +244,9 @@ struct Dialect {
   Statement grantee;
   // Changes nothing, but waits while another session has locked the table against writes. May be empty.
   Statement write_probe;
+  // Changes nothing. Returns a row with the reason if a commit would wait for a replica that is away. May be
+  // empty.
+  Statement commit_veto;
   std::string blocked_hint;  // for messages: what usually blocks writes, and the remedy
 };
 
@@ -258,7 +268,7 @@ struct SessionDialect {
 };
 
 struct Driver {
-  static constexpr int kVersion = 4;  // a new version also needs a new SONAME
+  static constexpr int kVersion = 5;  // a new version also needs a new SONAME
   int version = kVersion;
   NodeUrl::Transport transport{};
   const Dialect* dialect = nullptr;

@@ -65,6 +65,7 @@ inline Dialect common_statements(Placeholders placeholders) {
       if_ours + " RETURNING {returned facts}");
   d.release = make("UPDATE redlock_locks SET version = version + 1, owner = NULL, expires = 0, used = {ms}" +
                    if_ours + " AND more IS NULL");
+  d.discard = make("DELETE FROM redlock_locks WHERE name = $1{bytes} AND owner = $2{text}");
   d.note = make(
       "INSERT INTO redlock_notes (token, {note}, expires) VALUES ($1{text}, $2{text}, {ms} + $3{bigint})"
       " ON CONFLICT (token) DO UPDATE SET {note} = excluded.{note}, expires = excluded.expires");

@@ -13,6 +13,7 @@
 #include "databases/sql/table/row.h"
 #include "databases/sql/table/row_update.h"
 #include "databases/sql/table/value_call.h"
+#include "lock/client/interface/trial_vote.h"
 #include "lock/core/base/assert.h"
 #include "lock/core/base/hex.h"
 #include "lock/os/clocks.h"
@@ -105,7 +106,8 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     if (extend != nullptr && extend->share == core::Share::whole)
       return quick(dialect_.extend,
                    {extend->ttl.count(), extend->fencing, core::Micros{extend->max_ttl}.count() / 2});
-    if (std::holds_alternative<core::RemoveRequest>(request_)) return quick(dialect_.release, {});
+    if (std::holds_alternative<core::RemoveRequest>(request_))
+      return key_.starts_with(client::kTrialKeys) ? discard() : quick(dialect_.release, {});
     read();
   }
 
@@ -127,6 +129,15 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     Parameters parameters{Bytes{key_}, core::token_of(request_).to_string()};
     for (auto& parameter : further) parameters.push_back(std::move(parameter));
     execute(statement, std::move(parameters), &Call::on_quick);
+  }
+
+  // Locks work without the DELETE privilege, so a failure falls back to an ordinary release.
+  void discard() {
+    connection_.execute(dialect_.discard, {Bytes{key_}, core::token_of(request_).to_string()},
+                        [self = shared_from_this()](const Outcome& outcome) {
+                          if (outcome.end == End::unknown) return self->end(failure(outcome));
+                          outcome.changed == 1 ? self->end({{ReplyKind::granted}}) : self->read();
+                        });
   }
 
   void on_quick(const Outcome& outcome) {

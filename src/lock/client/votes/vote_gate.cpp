@@ -1,6 +1,7 @@
 #include "lock/client/votes/vote_gate.h"
 
 #include "lock/client/interface/guest.h"
+#include "lock/client/interface/trial_vote.h"
 
 namespace redlock::client {
 namespace {
@@ -8,6 +9,11 @@ namespace {
 // The guard does not check the replies to removals, nor to some of the guest's requests.
 bool is_for_vote(RequestTag tag) {
   return tag.machine != Machine::release && (tag.machine != Machine::guest || tag.round != Guest::kNoVote);
+}
+
+// A trial concerns one node, which must be able to pass while the others are down. Its vote stays unjudged.
+bool awaits_lists(RequestTag tag, const core::Reply& reply) {
+  return is_for_vote(tag) && NodeGuard::must_wait(reply) && !is_trial(tag);
 }
 
 }  // namespace
@@ -50,7 +56,7 @@ void VoteGate::deliver_proven_votes() {
   const auto is_awaited = [this](const HeldVote& one) { return listener_.is_awaited(one); };
   for (HeldVote& vote : unproven_.take_decided(is_awaited)) {
     vote.reply = core::judge_vote(vote.reply, vote.proof);
-    const bool is_early = NodeGuard::must_wait(vote.reply);
+    const bool is_early = awaits_lists(vote.tag, vote.reply);
     is_early ? early_votes_.push_back(std::move(vote))
              : deliver(vote.node, vote.tag, vote.reply, vote.text, vote.proof);
     has_early_vote = has_early_vote || is_early;
@@ -65,7 +71,7 @@ void VoteGate::deliver(core::Node node, RequestTag tag, const core::Reply& reply
   // Hold the vote back until a majority of the nodes is verified and has reported the list of voting nodes.
   // That costs no time, since the client cannot win a lock earlier anyway. The vote was checked before it
   // waits, because a later check would not show whether the node had forgotten locks when it voted.
-  if (is_for_vote(tag) && NodeGuard::must_wait(reply))
+  if (awaits_lists(tag, reply))
     return early_votes_.push_back({node, tag, reply, guard_.lists_as_of(), std::string(text), proof});
   listener_.on_judged(node, tag, reply, text);
 }
