@@ -17,6 +17,7 @@
 #include "cli/parse/pasted_text.h"
 #include "cli/parse/typed_options.h"
 #include "cli/settings/config_file.h"
+#include "cli/settings/option_text.h"
 #include "cli/system/advice.h"
 #include "cli/system/standard_error.h"
 #include "lock/config/check.h"
@@ -53,6 +54,17 @@ void check_value(OptionName option, const std::optional<Given>& given) {
     reject(*error);
 }
 
+// An empty value usually comes from an unset variable, and must not pass for a missing option.
+void reject_empty_values(const CommandLine& line) {
+  for (const std::string_view owner : {std::string_view(line.command), std::string_view()})
+    for (const Option* option : options_of(owner)) {
+      const bool is_empty = line.text(*option) == "" || std::ranges::count(line.texts(*option), "") > 0;
+      if (is_empty && !option->may_be_empty && !option->value_is_optional)
+        reject(fmt::format("--{}: the value is empty; check for an unset variable, or omit the option",
+                           option->name));
+    }
+}
+
 // Parses the command line, and sets `output` from --json, -q and --color even if there is a mistake.
 ParseResult read_command_line(const std::vector<std::string>& arguments, Output& output) {
   const auto dashes = std::find(arguments.begin(), arguments.end(), "--");
@@ -60,7 +72,9 @@ ParseResult read_command_line(const std::vector<std::string>& arguments, Output&
   ParseResult parsed = parse_arguments(arguments);
   const bool starts_program = parsed.starts_program();
   const CommandLine& line = parsed.line;
-  output.json = std::find(arguments.begin(), dashes, "--json") != dashes;
+  // The parser may have stopped before it has read the option.
+  output.json =
+      line.text("json") ? line.has("json") : std::find(arguments.begin(), dashes, "--json") != dashes;
   output.quiet = line.has("quiet");
   const std::optional<ConfigFile> no_file;
   const auto color = Settings(line, no_file).find("color");
@@ -92,7 +106,7 @@ void prepare_command(const Command& command, const CommandLine& line, Invocation
   Settings settings(line, file);
   if (command.needs >= Needs::settings) {
     std::vector<std::string>& warnings = invocation.warnings;
-    warnings = unknown_variables();
+    warnings = unknown_variables(command.name);
     file = or_reject(load_config(line.text("config")));
     if (file) warnings.insert(warnings.end(), file->warnings.begin(), file->warnings.end());
     if (auto warning = pasted_name_warning(line)) warnings.push_back(std::move(*warning));
@@ -100,6 +114,7 @@ void prepare_command(const Command& command, const CommandLine& line, Invocation
     set_color(output, settings.find("color"));
     for (const Option& option : kOptions)
       if (option.in_file) check_value(option, settings.find(option));
+    reject_ignored_variables(line, settings);
     const auto log_format = settings.find("log-format");
     invocation.json_log = log_format && log_format->text == "json";
     invocation.verbosity = line.count("verbose");
@@ -110,6 +125,7 @@ void prepare_command(const Command& command, const CommandLine& line, Invocation
   }
   invocation.command = &command;
   invocation.action = command.prepare({line, settings, invocation.client});
+  reject_empty_values(line);  // last, since a command may have better advice
 }
 
 int dispatch(Invocation& invocation, Output& output) {

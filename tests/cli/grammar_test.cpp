@@ -63,7 +63,8 @@ void expect_same_operands(const ParseResult& expected, const Option& option, con
       SCOPED_TRACE(fmt::format("'{}'", fmt::join(line, "' '")));
       const ParseResult parsed = parse_arguments(line);
       const bool may_refuse =
-          requires_value ? spelling.back() == "--" && command.starts_program() : !value.empty();
+          requires_value ? spelling.back() == "--" && command.starts_program()
+                         : !value.empty() || (option.kind == Kind::flag && spelling.back().ends_with('='));
       if (may_refuse && !parsed.error.empty()) continue;
       if (!parsed.text.empty() && !requires_value) continue;  // --help and --version
       ASSERT_EQ(parsed.error, "");
@@ -90,6 +91,23 @@ TEST(Grammar, NoOptionChangesTheOperands) {
   }
 }
 
+TEST(Grammar, EveryFlagTakesItsLastValueAndOnlyTrueOrFalse) {
+  for (const Command& command : all_commands())
+    for (const std::string_view owner : {command.name, std::string_view()})
+      for (const Option* option : options_of(owner)) {
+        if (option->kind != Kind::flag || option->name == "help" || option->name == "version") continue;
+        const std::string flag = fmt::format("--{}", option->name);
+        SCOPED_TRACE(fmt::format("{} {}", command.name, flag));
+        const auto parse = [&](const Argv& flags) {
+          return parse_arguments(concatenated({sample_line(command), flags, sample_program(command)}));
+        };
+        EXPECT_TRUE(parse({flag + "=false", flag + "=True"}).line.has(*option));
+        EXPECT_FALSE(parse({flag, flag, flag + "=false"}).line.has(*option));
+        for (const char* value : {"=", "={}", "=2"})
+          EXPECT_THAT(parse({flag + value}).error, HasSubstr(flag));
+      }
+}
+
 TEST(Grammar, TheDashesBeforeAProgramAreNoValue) {
   EXPECT_THAT(parse_arguments({"--prefix", "--", "run", "a"}).error, HasSubstr("--prefix"));
   EXPECT_EQ(parse_arguments({"--prefix", "--", "acquire", "a"}).line.text("prefix"), "--");
@@ -103,8 +121,7 @@ TEST(Grammar, AnOperandStaysAsItIsWritten) {
 }
 
 TEST(Grammar, OptionsThatTakeNoValueOrSeveralKeepTheirMeaning) {
-  EXPECT_TRUE(parse_arguments({"acquire", "--try=", "a"}).line.has("try"));
-  EXPECT_TRUE(parse_arguments({"leader", "--watch=", "a"}).line.has("watch"));
+  EXPECT_EQ(parse_arguments({"-vv", "status", "--verbose"}).line.count("verbose"), 3);
   EXPECT_EQ(parse_arguments({"status", "--watch=", "--json"}).line.text("watch"), "");
   EXPECT_EQ(parse_arguments({"agent", "--keys", "a", "b", "--keys=c"}).line.texts("keys"),
             (Argv{"a", "b", "c"}));

@@ -36,6 +36,12 @@ std::string AcquireArguments::title() const {
 }
 
 AcquireArguments read_acquire_arguments(const Input& input) {
+  if (const auto also = input.settings.find("also"))
+    reject(fmt::format(
+        "{0} is set, but only the agent acquires locks on that server, so 'redlock {1}' could take a lock "
+        "that "
+        "is held there; lock through the agent, or unset {0} if no client of that server uses this lock",
+        also->where, input.line.command));
   AcquireArguments lock{{}, {}, input.line.has("try")};
   if (input.line.has("try") && input.line.text("wait")) reject("--try and --wait cannot be used together");
   lock.wait_settling = input.line.has("wait-settling");

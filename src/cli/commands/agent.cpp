@@ -71,6 +71,8 @@ Action prepare_agent(const Input& input) {
   for (const std::string& pattern : agent.keys)
     if (pattern.empty()) reject("--keys needs a pattern, such as 'lock:*'");
   agent.dev = input.line.has("dev");
+  if (agent.dev && input.line.text("nodes"))
+    reject("--dev and --nodes cannot be used together, because --dev stores the locks in a temporary file");
   if (const auto also = input.settings.find("also")) agent.also = old_server(*also, input.client);
   auto texts = input.line.texts("listen");
   if (texts.empty()) texts.emplace_back("127.0.0.1:6380");

@@ -38,28 +38,18 @@ std::string origin_of(const Settings& settings, std::string_view field) {
   return given ? given->where : option_for(field);
 }
 
-// Returns the TLS settings for `nodes`. If no node uses TLS, ignores settings that may be meant for other
-// nodes, such as those from the environment. The library reports the remaining settings as mistakes.
-TlsOptions tls_options(const Settings& settings, const std::vector<std::string>& nodes,
-                       bool nodes_from_file) {
-  const bool used = std::ranges::any_of(options::valid_urls(nodes), &NodeUrl::tls);
-  const auto find = [&](OptionName name) -> std::optional<Given> {
-    auto given = settings.find(name);
-    const bool counts = given && (used || given->source == Source::command_line ||
-                                  (given->source == Source::file && nodes_from_file));
-    return counts ? given : std::nullopt;
-  };
+TlsOptions tls_options(const Settings& settings) {
   const auto text = [](const std::optional<Given>& given) { return given ? given->text : std::string(); };
-  const auto no_verify = find("tls-no-verify");
+  const auto no_verify = settings.find("tls-no-verify");
   TlsOptions tls;
   tls.verify = text(no_verify) != "true";
   // `tls-no-verify` cancels a `tls-ca` from a weaker source: the command line is the strongest, the file the
   // weakest.
-  const auto ca = find("tls-ca");
+  const auto ca = settings.find("tls-ca");
   if (tls.verify || (ca && ca->source <= no_verify->source)) tls.ca_file = text(ca);
-  tls.certificate_file = text(find("tls-cert"));
-  tls.key_file = text(find("tls-key"));
-  tls.server_name = text(find("tls-server-name"));
+  tls.certificate_file = text(settings.find("tls-cert"));
+  tls.key_file = text(settings.find("tls-key"));
+  tls.server_name = text(settings.find("tls-server-name"));
   return tls;
 }
 
@@ -126,7 +116,7 @@ ClientOptions client_options(const Command& command, const CommandLine& line, co
                   advice_without_server());
   if (const auto user = line.text("user"))
     for (std::string& node : client.nodes) node = or_reject(with_user(node, *user), "--user: ");
-  client.tls = tls_options(settings, client.nodes, nodes && nodes->source == Source::file);
+  client.tls = tls_options(settings);
   if (const auto prefix = settings.find("prefix")) client.prefix = prefix->text;
   client.max_ttl = settings.duration("max-ttl").value_or(client.max_ttl);
   if (const auto deployment = settings.find("deployment")) client.guard.deployment = deployment->text;

@@ -9,8 +9,11 @@
 #include <array>
 #include <string_view>
 
-#include "cli/settings/options_table.h"
+#include "cli/settings/option_text.h"
+#include "cli/settings/secrets.h"
+#include "cli/settings/usage_error.h"
 #include "cli/system/suggest.h"
+#include "lock/config/text/url_parts.h"
 #include "redlock/name.h"
 
 namespace redlock::cli {
@@ -48,14 +51,44 @@ std::string variable_of(std::string_view setting) {
   return name;
 }
 
-// For an option that no variable can set: returns what to write instead of the variable. Returns nothing if
-// the value would not switch the option on, as in REDLOCK_NO_GUARD=0.
-std::optional<std::string> instead_of_variable(const Option& setting, std::string_view value) {
-  if (setting.kind != Kind::flag)
-    return fmt::format("--{0} '{1}', or '{0} = {1}' in the configuration file", setting.name,
-                       printable(value));
-  if (value != "true" && value != "1") return std::nullopt;
-  return fmt::format("--{0}, or '{0} = true' in the configuration file", setting.name);
+// Returns the options of `command` that no variable can set, although a user may expect one. REDLOCK_VERSION
+// is a natural name for the version to install.
+std::vector<const Option*> options_without_variable(std::string_view command) {
+  std::vector<const Option*> found = options_of("");
+  for (const Option* option : options_of(command)) found.push_back(option);
+  std::erase_if(found, [](const Option* option) {
+    return find_option(option->name)->variable != nullptr || option->name == "version" ||
+           option->name == "help" || is_foreign(variable_of(option->name));
+  });
+  return found;
+}
+
+// Returns the value of a variable as the option would have it: "true" for the 1 of a flag.
+std::string as_value(const Option& option, std::string_view text) {
+  const auto truth = option.kind == Kind::flag ? options::truth_of(options::lower(text)) : std::nullopt;
+  if (!truth) return std::string(text);
+  return *truth ? "true" : "false";
+}
+
+std::string shown_text(std::string_view value) {
+  return printable(mask_passwords(value));
+}
+
+// Returns what to write instead of a variable with this value.
+std::string instead_of_variable(const Option& option, std::string_view value) {
+  const bool is_flag = option.kind == Kind::flag;
+  const bool is_off = is_flag && value == "false";
+  std::string text = fmt::format("--{}{}", option.name, is_off ? "=false" : "");
+  if (!is_flag) text += fmt::format(" '{}'", shown_text(value));
+  if (!option.in_file) return text;
+  return fmt::format("{}, or '{} = {}' in the configuration file", text, option.name,
+                     is_flag && !is_off ? "true" : shown_text(value));
+}
+
+std::optional<std::string> value_in_effect(const Option& option, const Settings& settings) {
+  if (const auto given = settings.find(option)) return given->text;
+  if (option.kind == Kind::flag) return "false";
+  return option.default_value != nullptr ? std::optional<std::string>(option.default_value) : std::nullopt;
 }
 
 std::string without_underscores(std::string_view name) {
@@ -72,11 +105,14 @@ std::optional<std::string> variable_meant(std::string_view name, const std::vect
   return name.starts_with(kOurs) ? nearest(name, known) : std::nullopt;
 }
 
-std::optional<std::string> warning_about(std::string_view name, std::string_view value) {
+std::optional<std::string> warning_about(std::string_view name, std::string_view value,
+                                         std::string_view command) {
   std::vector<std::string> known = {kPassword};
   for (const Option& option : kOptions)
     if (option.variable != nullptr) known.emplace_back(option.variable);
   if (std::find(known.begin(), known.end(), name) != known.end() || is_foreign(name)) return std::nullopt;
+  for (const Option* option : options_without_variable(command))
+    if (name == variable_of(option->name)) return std::nullopt;  // see reject_ignored_variables()
   for (const Option& option : kOptions)
     if (option.in_file && option.variable == nullptr) known.push_back(variable_of(option.name));
   const auto meant = variable_meant(name, known);
@@ -86,27 +122,41 @@ std::optional<std::string> warning_about(std::string_view name, std::string_view
                        printable(name));
   for (const Option& option : kOptions) {
     if (!option.in_file || option.variable != nullptr || *meant != variable_of(option.name)) continue;
-    const auto instead = instead_of_variable(option, value);
-    if (!instead) return std::nullopt;
-    return name == *meant
-               ? fmt::format("{} is ignored; use {}", name, *instead)
-               : fmt::format("unknown environment variable {}; did you mean {}?", printable(name), *instead);
+    if (option.kind == Kind::flag && as_value(option, value) == "false") return std::nullopt;
+    return fmt::format("unknown environment variable {}; did you mean {}?", printable(name),
+                       instead_of_variable(option, as_value(option, value)));
   }
   return fmt::format("unknown environment variable {}; did you mean {}?", printable(name), *meant);
 }
 
 }  // namespace
 
-std::vector<std::string> unknown_variables() {
+std::vector<std::string> unknown_variables(std::string_view command) {
   std::vector<std::string> warnings;
   for (const char* const* variable = environ; *variable != nullptr; ++variable) {
     const std::string_view entry = *variable;
     const auto name = entry.substr(0, entry.find('='));
     if (!name.starts_with("REDLOCK") || entry.size() <= name.size() + 1) continue;
-    if (auto warning = warning_about(name, entry.substr(name.size() + 1)))
+    if (auto warning = warning_about(name, entry.substr(name.size() + 1), command))
       warnings.push_back(std::move(*warning));
   }
   return warnings;
+}
+
+void reject_ignored_variables(const CommandLine& line, const Settings& settings) {
+  for (const Option* option : options_without_variable(line.command)) {
+    const std::string variable = variable_of(option->name);
+    const char* const text = environment(variable.c_str());
+    if (text == nullptr) continue;
+    const std::string wanted = as_value(*option, text);
+    const auto actual = value_in_effect(*option, settings);
+    if (wanted == actual || std::ranges::count(line.texts(*option), wanted) > 0) continue;
+    reject(fmt::format("{0} is '{1}', but the environment cannot set --{2}{3}; unset {0}, or {4}use {5}",
+                       variable, shown_text(text), option->name,
+                       actual ? fmt::format(", which is '{}'", shown_text(*actual)) : "",
+                       option->name == "prefix" ? "stop all clients and make them all " : "",
+                       instead_of_variable(*option, wanted)));
+  }
 }
 
 }  // namespace redlock::cli

@@ -1,13 +1,20 @@
-// Checks the environment variables that begin with REDLOCK_, and warns about those that have no effect.
+// Checks the environment variables that begin with REDLOCK_, so that none is silently without effect.
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
+
+#include "cli/settings/settings.h"
 
 namespace redlock::cli {
 
-// Returns a warning for each variable that has no effect. It names the variable that the user probably meant,
-// or the option to use instead.
-std::vector<std::string> unknown_variables();
+// Returns a warning for each variable that means nothing to `command`. It names the variable that the user
+// probably meant, or the option to use instead.
+std::vector<std::string> unknown_variables(std::string_view command);
+
+// Throws UsageError for a variable that is named after an option which the environment cannot set, such as
+// REDLOCK_PREFIX, unless the option has that value anyway.
+void reject_ignored_variables(const CommandLine& line, const Settings& settings);
 
 }  // namespace redlock::cli

@@ -10,10 +10,12 @@
 
 #include "cli/parse/help.h"
 #include "cli/settings/option_text.h"
+#include "cli/settings/settings.h"
 #include "cli/system/advice.h"
 #include "cli/system/suggest.h"
 #include "cli/system/text.h"
 #include "lock/config/redis_string.h"
+#include "lock/config/text/url_parts.h"
 #include "redlock/name.h"
 #include "redlock/version.h"
 
@@ -31,16 +33,11 @@ std::string unescaped(std::string text) {
   return text;
 }
 
-// CLI11 reads "--note=" like "--note", and takes the next argument as the value. It also drops "++", which
-// ends a subcommand. Either would let a command run without one of its locks.
+// CLI11 reads "--name=" and "--name={}" like "--name": it would switch a flag on, or take the next argument
+// as the value. It also drops "++", which ends a subcommand.
 bool needs_escape(std::string_view argument) {
-  if (argument == "++") return true;
-  if (argument.size() <= 3 || !argument.starts_with("--") || !argument.ends_with('=')) return false;
-  const std::string_view name = argument.substr(2, argument.size() - 3);
-  return std::ranges::any_of(kOptions, [name](const Option& option) {
-    const bool requires_value = option.kind != Kind::flag && !option.value_is_optional;
-    return requires_value && name == option.name;
-  });
+  return argument == "++" ||
+         (argument.starts_with("--") && (argument.ends_with('=') || argument.ends_with("={}")));
 }
 
 // Returns the names of an option in the form that CLI11 reads: "-v,--verbose".
@@ -56,10 +53,11 @@ void add_option(CLI::App& sub, const Option& option, CommandLine& line) {
   }
   ParsedOptions::Value& value = line[option];
   if (option.kind == Kind::flag) {
-    if (option.repeatable)
-      sub.add_flag(spellings(option), value.count);
-    else
-      sub.add_flag(spellings(option), value.set);
+    sub.add_flag(spellings(option))->each([&value](const std::string& text) {
+      value.text = unescaped(text);
+      value.set = options::lower(*value.text) == "true";
+      value.count = value.set ? value.count + 1 : 0;
+    });
     return;
   }
   // If an option is given several times, the last value counts. So a script can write its own options first,
@@ -149,6 +147,15 @@ std::string describe(const CLI::App& app, const std::string& name, const CLI::Pa
   return fmt::format("{}; {}", printable(what.substr(0, what.find('\n'))), hint);
 }
 
+// Returns an error for a flag with a value other than true or false, or an empty text.
+std::string flag_error(const CommandLine& line) {
+  for (const std::string_view owner : {std::string_view(line.command), std::string_view()})
+    for (const Option* option : options_of(owner))
+      if (const auto text = line.text(*option); text && option->kind == Kind::flag)
+        if (auto error = value_error(*option, fmt::format("--{}", option->name), *text)) return *error;
+  return {};
+}
+
 ParseResult parse_once(std::vector<std::string> arguments) {
   for (std::string& argument : arguments)
     if (needs_escape(argument)) argument += kEscape;
@@ -175,6 +182,7 @@ ParseResult parse_once(std::vector<std::string> arguments) {
   }
   result.line.command = name();
   result.command = find_command(result.line.command);
+  if (result.error.empty()) result.error = flag_error(result.line);
   return result;
 }
 

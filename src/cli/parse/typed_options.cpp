@@ -22,7 +22,7 @@ void add_typed_option(CommandWords& words, const Option& option, const CommandLi
   const bool is_secret =
       option.name == "password-command" ? shown_command(*value) != *value : has_password(*value);
   if (option.kind == Kind::flag)
-    words.push_back(name);
+    words.push_back(line.has(option) ? name : name + "=false");
   else if (is_secret)
     words.insert(words.end(), {name, std::string(kOmitted)});
   else if (value->starts_with('-'))

@@ -106,9 +106,10 @@ std::optional<std::string> wrong(std::string_view line) {
   return fmt::format("byte {} of this line is not printable UTF-8; remove it", *bad + 1);
 }
 
+// A broken link counts, so that it is reported instead of skipped.
 bool is_there(const std::string& path) {
   struct stat status {};
-  return ::stat(path.c_str(), &status) == 0;
+  return ::lstat(path.c_str(), &status) == 0;
 }
 
 // Reads one line into `file`. The caller puts the names of the file and the line before the error.

@@ -8,7 +8,7 @@
 namespace redlock::cli {
 
 enum class Kind : std::uint8_t {
-  flag,      // no value on the command line; true or false in the environment and the configuration file
+  flag,      // true or false; on the command line, --name alone means true
   text,      // any text
   path,      // a file; in the configuration file relative to that file's directory
   nodes,     // URLs with commas between them
@@ -26,6 +26,7 @@ struct Option {
   std::string_view commands{};     // the commands that take the option, with spaces between them; empty: all
   bool value_is_optional = false;  // --name without a value is valid, too
   bool repeatable = false;         // if given several times, all values count, not only the last
+  bool may_be_empty = false;       // otherwise, --name= is an error
 
   bool in_file = false;            // the configuration file may have it
   const char* variable = nullptr;  // the environment variable that sets it; nullptr: none

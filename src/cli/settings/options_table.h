@@ -87,7 +87,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "skip certificate verification (unsafe). An attacker on the network could read the password and grant or "
            "steal any lock",
    .more = "redlock prints a warning whenever this option is used."},
-  {.name = "prefix", .kind = Kind::text, .value = "P",
+  {.name = "prefix", .kind = Kind::text, .value = "P", .may_be_empty = true,
    .in_file = true, .default_value = "lock:", .field = "ClientOptions::prefix",
    .help = "text prepended to each lock name to form its key",
    .more = "Clients with different prefixes do not see each other's locks."},
@@ -97,7 +97,10 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "time until the lock expires unless it is extended. 'redlock run' extends it automatically",
    .more = "If the holder crashes, the lock becomes free after this time. The minimum is 100ms. With a single Sentinel "
            "node, the default is 30s, so that the lease survives a planned failover."},
-  {.name = "ttl", .kind = Kind::duration, .value = "D", .commands = "acquire extend",
+  {.name = "ttl", .kind = Kind::duration, .value = "D", .commands = "acquire",
+   .help = "time until the lock expires, which must cover the work. Required, unless the environment or the "
+           "configuration file sets it"},
+  {.name = "ttl", .kind = Kind::duration, .value = "D", .commands = "extend",
    .default_text = "10s, or --max-ttl if that is shorter",
    .help = "time from now until the lock expires"},
   {.name = "ttl", .kind = Kind::duration, .value = "D", .commands = "doctor",
@@ -114,8 +117,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "name of the group of clients and nodes that share the same locks; must be the same on all clients"},
   {.name = "guard-grace", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_GUARD_GRACE", .default_value = "12s", .field = "ClientOptions::guard.grace",
-   .help = "extra quarantine time after a restart or failover, for nodes that have or once had replicas. Set it at "
-           "least 2s higher than the Redis setting min-replicas-max-lag",
+   .help = "extra quarantine time after a restart or failover, for nodes that have or once had replicas. Keep the "
+           "default, or use at least 8s",
    .more = "This extra time covers the period during which a former master may still accept writes after a failover."},
   {.name = "no-guard",
    .in_file = true, .default_value = "false", .field = "ClientOptions::guard.enabled = false",
@@ -187,11 +190,11 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "request a fencing token, a number that increases with each holder, and print it after the lock token",
    .more = "Store the token in the protected resource before you read from it. Both tokens are on one line, so split them "
            "before you extend or release the lock. With --json, the fencing token is in the fencing_token field."},
-  {.name = "note", .kind = Kind::text, .value = "TEXT", .commands = "run acquire",
+  {.name = "note", .kind = Kind::text, .value = "TEXT", .commands = "run acquire", .may_be_empty = true,
    .default_text = "none", .field = "AcquireOptions::note",
    .help = "description of the holder, shown by 'redlock inspect' and 'redlock list'",
    .more = "Both commands also show the holder's host, process ID and command name, but not the command's arguments. Notes are stored on the nodes, so do not include secrets."},
-  {.name = "value", .kind = Kind::text, .value = "TEXT", .commands = "run acquire",
+  {.name = "value", .kind = Kind::text, .value = "TEXT", .commands = "run acquire", .may_be_empty = true,
    .default_text = "none", .field = "AcquireOptions::value",
    .help = "text to publish for 'redlock leader', such as an address"},
   {.name = "signal-command-only", .commands = "run",
@@ -227,9 +230,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "no-release", .commands = "run",
    .help = "do not release the lock when CMD exits; let it expire instead"},
   {.name = "background", .commands = "run",
-   .help = "hold the lock until all background processes started by CMD have exited",
-   .more = "By default, redlock releases the lock when CMD itself exits, and reports any processes that are still "
-           "running."},
+   .help = "also hold the lock until the daemons started by CMD have exited",
+   .more = "By default, redlock waits only for the processes of CMD that have not started a new session."},
   {.name = "metrics-file", .kind = Kind::path, .value = "FILE", .commands = "run",
    .help = "write job metrics to FILE for the node_exporter textfile collector",
    .more = "The metrics include the exit code and duration of the latest run, and the number of runs that failed to "
@@ -329,8 +331,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "force", .commands = "init", .field = "admin::InitOptions::force",
    .help = "mark all nodes ready, skipping any quarantine. This is safe only if at least --max-ttl has passed since "
            "a client last acquired or extended a lock on these nodes",
-   .more = "Stop all lock holders first, because they keep extending their leases even on quarantined nodes. The "
-           "command is refused while the nodes store a long lock of an older agent."},
+   .more = "Stop all lock holders first, because they keep extending their leases even on quarantined nodes. In a script, use it "
+           "only for nodes that the script has just created: after a crash, it lets two clients hold one lock. The command is refused while the nodes store a long lock of an older agent."},
   {.name = "force-node", .kind = Kind::text, .value = "NODE", .commands = "init", .repeatable = true,
    .field = "admin::InitOptions::force_nodes",
    .help = "like --force, but for one node; may be repeated. NODE is a URL or a node name shown by 'redlock status'"},
@@ -338,8 +340,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "change the node count, --max-ttl or --deployment stored on the nodes. This invalidates all locks, except long locks that older agents have stored",
    .more = "After the change, the nodes are quarantined for the old or new --max-ttl, whichever is longer. This ensures that clients with the old settings lose their locks before any new lock is granted. The node count cannot change while a long lock is stored."},
   {.name = "old-is-off", .commands = "init",
-   .help = "with --reconfigure, confirm that the removed nodes are permanently shut down",
-   .more = "This option is required if you remove a majority of the old nodes."},
+   .help = "with --reconfigure, confirm that the removed nodes, and any missing replicas of a master, are permanently shut down",
+   .more = "This option is required if you remove a majority of the old nodes. It also makes each master expect only the replicas that it has now."},
   {.name = "heal", .kind = Kind::text, .value = "NODE", .commands = "init", .repeatable = true,
    .help = "repair a node whose stored settings differ from those of the majority. redlock waits until all leases granted by the node have expired, and then quarantines the node before letting it vote again"},
   {.name = "print-sql", .commands = "init",

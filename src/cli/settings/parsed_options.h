@@ -17,7 +17,7 @@ class ParsedOptions {
   struct Value {
     bool set = false;                   // a flag
     int count = 0;                      // a repeatable flag
-    std::optional<std::string> text{};  // an option with a value; empty if the value was left out
+    std::optional<std::string> text{};  // the last value; empty if an optional one was left out
     std::vector<std::string> texts{};   // a repeatable option with a value
   };
 
@@ -26,11 +26,8 @@ class ParsedOptions {
 
   [[nodiscard]] bool has(OptionName flag) const { return value(flag).set; }
   [[nodiscard]] int count(OptionName flag) const { return value(flag).count; }
-  // Returns the value of the option, or "true" for a flag that is set. Returns nothing if it was not given.
-  [[nodiscard]] std::optional<std::string> text(OptionName option) const {
-    const Value& given = value(option);
-    return given.set ? std::optional<std::string>("true") : given.text;
-  }
+  // Returns the value of the option, which is "true" for a plain flag. Returns nothing if it was not given.
+  [[nodiscard]] std::optional<std::string> text(OptionName option) const { return value(option).text; }
   [[nodiscard]] const std::vector<std::string>& texts(OptionName option) const { return value(option).texts; }
 
  private:

@@ -126,10 +126,13 @@ Urls check_nodes(const ClientOptions& options, const SettingNames& name, std::ve
   return urls;
 }
 
+bool has_tls(const NodeUrl& url, const TlsOptions& tls) {
+  return url.is_database() ? kDatabaseUrls.uses_tls(url, tls) : url.tls;
+}
+
 std::size_t nodes_with_tls(const Urls& urls, const TlsOptions& tls) {
-  return static_cast<std::size_t>(std::ranges::count_if(urls, [&](const NodeUrl& url) {
-    return url.is_database() ? kDatabaseUrls.uses_tls(url, tls) : url.tls;
-  }));
+  return static_cast<std::size_t>(
+      std::ranges::count_if(urls, [&](const NodeUrl& url) { return has_tls(url, tls); }));
 }
 
 void check_login(const ClientOptions& options, const SettingNames& name, std::vector<std::string>& errors) {
@@ -149,16 +152,36 @@ void check_login(const ClientOptions& options, const SettingNames& name, std::ve
     errors.push_back(name("password_file") + ": " + password.error());
 }
 
-void check_tls(const ClientOptions& options, const Urls& urls, const SettingNames& name,
-               std::vector<std::string>& errors) {
+// Returns "tls.ca_file is set", or the like, for the first TLS option that is set.
+std::optional<std::string> first_tls_option(const TlsOptions& tls, const SettingNames& name) {
+  if (!tls.ca_file.empty()) return name("tls.ca_file") + " is set";
+  if (!tls.certificate_file.empty()) return name("tls.certificate_file") + " is set";
+  if (!tls.key_file.empty()) return name("tls.key_file") + " is set";
+  if (!tls.server_name.empty()) return name("tls.server_name") + " is set";
+  return tls.verify ? std::nullopt : std::optional(options::no_verify_text(name));
+}
+
+// Whoever sets a TLS option expects encrypted connections. A list may still have nodes without TLS, but the
+// password for all nodes must not travel to them over a network.
+void check_use_of_tls(const ClientOptions& options, const Urls& urls, const SettingNames& name,
+                      std::vector<std::string>& errors) {
+  const auto option = first_tls_option(options.tls, name);
+  if (!option || urls.empty()) return;
+  const std::string cure = "; use rediss:// for Redis, or ?sslmode=verify-full for a database, or ";
+  if (nodes_with_tls(urls, options.tls) == 0)
+    return errors.push_back(*option + ", but no node uses TLS" + cure + "remove the setting");
+  const auto exposed = std::ranges::find_if(urls, [&](const NodeUrl& url) {
+    const bool is_local = url.transport == NodeUrl::Transport::unix_socket ||
+                          (url.is_database() && (url.host.empty() || url.host.starts_with('/')));
+    return !is_local && !url.has_password && !has_tls(url, options.tls);
+  });
+  if (exposed != urls.end() && (options.password || options.password_file || options.credentials))
+    errors.push_back(*option + ", but " + exposed->label() + " would get the password without TLS" + cure +
+                     "put that node's password in its URL");
+}
+
+void check_tls(const ClientOptions& options, const SettingNames& name, std::vector<std::string>& errors) {
   const TlsOptions& tls = options.tls;
-  const bool is_set = !tls.ca_file.empty() || !tls.certificate_file.empty() || !tls.key_file.empty() ||
-                      !tls.server_name.empty() || !tls.verify;
-  // Whoever sets TLS options expects encrypted connections, so it is an error if no node uses TLS.
-  if (is_set && nodes_with_tls(urls, options.tls) == 0 && !options.nodes.empty())
-    errors.emplace_back(
-        "TLS is configured but no node uses it; use rediss:// for Redis, or ?sslmode=verify-full for a "
-        "database");
   if (tls.certificate_file.empty() != tls.key_file.empty())
     errors.push_back(tls.key_file.empty()
                          ? name("tls.certificate_file") + " is set but " + name("tls.key_file") + " is not"
@@ -225,7 +248,8 @@ options::Checked options::check(const ClientOptions& options, const SettingNames
   Urls urls = check_nodes(options, name, errors);
   const bool has_bad_nodes = !errors.empty();
   check_login(options, name, errors);
-  check_tls(options, urls, name, errors);
+  check_tls(options, name, errors);
+  check_use_of_tls(options, urls, name, errors);
   check_guard(options, name, errors);
   check_slots(options, urls, name, errors);
   check_length(name("max_ttl"), options.max_ttl, milliseconds{1}, errors);

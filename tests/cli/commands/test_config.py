@@ -93,7 +93,7 @@ class Config(ProgramTest):
         self.write("secret\n", "pw")
         for name in ("ca", "cert", "key"):
             self.write("x", name)
-        path = self.write("nodes = rediss://a,redis://b,redis://c\npassword-file = pw\ntls-ca = ca\ntls-cert = cert\n"
+        path = self.write("nodes = rediss://a,rediss://b,rediss://c\npassword-file = pw\ntls-ca = ca\ntls-cert = cert\n"
                           "tls-key = key\ntls-server-name = n\ntls-no-verify = false\nprefix = p\nttl = 11s\n"
                           "max-ttl = 12s\ndeployment = d\nguard-grace = 9s\nno-guard = false\nno-line = true\nconnect-timeout = 2s\nnode-timeout = 60ms\ncolor = never\n"
                           "log-format = json\npassword-timeout = 3s\npassword-refresh = 5m\n")
@@ -135,7 +135,7 @@ class Config(ProgramTest):
             for json_wanted in (False, True):
                 with self.subTest(text=text[:40], json=json_wanted):
                     arguments = ["--json"] if json_wanted else []
-                    result = self.redlock("--config", path, *arguments, "acquire", "--try", "n", env=env)
+                    result = self.redlock("--config", path, *arguments, "run", "--try", "n", "--", "true", env=env)
                     self.expect(result, 64, *(fact.format(path=path, directory=self.directory) for fact in as_facts(facts)))
                     self.assertTrue(result.stderr[:-1].isprintable())
                     if json_wanted:
@@ -253,12 +253,6 @@ class Config(ProgramTest):
         self.assertRegex(result.stdout, r"ttl +10s +\(default\)")
         self.expect(self.redlock("config", "x", env=environment()), 64, "unexpected argument")
 
-    def test_tls_settings_of_a_shared_file_only_count_for_tls_nodes(self):
-        path = self.write("tls-ca = /nowhere.pem\n")
-        self.expect(self.redlock("--config", path, "inspect", "n"), 0)
-        nodes = ",".join(node.url().replace("redis:", "rediss:") for node in self.cluster.nodes)
-        self.expect(self.redlock("--config", path, "--nodes", nodes, "inspect", "n"), 64, "/nowhere.pem")
-
     def test_the_example_is_right(self):
         docs = os.path.join(os.path.dirname(__file__), "..", "..", "..", "docs")
         with open(os.path.join(docs, "redlock.conf"), encoding="utf-8") as file:
@@ -286,13 +280,10 @@ class Variables(ProgramTest):
 
     def test_unknown_names(self):
         for variable, *advice in (("REDLOCK_TTTL", "REDLOCK_TTL"), ("REDLOCK_NODE", "REDLOCK_NODES"),
-                                  ("REDLOCK_COLOUR", "REDLOCK_COLOR"), ("REDLOCK_WHATEVER", "'man redlock'"),
-                                  ("REDLOCK_PREFIX", "--prefix '5'", "'prefix = 5'")):
+                                  ("REDLOCK_COLOUR", "REDLOCK_COLOR"), ("REDLOCK_WHATEVER", "'man redlock'")):
             with self.subTest(variable=variable):
                 (line,) = self.warnings(**{variable: "5"})
                 self.assert_mentions(line, variable, *advice)
-        (line,) = self.warnings(REDLOCK_NO_GUARD="true")
-        self.assert_mentions(line, "REDLOCK_NO_GUARD", "ignored", "'no-guard = true'")
 
     def test_names_without_their_underscores(self):
         for variable, *advice in (("REDLOCK_NOGUARD", "--no-guard", "'no-guard = true'"),

@@ -43,14 +43,12 @@ class Tls(ProgramTest):
         result = self.expect(self.tls(*self.with_certificate(), "run", self.name, "--", "echo", "in"), 0)
         self.assertEqual((result.stdout, result.stderr), ("in\n", ""))
         env = {"REDLOCK_TLS_CA": self.ca, "REDLOCK_TLS_CERT": self.client[0], "REDLOCK_TLS_KEY": self.client[1]}
-        token = self.expect(self.tls("acquire", self.name, **env), 0).stdout.strip()
+        token = self.expect(self.tls("acquire", "--ttl=10s", self.name, **env), 0).stdout.strip()
         self.expect(self.tls("inspect", self.name, **env), 0)
         self.expect(self.tls("release", self.name, token, **env), 0)
-        # The variables for TLS do not matter for nodes without TLS.
-        self.expect(self.redlock("inspect", self.name, env=self.env(REDLOCK_TLS_CA="/nonexistent")), 0)
 
     def test_errors_name_the_flag_that_helps(self):
-        arguments = [*PATIENT, "acquire", "--try", self.name]
+        arguments = [*PATIENT, "acquire", "--ttl=10s", "--try", self.name]
         self.expect(self.tls("--tls-ca", self.ca, *arguments), 69, "set --tls-cert and --tls-key")
         self.expect(self.tls("--tls-ca", self.strangers, *arguments), 69, "unknown CA 'ours'")
         result = self.expect(self.tls("--tls-ca", self.ca, "--tls-server-name", "other.example", *arguments), 69)

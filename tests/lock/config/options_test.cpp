@@ -266,6 +266,16 @@ TEST_F(ClientOptionsFiles, TlsOptionsMustFitEachOther) {
   EXPECT_TRUE(mentions(warnings(options)[1], {"tls.verify"}));
 }
 
+TEST(ClientOptions, ATlsOptionKeepsTheCommonPasswordFromNetworksWithoutTls) {
+  auto options = good();
+  options.password = "secret";
+  options.tls.server_name = "a.example";
+  options.nodes = {"rediss://a", "redis://b", "rediss://c"};
+  EXPECT_TRUE(mentions(errors(options), {"tls.server_name", "b:6379", "password", "rediss://"}));
+  options.nodes = {"rediss://a", "redis://:own@b", "unix:///c"};
+  EXPECT_EQ(errors(options), "");
+}
+
 TEST(ClientOptions, WarnsAboutUnwiseNumbersOfNodes) {
   auto options = good();
   EXPECT_TRUE(warnings(options).empty());
