@@ -12,7 +12,6 @@
 #include <cstring>
 #include <filesystem>
 #include <optional>
-#include <thread>
 #include <utility>
 
 #include "cli/acquire/acquire_locks.h"
@@ -42,26 +41,6 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// Warns if processes of the command go on without the lock. First gives them 100 ms: some may be about to
-// end, for example the last one of a pipeline.
-void warn_of_background(const Child& child, const std::string& name, bool lost, const Output& output) {
-  constexpr int kLooks = 10;
-  for (int look = 0; look < kLooks; ++look) {
-    child.reap_orphans();
-    if (!child.left_processes()) return;
-    std::this_thread::sleep_for(milliseconds(10));
-  }
-  if (lost)
-    return output.note(
-        fmt::format("'{}': some processes left the command's process group and session, and are still "
-                    "running without the lock; --background terminates them too",
-                    name));
-  output.note(
-      fmt::format("'{}': the command left background processes running without the lock; use --background to "
-                  "hold the lock until they exit",
-                  name));
-}
-
 // Names only the first few processes, since a server may have hundreds of workers.
 std::string list_of(const std::vector<Descendant>& processes) {
   constexpr std::size_t kMaxNamed = 5;
@@ -72,14 +51,27 @@ std::string list_of(const std::vector<Descendant>& processes) {
                                       : text;
 }
 
-std::string notice_text(Supervisor::Notice notice, const std::vector<Descendant>& terminated) {
+// A command that has failed may have left a step that it meant to wait for.
+void warn_of_daemons(const Child& child, const std::string& name, const Output& output) {
+  child.reap_orphans();
+  if (!child.left_processes()) return;
+  output.note(
+      fmt::format("'{}': processes in a new session are still running without the lock{}; --background waits "
+                  "for them too",
+                  name, list_of(child.describe_all())));
+}
+
+std::string notice_text(Supervisor::Notice notice, const std::vector<Descendant>& processes) {
   switch (notice) {
     case Supervisor::Notice::leftovers:
       return "the command ended abnormally; terminating its remaining processes before releasing the lock" +
-             list_of(terminated);
+             list_of(processes);
     case Supervisor::Notice::background:
       return "terminating the command's background processes too, so that none outlives the lock" +
-             list_of(terminated);
+             list_of(processes);
+    case Supervisor::Notice::workers:
+      return "the command has exited; holding the lock until its remaining processes exit" +
+             list_of(processes) + ". To let a process outlive the lock, start it with setsid";
     case Supervisor::Notice::shell:
       return "the command is a shell that has not exited within --shell-timeout, so its descendants now get "
              "SIGTERM too; to stop without this delay, start the service with exec";
@@ -165,8 +157,7 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
   // group, a grace would let the command outlive that lease. So a nested run's warden kills at once.
   const bool is_nested = std::getenv("REDLOCK_TOKEN") != nullptr;
   const Warden::Setup warden{is_nested ? milliseconds{0} : arguments.plan.grace,
-                             has_session_locks(client.nodes), health.descriptor(),
-                             arguments.background || arguments.campaign};
+                             has_session_locks(client.nodes), health.descriptor()};
   const Leftovers leftovers;
   auto child = Child::prepare(arguments.command, environment, signals, warden);
   if (!child) {
@@ -191,8 +182,8 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
                     name)));
   }
   Terminal terminal;
-  const auto notify = [&](Supervisor::Notice notice, const std::vector<Descendant>& terminated) {
-    output.note(fmt::format("'{}': {}", name, notice_text(notice, terminated)));
+  const auto notify = [&](Supervisor::Notice notice, const std::vector<Descendant>& processes) {
+    output.note(fmt::format("'{}': {}", name, notice_text(notice, processes)));
   };
   Supervisor supervisor(lease,
                         {arguments.plan, arguments.max_hold, arguments.background, Terminal::wanted_at_once(),
@@ -218,7 +209,7 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
     return code;
   }
   if (outcome.survived) return code;
-  warn_of_background(*child, name, outcome.lost, output);
+  if (code != 0) warn_of_daemons(*child, name, output);
   if (code == kNotFound)
     if (const auto why = why_not_found(arguments.command.front())) output.note(*why);
   return code;
@@ -344,8 +335,9 @@ extern const Command kRunCommand{
     .arguments = "NAME ... -- CMD [ARG...]",
     .summary = "run a command while holding a lock",
     .description =
-        "Waits for the lock, runs CMD, releases the lock and exits with CMD's exit code. REDLOCK_NAME and "
-        "REDLOCK_TOKEN are set in CMD's environment. If the lock is lost, redlock sends SIGTERM and then "
+        "Waits for the lock, runs CMD, releases the lock and exits with CMD's exit code. Processes that "
+        "outlive CMD keep the lock too, unless they have started a new session, as with setsid. REDLOCK_NAME "
+        "and REDLOCK_TOKEN are set in CMD's environment. If the lock is lost, redlock sends SIGTERM and then "
         "SIGKILL to CMD and its descendants before another client can acquire the lock, and exits with 76."
         "\n\nWith several names, redlock acquires all of the locks or none, so you can list them in any "
         "order without risking a deadlock. REDLOCK_NAME and REDLOCK_TOKEN then refer to the first lock, and "

@@ -67,7 +67,7 @@ expected<Child, int> Child::prepare(const std::vector<std::string>& command,
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   siginfo_t none{};
   const bool has_siblings = ::waitid(P_ALL, 0, &none, WEXITED | WNOHANG | WNOWAIT) == 0;
-  ProcessTree tree(warden.ends_daemons);
+  ProcessTree tree;
   const pid_t pid = fork_at_once();
   if (pid < 0) return unexpected<int>(errno);
   if (pid == 0) become(argv.data(), envp.data(), *go, *status, signals);
@@ -134,12 +134,6 @@ std::optional<Child::Change> Child::change() {
   return change;
 }
 
-bool Child::is_running() const {
-  siginfo_t exit{};
-  return !ended_ && ::waitid(P_PID, static_cast<id_t>(pid_), &exit, WEXITED | WNOHANG | WNOWAIT) == 0 &&
-         exit.si_pid == 0;
-}
-
 bool Child::signal(int number) const {
   return group_gone_ || ::kill(-pid_, number) == 0 || errno != EPERM;
 }
@@ -175,6 +169,13 @@ bool Child::left_processes() const {
   if (has_siblings_) return false;
   siginfo_t next{};
   return ::waitid(P_ALL, 0, &next, WEXITED | WNOHANG | WNOWAIT) == 0;
+}
+
+// The group also shows processes that /proc hides. But it never ends if a daemon does not reap its child.
+bool Child::left_workers() const {
+  tree_.groups();
+  const ProcessTree::Session found = tree_.own_session();
+  return found.has_processes || (!found.has_zombies && !group_gone());
 }
 
 bool Child::group_gone() const {

@@ -43,8 +43,6 @@ class Child {
   // wait.
   std::optional<Change> change();
   [[nodiscard]] bool ended() const { return ended_; }
-  // Unlike ended(), this also notices an exit that change() has not reported yet.
-  [[nodiscard]] bool is_running() const;
   // Sends the signal to all processes of the group, even if the leader has ended. Returns false if none got
   // the signal, because all of them belong to another user.
   bool signal(int number) const;
@@ -53,7 +51,6 @@ class Child {
   void signal_all(int number) const;
   // The processes that signal_all() would reach.
   [[nodiscard]] std::vector<Descendant> describe_all() const { return tree_.describe(ended_ ? 0 : pid_); }
-  void find_job_sessions() const { tree_.find_job_sessions(); }
   // Whether any such group has a process. Call it only once group_gone().
   [[nodiscard]] bool has_other_groups() const;
   // Reaps processes that the command left behind and that have ended. Call it whenever a child has ended.
@@ -65,6 +62,8 @@ class Child {
   // Whether a process that the command started is still alive, even outside the group. Call it only after
   // the command has ended.
   [[nodiscard]] bool left_processes() const;
+  // The same, but daemons do not count.
+  [[nodiscard]] bool left_workers() const;
 
  private:
   Child(pid_t pid, Descriptor go, Descriptor status, bool has_siblings, ProcessTree tree);

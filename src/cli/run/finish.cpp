@@ -289,6 +289,7 @@ int finish_run(const ClientOptions& client, const RunArguments& arguments, const
   if (!arguments.release && outcome.change.exec_error == 0 && !outcome.lost)
     return leave_locked(arguments, outcome, lease, output);
   const Loss loss = outcome.lost ? why_lost(client, arguments, outcome, lease, held) : Loss{};
+  if (outcome.survived) lease.detach();  // the command still works, so keys that are left must expire
   // If the command could not be started, free the lock at once, so that another host can do the work.
   const AcquireOptions& options = arguments.lock.options;
   const Released released =

@@ -22,7 +22,7 @@ struct RunArguments {
   // because the library would then end the lease even if the command still runs. But a command that cannot be
   // ended must keep the lock.
   std::optional<std::chrono::milliseconds> max_hold{};
-  bool background = false;  // hold the lock until background processes have ended, too
+  bool background = false;  // hold the lock until daemons have exited, too
   // The value of --at-least, the least time to hold the lock, if it is longer than max_ttl; else 0. The nodes
   // keep a lock by themselves for at most max_ttl. For a longer time, the CLI stays after the end of its
   // command and extends the lease.

@@ -60,20 +60,14 @@ bool has_own_proc() {
          leading_number(self.data()) == ::getpid();
 }
 
-// Whether this program starts its child in a new session, and then waits for it.
-bool waits_for_session(std::string_view program) {
-  constexpr std::array<std::string_view, 5> kPrograms{"su", "runuser", "sudo", "script", "setsid"};
-  return std::ranges::count(kPrograms, program) > 0;
-}
-
 struct ProcessStatus {
-  bool waits_for_session;
   bool has_exited;
   pid_t parent;
   pid_t group;
   pid_t session;
   long long started;
   long long ignored_signals;  // bit 0 stands for signal 1
+  bool is_clone;              // its exit sends no SIGCHLD
 };
 
 // The fields are numbered as in proc(5). The second is the program's name, which may contain anything.
@@ -82,23 +76,17 @@ std::optional<ProcessStatus> read_status(pid_t process) {
   if (::read(open_in_proc("/proc/{}/stat", process).number(), buffer.data(), buffer.size() - 1) <= 0)
     return std::nullopt;
   std::string_view rest = buffer.data();
-  const std::string_view program = rest.substr(0, rest.rfind(')')).substr(rest.find('(') + 1);
   rest.remove_prefix(rest.rfind(')') + 1);
   const bool is_zombie = rest.starts_with(" Z");
-  std::array<long long, 34> fields{};
+  std::array<long long, 39> fields{};
   for (std::size_t number = 3; number < fields.size(); ++number) {
     rest.remove_prefix(rest.find(' ') + 1);
     fields.at(number) = leading_number(rest);
   }
   const auto id = [&](std::size_t number) { return static_cast<pid_t>(fields.at(number)); };
   const bool has_other_threads = fields[20] > 1;
-  return ProcessStatus{waits_for_session(program),
-                       is_zombie && !has_other_threads,
-                       id(4),
-                       id(5),
-                       id(6),
-                       fields[22],
-                       fields[33]};
+  return ProcessStatus{
+      is_zombie && !has_other_threads, id(4), id(5), id(6), fields[22], fields[33], fields[38] == 0};
 }
 
 void add_once(std::vector<pid_t>& ids, pid_t id) {
@@ -117,12 +105,10 @@ bool is_shell(pid_t process) {
   return std::ranges::count(kShells, program) > 0;
 }
 
-ProcessTree::ProcessTree(bool with_daemons)
-    : with_daemons_(with_daemons), has_proc_(has_own_proc()), root_(::getpid()), session_(::getsid(0)) {
+ProcessTree::ProcessTree() : has_proc_(has_own_proc()), root_(::getpid()), session_(::getsid(0)) {
   ignored_.reserve(kMaxTreeSize);
   processes_.reserve(kMaxTreeSize);
   groups_.reserve(kMaxTreeSize);
-  job_sessions_.reserve(kMaxTreeSize);
   lists_children_ = open_in_proc("/proc/{}/task/{}/children", root_, root_).valid();
   if (!lists_children_) parents_.reserve(kMaxProcessesOfHost);
   ignore(::getpgrp());
@@ -138,20 +124,19 @@ bool ProcessTree::is_orphaned() const {
   return ::getpid() != root_ && ::getppid() != root_;
 }
 
-void ProcessTree::add_child(pid_t child, NewSession kind) {
-  if (kind == NewSession::job && ::getsid(child) == child) add_once(job_sessions_, child);
+void ProcessTree::add_child(pid_t child) {
   const bool is_new = std::ranges::count(processes_, child, &Process::id) == 0;
   if (is_new && processes_.size() < processes_.capacity()) processes_.push_back({child});
 }
 
-void ProcessTree::add_children_of_thread(pid_t parent, pid_t thread, NewSession kind) {
+void ProcessTree::add_children_of_thread(pid_t parent, pid_t thread) {
   const Descriptor list = open_in_proc("/proc/{}/task/{}/children", parent, thread);
   std::array<char, 4096> buffer{};
   pid_t child = 0;
   for (ssize_t size = 0; (size = ::read(list.number(), buffer.data(), buffer.size())) > 0;) {
     for (const char c : std::string_view(buffer.data(), static_cast<std::size_t>(size))) {
       if (c == ' ') {
-        add_child(std::exchange(child, 0), kind);
+        add_child(std::exchange(child, 0));
       } else {
         child = 10 * child + (c - '0');
       }
@@ -160,15 +145,15 @@ void ProcessTree::add_children_of_thread(pid_t parent, pid_t thread, NewSession 
 }
 
 // The other threads of `run` start only password commands.
-void ProcessTree::add_children(pid_t parent, NewSession kind) {
+void ProcessTree::add_children(pid_t parent) {
   if (!lists_children_) {
     for (const auto& [process, its_parent] : parents_)
-      if (its_parent == parent) add_child(process, kind);
+      if (its_parent == parent) add_child(process);
   } else if (parent == root_) {
-    add_children_of_thread(root_, root_, kind);
+    add_children_of_thread(root_, root_);
   } else {
     for_each_id_in(open_in_proc("/proc/{}/task", parent),
-                   [&](pid_t thread) { add_children_of_thread(parent, thread, kind); });
+                   [&](pid_t thread) { add_children_of_thread(parent, thread); });
   }
 }
 
@@ -180,13 +165,15 @@ void ProcessTree::read_all_parents() {
   });
 }
 
+// The only clones among the children of `run` keep password commands (system/hidden_command.cpp).
 void ProcessTree::remember_children() {
   if (has_proc_ && !lists_children_) read_all_parents();
-  if (has_proc_ && !is_orphaned()) add_children(root_, NewSession::daemon);
+  if (has_proc_ && !is_orphaned()) add_children(root_);
   for (Process& process : processes_) {
     const auto status = read_status(process.id);
     if (status && process.started == 0) process.started = status->started;
-    if (!status || status->started != process.started) process.id = 0;
+    if (!status || status->started != process.started || (status->is_clone && status->parent == root_))
+      process.id = 0;
   }
   std::erase_if(processes_, [](const Process& process) { return process.id == 0; });
 }
@@ -197,10 +184,10 @@ void ProcessTree::visit(Process& process) {
   const auto status = read_status(process.id);
   if (!status || status->group <= 1 || std::ranges::count(ignored_, status->group) > 0) return;
   process.started = status->started;
-  const bool is_meant =
-      with_daemons_ || status->session == session_ || std::ranges::count(job_sessions_, status->session) > 0;
-  if (is_meant && (!status->has_exited || status->parent == root_)) add_once(groups_, status->group);
-  add_children(process.id, is_meant && status->waits_for_session ? NewSession::job : NewSession::daemon);
+  const bool counts = !status->has_exited || status->parent == root_;
+  if (counts) add_once(groups_, status->group);
+  if (status->session == session_) (counts ? own_session_.has_processes : own_session_.has_zombies) = true;
+  add_children(process.id);
 }
 
 const std::vector<pid_t>& ProcessTree::groups() {
@@ -208,15 +195,11 @@ const std::vector<pid_t>& ProcessTree::groups() {
   const bool keeps_groups = is_orphaned();
   std::erase_if(groups_,
                 [=](pid_t group) { return !keeps_groups || (::kill(-group, 0) != 0 && errno == ESRCH); });
+  own_session_ = {};
   remember_children();
   for (std::size_t next = 0; next < processes_.size();)
     visit(processes_[next++]);  // the list grows meanwhile
   return groups_;
-}
-
-void ProcessTree::find_job_sessions() {
-  job_sessions_.clear();
-  groups();
 }
 
 std::vector<Descendant> ProcessTree::describe(pid_t command) {
@@ -231,9 +214,10 @@ std::vector<Descendant> ProcessTree::describe(pid_t command) {
     std::string name;
     std::getline(std::ifstream(fmt::format("/proc/{}/comm", process.id)), name);
     const bool was_left = command != 0 && status->parent == root_;
-    described.push_back({.text = fmt::format("{} ({})", printable(name), process.id),
-                         .is_in_background = process.id != command &&
-                                             (was_left || (status->ignored_signals & signals) != 0)});
+    described.push_back(
+        {.text = fmt::format("{} ({})", printable(name), process.id),
+         .is_in_background = process.id != command && (was_left || (status->ignored_signals & signals) != 0),
+         .is_daemon = status->session != session_});
   }
   return described;
 }

@@ -15,6 +15,11 @@ constexpr Supervision::Millis kGroupPoll{5};
 constexpr Supervision::Millis kKillTimeout{5000};
 // How often to check such a process.
 constexpr Supervision::Millis kSurvivorPoll{100};
+// For so long, processes may outlive the command without a message: a daemon may be about to start its
+// session, or `tee` about to exit.
+constexpr Supervision::Millis kSilentWait{250};
+// How often to check such processes afterwards. No event reports a new session.
+constexpr Supervision::Millis kWorkerPoll{250};
 
 // Commands give the other signals meanings of their own, such as "reload" or "print your progress".
 bool requests_termination(int signal) {
@@ -39,6 +44,8 @@ Supervision::Actions Supervision::on_start(const Facts& facts) {
 Supervision::Actions Supervision::on_signal(int signal, bool typed, const Facts& facts) {
   if (meaning(signal) == SignalMeaning::child) return {};
   if (meaning(signal) == SignalMeaning::proceed) return on_resumed(facts);
+  // Only a stop of the command suspends this process, so no shell would ever continue the others.
+  if (meaning(signal) == SignalMeaning::stop && command_ == Command::exited) return {};
   const bool is_for_command =
       limits_.signals_command_only && command_ != Command::exited && meaning(signal) != SignalMeaning::stop;
   Actions actions{{is_for_command ? Action::Kind::signal_command : Action::Kind::signal_group, signal}};
@@ -81,7 +88,7 @@ Supervision::Actions Supervision::on_exited(const Child::Change& change, const F
   const bool typed = forwarded_[change.signal] ? typed_[change.signal] : had_terminal;
   if (typed && (change.signal == SIGINT || change.signal == SIGQUIT)) outcome_.interrupt = change.signal;
   Actions actions;
-  if (limits_.background && had_terminal)
+  if ((limits_.background || !has_ended_abnormally()) && had_terminal)
     actions.push_back({Action::Kind::take_terminal});  // ^C must reach this process
   if (limits_.signals_command_only && has_asked_group() && !terminating())
     actions.push_back({Action::Kind::signal_group, SIGTERM});
@@ -118,6 +125,7 @@ Supervision::Actions Supervision::on_check(const Facts& facts) {
     return actions;
   }
   if (facts.now >= bypass_shell_at_) bypass_shell(facts, actions);
+  if (command_ == Command::exited && !has_ended_abnormally()) await_workers(facts, actions);
   if (!terminating()) end_leftovers(facts, actions);
   const bool has_killed = outcome_.killed || cleanup_ == Cleanup::killed;
   // A process may have left its group just before the signal.
@@ -145,9 +153,13 @@ Supervision::Millis Supervision::next_check(const Facts& facts) const {
   }
   if (cleanup_ != Cleanup::none && !outcome_.outlasted)
     return std::min(kGroupPoll, left(facts) - limits_.plan.term_at());
+  const Millis poll = outcome_.outlasted        ? kSurvivorPoll
+                      : wait_ == Wait::silent   ? kGroupPoll
+                      : wait_ == Wait::reported ? kWorkerPoll
+                                                : Millis::max();
   // No event reports an extension, so wake up often enough to move the warden's deadlines forward.
-  return std::min({left(facts) - limits_.plan.term_at(), left(facts) / 8, bypass_shell_at_ - facts.now,
-                   outcome_.outlasted ? kSurvivorPoll : Millis::max()});
+  return std::min(
+      {left(facts) - limits_.plan.term_at(), left(facts) / 8, bypass_shell_at_ - facts.now, poll});
 }
 
 // The warden's SIGTERM is due a little later than ours, and is cancelled once we have sent ours. So the
@@ -166,8 +178,8 @@ Supervision::Millis Supervision::left(const Facts& facts) const {
 }
 
 bool Supervision::has_ended_abnormally() const {
-  // A wrapper script turns the death of its program into an exit code. That is only a guess, which is not
-  // needed if the lock is kept for the remaining processes anyway.
+  // A wrapper script turns the death of its program into an exit code. That is only a guess, so it does not
+  // end jobs that the user has asked to wait for.
   const int reported = outcome_.change.exit_code - kSignalBase;
   const bool reports_crash = reported == SIGKILL || reported == SIGSEGV || reported == SIGABRT;
   const bool has_crashed = outcome_.change.signal != 0 || (reports_crash && !limits_.background);
@@ -184,9 +196,19 @@ bool Supervision::has_asked_group() const {
 
 bool Supervision::work_is_over(const Facts& facts) const {
   if (command_ != Command::exited) return false;
-  if (has_ended_abnormally()) return facts.group == Group::gone && !facts.has_other_groups;
-  if (facts.group == Group::another_user && forwarded_.any()) return false;
-  return !limits_.background || !facts.has_descendants;
+  if (has_ended_abnormally() || left(facts) == Millis{0})
+    return facts.group == Group::gone && !facts.has_other_groups;
+  return !(limits_.background ? facts.has_descendants : facts.has_workers);
+}
+
+void Supervision::await_workers(const Facts& facts, Actions& actions) {
+  if (wait_ == Wait::none) {
+    wait_ = limits_.background ? Wait::reported : Wait::silent;  // --background asks for this wait
+    report_at_ = facts.now + kSilentWait;
+  } else if (wait_ == Wait::silent && facts.now >= report_at_) {
+    wait_ = Wait::reported;
+    actions.push_back({Action::Kind::report_workers});
+  }
 }
 
 // A shell with a trap handles a signal only after its foreground program has exited, which a service never
@@ -246,7 +268,8 @@ void Supervision::finish(const Facts& facts, Actions& actions) {
   finished_ = true;
   outcome_.lost = terminating() || left(facts) == Millis{0};
   const bool interrupts_descendants =
-      limits_.background && (facts.has_descendants || cleanup_ != Cleanup::none) && !terminating();
+      (wait_ != Wait::none || (limits_.background && (facts.has_descendants || cleanup_ != Cleanup::none))) &&
+      !terminating();
   if (interrupts_descendants && outcome_.asked_to_end != 0)
     outcome_.change.exit_code = kSignalBase + outcome_.asked_to_end;
   if (facts.foreground == Foreground::command) actions.push_back({Action::Kind::take_terminal});

@@ -14,7 +14,7 @@
 
 namespace redlock::cli {
 
-// Whether a signal ends the wait for --at-least or --background when no command is left to forward it to.
+// Whether a signal ends the wait for --at-least or for descendants when no command is left to forward it to.
 // Signals such as SIGUSR1 are meant for the command, and must not shorten the lock.
 bool ends_waiting(int signal);
 
@@ -25,7 +25,7 @@ class Supervision {
   struct Limits {
     EndPlan plan;
     std::optional<Millis> max_hold{};   // the command must exit within this time
-    bool background = false;            // the lease is kept for background processes, too
+    bool background = false;            // the lease is kept for daemons, too
     bool wants_terminal = false;        // the command gets the terminal without having to read from it first
     bool signals_command_only = false;  // the command passes signals on to its workers itself
     std::optional<Millis> shell_timeout{};  // how long a shell may keep such a SIGTERM to itself
@@ -44,6 +44,7 @@ class Supervision {
     Warden::Sent warden{};
     bool has_other_groups = false;  // of descendants (process_tree.h); known only once the group is gone
     bool is_shell = false;          // the command is a script that has not replaced its shell with exec
+    bool has_workers = true;        // descendants that are no daemons (process_tree.h)
   };
 
   struct Action {
@@ -59,7 +60,8 @@ class Supervision {
       report_stuck,
       report_another_user,
       report_leftovers,  // before they are terminated
-      report_shell
+      report_shell,
+      report_workers  // that keep the lock after the command has exited
     };
     Kind kind;
     int signal = 0;
@@ -99,10 +101,6 @@ class Supervision {
   [[nodiscard]] Millis next_check(const Facts& facts) const;
   // When the warden must send its signals if this process does not run again.
   [[nodiscard]] Deadlines warden_deadlines(const Facts& facts) const;
-  // Whether the command runs, and has got no signal that may have ended some of its processes.
-  [[nodiscard]] bool is_undisturbed() const {
-    return command_ != Command::exited && forwarded_.none() && !terminating();
-  }
   // Whether the lock may be released.
   [[nodiscard]] bool finished() const { return finished_; }
   [[nodiscard]] const Outcome& outcome() const { return outcome_; }
@@ -115,16 +113,19 @@ class Supervision {
   [[nodiscard]] bool has_asked_group() const;
   [[nodiscard]] bool has_ended_abnormally() const;
   void bypass_shell(const Facts& facts, Actions& actions);
+  void await_workers(const Facts& facts, Actions& actions);
   void end_leftovers(const Facts& facts, Actions& actions);
   void keep_lock(const Facts& facts, Actions& actions);
   void finish(const Facts& facts, Actions& actions);
 
   enum class Command { running, stopped, exited };
   enum class Cleanup { none, told, killed };  // of what the command has left behind, while the lease is valid
+  enum class Wait { none, silent, reported };  // for the processes that outlive a normal exit
 
   Limits limits_;
   Command command_ = Command::running;
   Cleanup cleanup_ = Cleanup::none;
+  Wait wait_ = Wait::none;
   std::bitset<NSIG>
       forwarded_;  // signals that terminate by default; a later one never cancels an earlier one
   std::bitset<NSIG> typed_;
@@ -132,6 +133,7 @@ class Supervision {
   Millis bypass_shell_at_ = Millis::max();  // when the shell timeout is over
   Millis kill_at_{0};                       // when the grace period after SIGTERM is over
   Millis give_up_at_{0};                    // when to report a process that survives SIGKILL
+  Millis report_at_{0};                     // when a silent wait is reported
   bool finished_ = false;
   Outcome outcome_;
 };

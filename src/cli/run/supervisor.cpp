@@ -52,7 +52,6 @@ Supervisor::Outcome Supervisor::run() {
   for (check(); !state_.finished(); check()) {
     if (!state_.outcome().told && !state_.outcome().killed) slept_while_valid = slept();
     wait();
-    if (state_.is_undisturbed() && child_.is_running()) child_.find_job_sessions();
     while (const auto signal = signals_.next())
       execute(state_.on_signal(*signal, signals_.typed(*signal), observe()));
   }
@@ -75,6 +74,7 @@ Supervision::Facts Supervisor::observe() {
                                                       : Group::another_user;
   facts.has_other_groups = facts.group == Group::gone && child_.has_other_groups();
   facts.has_descendants = facts.group != Group::gone || facts.has_other_groups || child_.left_processes();
+  facts.has_workers = facts.has_descendants && (!child_.ended() || child_.left_workers());
   facts.is_shell = !child_.ended() && is_shell(child_.group());
   facts.foreground = terminal_.ours()          ? Foreground::supervisor
                      : terminal_.handed_over() ? Foreground::command
@@ -124,6 +124,12 @@ void Supervisor::execute(const Supervision::Actions& actions) {
       case Kind::report_shell:
         notify_(Notice::shell, {});
         break;
+      case Kind::report_workers: {
+        std::vector<Descendant> workers = child_.describe_all();
+        std::erase_if(workers, [](const Descendant& process) { return process.is_daemon; });
+        notify_(Notice::workers, workers);
+        break;
+      }
     }
   }
 }

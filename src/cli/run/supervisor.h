@@ -3,7 +3,7 @@
 //
 // While another client might have the lock, none of them runs. If this process is killed or
 // stopped, a helper process ensures that (warden.h). There are limits:
-// - A daemon (process_tree.h) gets signals only with --background or --campaign.
+// - A daemon (process_tree.h) outlives a command that exits by itself, except with --background.
 // - A process of another user cannot be ended. Then the lease is kept for as long as the process lives.
 #pragma once
 
@@ -29,9 +29,10 @@ class Supervisor {
     stuck,         // the same
     leftovers,     // the remaining processes of a crashed command are about to be terminated
     background,    // background processes are terminated together with the command
-    shell          // the shell timeout is over
+    shell,         // the shell timeout is over
+    workers        // the lease is kept for processes that have outlived the command
   };
-  using Notify = std::function<void(Notice, const std::vector<Descendant>& terminated)>;
+  using Notify = std::function<void(Notice, const std::vector<Descendant>& processes)>;
 
   Supervisor(const MultiLease& lease, const Supervision::Limits& limits, Child& child, Signals& signals,
              Terminal& terminal, Notify notify);

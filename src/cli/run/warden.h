@@ -30,8 +30,7 @@ class Warden {
     // With lock=session, a database frees the lock when the connection closes. So the warden keeps the
     // inherited connections open while the command lives.
     bool keeps_connections = false;
-    int listener = -1;          // the socket of --health, which the warden closes even then
-    bool ends_daemons = false;  // see ProcessTree
+    int listener = -1;  // the socket of --health, which the warden closes even then
   };
   // What the warden has sent to the group.
   struct Sent {

@@ -32,7 +32,7 @@ class WithCommand(ProgramTest):
 
 class Commands(WithCommand):
     def test_each_command_runs_it_once_for_each_node(self) -> None:
-        token = self.expect(self.given(PRINT, "acquire", self.name), 0).stdout.strip()
+        token = self.expect(self.given(PRINT, "acquire", "--ttl=10s", self.name), 0).stdout.strip()
         for arguments in (["inspect", self.name], ["list"], ["status"], ["init"], ["extend", self.name, token],
                       ["release", self.name, token], ["run", self.name, "--", "true"], ["doctor"]):
             with self.subTest(arguments[0]):
@@ -43,7 +43,7 @@ class Commands(WithCommand):
                 self.assertEqual(self.lines(arguments[0]), sorted(f"127.0.0.1:{node.port}" for node in self.cluster.nodes))
                 self.assertNotRegex(result.stdout + result.stderr, "authentication|access denied")
                 self.assertNotIn("requires no password", result.stdout)  # doctor's anonymous client must not use the command
-                if arguments[0] not in ("init", "doctor"):  # these find something to say about ready nodes
+                if arguments[0] != "doctor":  # which finds something to say about ready nodes
                     self.expect(result, 0)
 
     def test_it_learns_the_master_behind_sentinels_and_the_user(self) -> None:
@@ -59,8 +59,8 @@ class Commands(WithCommand):
         skip_without(Feature.CLUSTER)
         cluster = self.enterContext(Cluster(password=SECRET))
         urls = ",".join(cluster.url(tag).replace(f":{SECRET}@", "") for tag in cluster.tags())
-        self.expect(self.given(PRINT, "--nodes", urls, "init"), 0)
-        arguments = ("--nodes", urls, "acquire", "--try", self.name)
+        self.expect(self.given(PRINT, "--nodes", urls, "init", "--force", "--yes"), 0)
+        arguments = ("--nodes", urls, "acquire", "--ttl=10s", "--try", self.name)
         self.expect(self.given(f"echo $REDLOCK_LOGIN_PORT >>{self.path('seen')}; sleep 2.5; {PRINT}", *arguments), 0)
         self.assertEqual(self.lines("seen"), [str(cluster.servers[0].port)])
         self.expect(self.given("false", *arguments), 77, "the password command 'false' failed")
@@ -74,7 +74,7 @@ class Commands(WithCommand):
 
     def test_extend_and_release_wait_for_it(self) -> None:
         for arguments in (["extend", "--ttl", "2s", self.name], ["release", f"{self.name}-2"]):
-            token = self.expect(self.given(PRINT, "acquire", arguments[-1]), 0).stdout.strip()
+            token = self.expect(self.given(PRINT, "acquire", "--ttl=10s", arguments[-1]), 0).stdout.strip()
             self.expect(self.given(f"sleep 2.2; {PRINT}", "--node-timeout", "1s", *arguments, token), 0)
         self.assert_free(f"{self.name}-2")
 
@@ -107,7 +107,7 @@ class Failures(WithCommand):
 
         set_password("old")
         Path(self.path("password")).write_text("old", encoding="utf-8")
-        token = self.expect(self.given(PRINT, "acquire", self.name), 0).stdout.strip()
+        token = self.expect(self.given(PRINT, "acquire", "--ttl=10s", self.name), 0).stdout.strip()
         command = f"echo >>{self.path('calls-$REDLOCK_LOGIN_PORT')}; cat {self.path('password')}"
         waiter = self.start("--user", "rotated", "--password-command", command, "run", self.name, "--", "echo", "my turn")
         eventually(lambda: all(" sub=1 " in node.command("CLIENT", "LIST") for node in self.cluster.nodes), "it waits")
@@ -120,7 +120,7 @@ class Failures(WithCommand):
 
     def test_one_that_hangs_is_named_and_killed(self) -> None:
         command = f"{PRINT}; sleep 600 & echo $! >>{self.path('pids')}; wait"
-        result = self.given(command, "--password-timeout", "1s", "acquire", "--try", self.name)
+        result = self.given(command, "--password-timeout", "1s", "acquire", "--ttl=10s", "--try", self.name)
         self.expect(result, 69, "password command", "'echo ...'", " 1s")
         eventually(lambda: not any(is_running(int(pid)) for pid in self.lines("pids")), "the commands have ended")
 
@@ -135,7 +135,7 @@ class Failures(WithCommand):
         self.assertIsNone(holder.poll())
 
     def test_the_program_ends_at_once_and_takes_it_along(self) -> None:
-        for number, arguments in ((signal.SIGTERM, ["acquire", self.name]), (signal.SIGKILL, ["acquire", self.name]),
+        for number, arguments in ((signal.SIGTERM, ["acquire", "--ttl=10s", self.name]), (signal.SIGKILL, ["acquire", "--ttl=10s", self.name]),
                               (signal.SIGINT, ["status"]), (signal.SIGHUP, ["bench"])):
             with self.subTest(number):
                 name = f"pids-{number}"
@@ -166,6 +166,15 @@ class AlongsideTheCommandOfRun(WithCommand):
         for pid in self.lines("pids"):
             os.kill(int(pid), signal.SIGKILL)
         self.assertEqual(self.expect(result, 42).stderr, "")  # `run` warns of processes that were left behind
+
+    def test_its_daemons_do_not_hold_up_the_end_of_a_killed_command(self) -> None:
+        pids = self.path("pids")
+        command = f"setsid sleep 600 & echo $! >>{pids}; {PRINT}"
+        script = f'until [ "$(wc -l <{pids})" -ge 9 ]; do sleep 0.1; done; kill -KILL $$'
+        result = self.given(command, "--password-refresh", "250ms", "run", self.name, "--", "sh", "-c", script)
+        for pid in self.lines("pids"):
+            os.kill(int(pid), signal.SIGKILL)
+        self.assertEqual(self.expect(result, 137).stderr, "")
 
     def test_the_lease_outlives_its_failures(self) -> None:
         command = f"test ! -e {self.path('broken')} && {PRINT}"

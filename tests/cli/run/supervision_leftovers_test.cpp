@@ -1,10 +1,37 @@
-// When `redlock run` terminates the processes that its command has left behind.
+// When `redlock run` waits for or terminates the processes that its command has left behind.
 #include <gtest/gtest.h>
 
 #include "tests/cli/run/supervision_steps.h"
 
 namespace redlock::cli {
 namespace {
+
+TEST_F(SupervisionSteps, WorkersThatOutliveTheCommandKeepTheLockAndAreReportedOnce) {
+  for (const bool background : {false, true}) {
+    limits.background = background;
+    restart();
+    exits();
+    facts.group = Group::gone;  // as under `timeout`
+    facts.has_other_groups = true;
+    EXPECT_EQ(check(16s), "");
+    EXPECT_EQ(state.next_check(facts), background ? 250ms : 5ms);
+    facts.now += 249ms;
+    EXPECT_EQ(check(16s), "");
+    facts.now += 1ms;
+    EXPECT_EQ(check(16s), background ? "" : "report_workers");
+    EXPECT_EQ(check(16s), "");
+    EXPECT_EQ(state.next_check(facts), 250ms) << "no event reports a new session";
+    EXPECT_FALSE(state.finished());
+    facts.has_workers = false;
+    EXPECT_EQ(check(16s), "");
+    EXPECT_EQ(state.finished(), !background);
+  }
+}
+
+TEST_F(SupervisionSteps, OnlyARunningCommandCanBeSuspended) {
+  exits();
+  EXPECT_EQ(signal(SIGTSTP), "");
+}
 
 TEST_F(SupervisionSteps, AWrapperReportsACrashByItsExitCode) {
   for (const int code : {0, 1, SIGKILL, 128 + SIGKILL, 128 + SIGSEGV, 128 + SIGABRT}) {

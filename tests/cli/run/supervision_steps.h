@@ -19,7 +19,8 @@ class SupervisionSteps : public testing::Test {
     constexpr const char* kNames[] = {
         "start",         "signal_command",      "signal",           "signal_all",
         "give_terminal", "take_terminal",       "suspend_self",     "suspend_job",
-        "report_stuck",  "report_another_user", "report_leftovers", "report_shell"};
+        "report_stuck",  "report_another_user", "report_leftovers", "report_shell",
+        "report_workers"};
     std::string all;
     for (const auto& [kind, signal] : actions)
       all += (all.empty() ? "" : ", ") + with(kNames[static_cast<int>(kind)], signal);

@@ -215,12 +215,14 @@ TEST_F(SupervisionSteps, AnOrphanedJobThatWaitsForTheTerminalGetsSighupAndThenSi
 
 TEST_F(SupervisionSteps, RunTakesTheTerminalToWaitForBackgroundProcesses) {
   for (const bool background : {false, true})
-    for (const Terminal owner : {Terminal::command, Terminal::other}) {
-      limits.background = background;
-      restart();
-      facts.foreground = owner;
-      EXPECT_EQ(exits(), background && owner == Terminal::command ? "take_terminal" : "");
-    }
+    for (const int died_of : {0, SIGKILL})
+      for (const Terminal owner : {Terminal::command, Terminal::other}) {
+        limits.background = background;
+        restart();
+        facts.foreground = owner;
+        const bool waits = background || died_of == 0;
+        EXPECT_EQ(exits(died_of), waits && owner == Terminal::command ? "take_terminal" : "");
+      }
 }
 
 TEST_F(SupervisionSteps, AbandoningBackgroundProcessesGivesTheExitCodeOfTheSignal) {
@@ -242,23 +244,25 @@ TEST_F(SupervisionSteps, AbandoningBackgroundProcessesGivesTheExitCodeOfTheSigna
   EXPECT_EQ(exit_code(true, 1s), 3);
 }
 
-TEST_F(SupervisionSteps, TheLockIsKeptForTheRestOfTheGroupOnlyIfItMayStillBeCleaningUp) {
+TEST_F(SupervisionSteps, TheLockIsKeptForTheRestOfTheGroup) {
   struct Row {
     int forwarded, died_of;
     Group group;
     bool finished;
   };
-  for (const Row& row : {Row{0, 0, Group::alive, true}, Row{SIGTERM, 0, Group::alive, false},
+  for (const Row& row : {Row{0, 0, Group::alive, false}, Row{SIGTERM, 0, Group::alive, false},
                          Row{SIGTERM, 0, Group::gone, true}, Row{0, 0, Group::gone, true},
-                         Row{SIGHUP, SIGHUP, Group::alive, false}, Row{SIGUSR1, 0, Group::alive, true},
-                         Row{0, SIGHUP, Group::gone, true}, Row{0, 0, Group::another_user, true},
+                         Row{SIGHUP, SIGHUP, Group::alive, false}, Row{SIGUSR1, 0, Group::alive, false},
+                         Row{0, SIGHUP, Group::gone, true}, Row{0, 0, Group::another_user, false},
                          Row{SIGUSR1, 0, Group::another_user, false}}) {
     SCOPED_TRACE(testing::Message() << row.forwarded << ' ' << row.died_of << ' ' << int(row.group));
     restart();
     if (row.forwarded != 0) signal(row.forwarded);
     exits(row.died_of);
     facts.group = row.group;
-    EXPECT_EQ(check(16s), !row.finished && row.group == Group::another_user ? "report_another_user" : "");
+    facts.has_workers = row.group != Group::gone;
+    EXPECT_EQ(check(16s),
+              row.forwarded != 0 && row.group == Group::another_user ? "report_another_user" : "");
     EXPECT_EQ(state.finished(), row.finished);
     EXPECT_EQ(state.outcome().asked_to_end != 0,
               row.forwarded == SIGTERM || (row.died_of != 0 && row.forwarded != 0));
@@ -287,12 +291,15 @@ TEST_F(SupervisionSteps, ACommandThatHasExitedHasLostItsLockOnlyIfTheLeaseIsOver
     restart();
     facts.foreground = Terminal::command;
     exits();
+    facts.group = Group::gone;
+    facts.has_workers = false;
     EXPECT_EQ(check(valid_for), "take_terminal");
     EXPECT_EQ(state.outcome().lost, valid_for == 0ms);
   }
   limits.max_hold = 5s;
   restart();
   exits();
+  facts.group = Group::gone;
   facts.now += 6s;
   check(16s);
   EXPECT_TRUE(state.outcome().lost);

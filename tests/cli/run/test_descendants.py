@@ -1,9 +1,10 @@
-"""No process of a command that was stopped, has crashed or has lost its lock is left when the lock becomes free."""
+"""No process of a command is left when the lock becomes free, except the daemons of one that has exited by itself."""
 
 import contextlib
 import os
 import signal
 import subprocess
+import sys
 import unittest
 from pathlib import Path
 
@@ -90,13 +91,6 @@ class Descendants(OwnNodesTest):
         run.terminate()
         self.assert_ends(run, 143)
 
-    def test_such_a_session_ends_with_the_lease(self) -> None:
-        self.assert_ends(self.start_job(SU, "--max-hold", "3s"), 76)
-
-    def test_the_warden_ends_such_a_session(self) -> None:
-        self.start_job(SU).kill()
-        eventually(lambda: not is_running(self.job), "the job ends")
-
     def test_run_names_the_background_processes_that_a_signal_ends(self) -> None:
         for number in (signal.SIGINT, signal.SIGTERM):
             script = "nohup sh -c 'echo $$; exec sleep 600 >&- 2>&-' & exec sleep 600"
@@ -118,16 +112,58 @@ class Descendants(OwnNodesTest):
         run.terminate()
         self.assertEqual(run.communicate(timeout=LIMIT)[0], "cleaned\n")
 
-    def test_a_daemon_stays(self) -> None:
+    def test_a_daemon_ends_after_sigterm(self) -> None:
         run = self.start_job("setsid")
         run.terminate()
-        self.assertEqual(run.wait(LIMIT), 143)
-        self.assertTrue(is_running(self.job))
-
-    def test_a_daemon_of_a_campaign_ends(self) -> None:
-        run = self.start_job("setsid", "--campaign")
-        run.terminate()
         self.assert_ends(run, 143)
+
+    def test_a_daemon_ends_with_the_lease(self) -> None:
+        self.assert_ends(self.start_job("setsid", "--max-hold", "3s"), 76)
+
+    def test_the_warden_ends_a_daemon(self) -> None:
+        self.start_job("setsid").kill()
+        eventually(lambda: not is_running(self.job), "the job ends")
+
+    def leave_worker(self, wrapper: str, *options: str) -> "subprocess.Popen[str]":
+        """The command exits with 3 once its worker runs. Returns when `run` has said that it waits."""
+        started = f"until [ -s {self.path('job.ids')} ]; do sleep 0.05; done"
+        run = self.start_job(f'start() {{ {wrapper} "$@" & {started}; exit 3; }}; start', *options)
+        assert run.stderr
+        self.assert_mentions(run.stderr.readline(), f"({self.job})", "setsid")
+        return run
+
+    def test_a_worker_that_outlives_the_command_keeps_the_lock(self) -> None:
+        for wrapper in ("", "timeout 1h"):
+            run = self.leave_worker(wrapper)
+            self.expect(self.redlock("run", "--try", "job", "--", "true"), 75)
+            os.kill(self.job, signal.SIGKILL)
+            self.assert_ends(run, 3)
+            self.assert_free("job")
+            os.unlink(self.path("job.ids"))
+
+    def test_such_a_worker_ends_after_sigint_and_with_the_lease(self) -> None:
+        run = self.leave_worker("")
+        run.send_signal(signal.SIGINT)
+        self.assert_ends(run, 130)
+        os.unlink(self.path("job.ids"))
+        run = self.leave_worker("")
+        self.expect(self.redlock("break", "--yes", "--now", "job"), 0)
+        self.assert_ends(run, 76)
+
+    def test_a_daemon_outlives_a_command_that_exits_by_itself(self) -> None:
+        # It detaches only after the command has exited, and never reaps the child that it leaves in the command's group.
+        daemon = "import os, signal; os.read(3, 1); os.fork() or os._exit(0); os.setsid(); signal.pause()"
+        for code in (0, 3):
+            script = f"exec 3<&0; {sys.executable} -c '{daemon}' >&- 2>&- & echo $!; exit {code}"
+            run = self.start("run", "job", "--", "sh", "-c", script, stdin=subprocess.PIPE)
+            process = int(run.stdout.readline())
+            self.addCleanup(os.kill, process, signal.SIGKILL)
+            self.assertIn(f"({process})", run.stderr.readline())
+            run.stdin.close()
+            self.assertEqual(run.wait(LIMIT), code)
+            self.assertEqual(f"({process})" in run.stderr.read(), code != 0)
+            self.assertTrue(is_running(process))
+            self.assert_free("job")
 
     def test_deleted_keys_end_the_command(self) -> None:
         run = self.start_job("")

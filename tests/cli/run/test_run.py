@@ -280,13 +280,6 @@ class Surroundings(ProgramTest):
                               "import os; print(os.getpid() == os.getpgrp() != os.getpgid(os.getppid()))")
         self.assertEqual(self.expect(result, 0).stdout, "True\n")
 
-    def test_what_the_command_left_behind_is_not_waited_for(self):
-        result = self.redlock("run", self.name, "--", "sh", "-c",
-                              f"sleep 100 > /dev/null 2>&1 & echo $! > {self.path('pid')}")
-        self.expect(result, 0)
-        os.kill(int(self.content(self.path("pid"))), signal.SIGKILL)
-        self.assert_free(self.name)
-
 
 class Signals(ProgramTest):
     def test_forwarded(self):
@@ -399,8 +392,8 @@ class ForeignKeys(ProgramTest):
         for node in self.cluster.nodes[:3]:
             node.command("HSET", "lock:" + self.name, "field", "x")
         # This key never expires, so the CLI must report it at once instead of waiting.
-        for command in (["run", "--try", self.name, "--", "true"], ["acquire", "--wait", "3s", self.name],
-                        ["run", self.name, "--", "true"], ["acquire", self.name],
+        for command in (["run", "--try", self.name, "--", "true"], ["acquire", "--ttl=10s", "--wait", "3s", self.name],
+                        ["run", self.name, "--", "true"], ["acquire", "--ttl=10s", self.name],
                         ["run", "--try", "--conflict-exit-code", "0", self.name, "--", "true"]):
             for options in ([], ["--no-line"]):
                 with self.subTest(command=command, options=options):
@@ -465,7 +458,7 @@ class Nested(ProgramTest):
 
     def test_a_lock_inside_itself_is_refused(self):
         again = ["run", self.name, "--", "true"]
-        for arguments in (again, ["run", "--try", "--conflict-exit-code", "0", *again[1:]], ["acquire", self.name],
+        for arguments in (again, ["run", "--try", "--conflict-exit-code", "0", *again[1:]], ["acquire", "--ttl=10s", self.name],
                       ["run", "other one", "--", PROGRAM, *again]):
             with self.subTest(arguments=arguments):
                 self.expect(self.nested(*arguments), 64, f"'{self.name}'", "deadlock")
@@ -473,8 +466,8 @@ class Nested(ProgramTest):
 
     def test_work_in_the_background_may_take_it_again(self):
         later = f"while [ ! -e {self.path('go')} ]; do sleep 0.05; done; {PROGRAM} run {self.name} -- echo again >{self.path('out')}"
-        result = self.redlock("run", self.name, "--", "sh", "-c", f"({later}) >/dev/null 2>&1 &")
-        self.expect(result, 0, "left background processes")
+        result = self.redlock("run", self.name, "--", "sh", "-c", f"setsid sh -c '{later}' >/dev/null 2>&1 &")
+        self.expect(result, 0)
         self.assert_free(self.name)
         with open(self.path("go"), "w", encoding="utf-8"):
             pass
@@ -483,7 +476,7 @@ class Nested(ProgramTest):
 
 class Background(ProgramTest):
     def test_is_waited_for_when_told_to(self):
-        script = f"(read line; echo end >{self.path('end')}) & exit 4"
+        script = f"setsid sh -c 'read line; echo end >{self.path('end')}' & exit 4"
         process = self.start("run", "--background", self.name, "--", "sh", "-c", f"exec 3<&0; {script.replace('read line', 'read line <&3')}",
                              stdin=subprocess.PIPE)
         self.cluster.held_everywhere(self.name)

@@ -58,12 +58,6 @@ class Warden(ProgramTest):
         self.expect(self.redlock("run", self.name, "--", "test", "-e", self.path("tidy")), 0)
         self.assertEqual(process.wait(LIMIT), 128 + signal.SIGTERM)
 
-    def test_a_daemon_is_named_after_a_loss(self) -> None:
-        script = f"setsid sh -c 'echo on; exec >&- 2>&-; while test -d {self.directory}; do sleep 0.05; done'; true"
-        process, _ = self.running(script, "--max-hold", "4s")
-        self.assertEqual(process.wait(LIMIT), 76)
-        self.assertIn("--background", process.stderr.readline() + process.stderr.readline())
-
     def test_run_goes_on_without_its_warden(self) -> None:
         process, warden = self.running(f"echo on; until test -e {self.path('go')}; do sleep 0.05; done; exit 3")
         os.kill(warden, signal.SIGKILL)

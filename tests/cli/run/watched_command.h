@@ -140,7 +140,7 @@ class WatchedCommand {
   }
   [[nodiscard]] bool has_exited() const { return status_of(pid).state == 'Z'; }
 
-  ProcessTree tree{false};
+  ProcessTree tree;
   pid_t command = 0;
   pid_t pid = 0;  // of the warden
   std::unique_ptr<Warden> warden;
