@@ -1,5 +1,5 @@
-"""Process trees under `redlock run` write to one file while they are stopped, crash or lose their lease. Each line has the
-writer's fencing token, so a write after one of a later holder is an overlap."""
+"""Process trees under `redlock run` write to one file while they are stopped, crash, exit or lose their lease. Each line
+has the writer's fencing token, so a write after one of a later holder is an overlap."""
 
 import asyncio
 import contextlib
@@ -16,7 +16,7 @@ from .clients import CORRECT, eventually
 WRITER = """left=-1; trap '[ $1 != worker ] || left=20' TERM
 while [ -e "$0" ] && [ $((left -= 1)) != 0 ]; do echo "$REDLOCK_FENCE $COMMAND $1" >> "$0.log"; sleep 0.05; done"""
 WRITERS = {"worker": 'sh "$0" worker &', "group": 'timeout 1h sh "$0" group &', "daemon": '(setsid sh "$0" daemon &);'}
-FAULTS = ("stop", "crash", "kill", "freeze", "break")
+FAULTS = ("stop", "crash", "exit", "kill", "freeze", "break")
 
 
 def writes_in(log: Path) -> list[list[str]]:
@@ -28,6 +28,11 @@ async def inject(c: Any, fault: str, holder: Program, name: str, command: int) -
         await holder.terminate()
     elif fault == "crash":
         os.kill(command, signal.SIGKILL)
+    elif fault == "exit":
+        os.kill(command, signal.SIGUSR2)
+        await asyncio.sleep(2)  # the writers still need the lock
+        if holder.code is None:
+            await holder.terminate()
     elif fault == "kill":
         await holder.kill()
     elif fault == "freeze":
@@ -38,29 +43,17 @@ async def inject(c: Any, fault: str, holder: Program, name: str, command: int) -
         await breaker.wait()
 
 
-async def hand_over(c: Any, fault: str, with_daemon: bool) -> None:
+async def hand_over(c: Any, fault: str) -> None:
     name = f"tree{c.workers.next_number()}"
     script, log = c.directory / name, c.directory / f"{name}.log"
     script.write_text(WRITER)
     log.touch()
-    kinds = [kind for kind in WRITERS if with_daemon or kind != "daemon"]
-    tree = f"export COMMAND=$$; {' '.join(WRITERS[kind] for kind in kinds)} wait"
-    argv = [
-        *CORRECT.cli(c),
-        "run",
-        "--fence",
-        *(["--background"] if with_daemon else []),
-        name,
-        "--",
-        "sh",
-        "-c",
-        tree,
-        str(script),
-    ]
+    tree = f"export COMMAND=$$; trap 'exit 3' USR2; {' '.join(WRITERS.values())} wait"
+    argv = [*CORRECT.cli(c), "run", "--fence", name, "--", "sh", "-c", tree, str(script)]
     hosts = [Program(f"{name}-{number}", 0, argv, c.directory) for number in (1, 2)]
 
     async def await_trees(count: int) -> None:
-        if not await eventually(lambda: len({tuple(write) for write in writes_in(log)}) == count * len(kinds), 60):
+        if not await eventually(lambda: len({tuple(write) for write in writes_in(log)}) == count * len(WRITERS), 60):
             c.problem(f"tree {count} did not start around the fault '{fault}': {hosts[count - 1].said()}")
         await asyncio.sleep(1)
 
@@ -86,9 +79,8 @@ async def hand_over(c: Any, fault: str, with_daemon: bool) -> None:
 
 
 async def trees(c: Any) -> None:
-    for with_daemon in (False, True):
-        await asyncio.gather(*(hand_over(c, fault, with_daemon) for fault in FAULTS))
+    await asyncio.gather(*(hand_over(c, fault) for fault in FAULTS))
     await asyncio.sleep(c.settings.max_ttl_s)  # until the last holders' keys have expired
 
 
-TREE_SCENARIOS = {"trees": ("run is stopped, killed, frozen or revoked, or its command crashes", trees)}
+TREE_SCENARIOS = {"trees": ("run is stopped, killed, frozen or revoked, or its command crashes or exits", trees)}

@@ -18,7 +18,7 @@ using Foreground = Supervision::Foreground;
 constexpr Millis kTtl = 10s;
 constexpr EndPlan kPlan{.grace = 1s, .kill_margin = 500ms};
 
-// The command has a worker in its process group, and a daemon in another group of its session. They survive
+// The command has a worker in its process group, and a daemon in a session of its own. They survive
 // every signal but SIGKILL, and exit only in events of their own. An event returns false if it cannot happen
 // in the current state.
 class World {
@@ -92,6 +92,7 @@ class World {
       const bool lived = group_lives() || daemon_;
       was_late_ = was_late_ || (works() && deadline() - now_ <= kPlan.term_at());
       execute(state_.on_check(facts()));
+      has_waited_ = has_waited_ || (!command_ && !is_abnormal() && works());
       again = lived != (group_lives() || daemon_);
     }
     timers_ = state_.warden_deadlines(facts());
@@ -114,8 +115,15 @@ class World {
   [[nodiscard]] Supervision::Facts facts() const {
     using enum Supervision::Group;
     const auto group = !group_lives() && !change_ ? gone : foreign_ ? another_user : alive;
-    return {now_,    std::max(expiry_ - now_, 0ms), group, group != gone || daemon_, foreground_,
-            warden_, group == gone && daemon_};
+    return {now_,
+            std::max(expiry_ - now_, 0ms),
+            group,
+            group != gone || daemon_,
+            foreground_,
+            warden_,
+            group == gone && daemon_,
+            false,
+            group != gone};
   }
 
   bool exit_by(int number) {
@@ -188,8 +196,8 @@ class World {
 
   [[nodiscard]] bool is_terminated() const { return was_late_ || warden_.term || warden_.kill; }
   [[nodiscard]] bool works() const {
-    const bool needs_all = is_abnormal() || is_terminated() || limits_.background;
-    return command_ || (worker_ && (needs_all || (foreign_ && last_signal_ != 0))) || (daemon_ && needs_all);
+    const bool needs_all = is_abnormal() || is_terminated() || now_ >= deadline() || limits_.background;
+    return command_ || worker_ || (daemon_ && needs_all);
   }
 
   void check_release() {
@@ -200,8 +208,10 @@ class World {
     promise(!works || (foreign_ && now_ >= expiry_ && outcome.survived),
             "run keeps its lock until the work is over");
     promise(outcome.lost == (terminated || now_ >= deadline()), "exit code 76 means that run lost its lock");
-    promise(outcome.lost || (limits_.background && asked_) || outcome.change.exit_code == exit_code_,
-            "run returns the command's exit code");
+    promise(
+        outcome.lost || (limits_.background && asked_) ||
+            (has_waited_ && asked_ ? outcome.change.exit_code > 128 : outcome.change.exit_code == exit_code_),
+        "run returns the command's exit code, unless a signal has ended the remaining work");
     promise((outcome.asked_to_end != 0) == asked_, "only a request to terminate cancels --at-least");
     promise(outcome.interrupt == 0, "a signal from kill() does not interrupt the script around run");
     promise(foreground_ != Foreground::command, "the terminal is returned");
@@ -219,7 +229,7 @@ class World {
   Supervision::Deadlines timers_;
   Warden::Sent warden_;
   std::optional<Millis> told_at_;
-  bool killed_ = false, asked_ = false, was_late_ = false, hung_up_ = false;
+  bool killed_ = false, asked_ = false, was_late_ = false, hung_up_ = false, has_waited_ = false;
   int last_signal_ = 0, exit_code_ = 0;
   const char* violation_ = nullptr;
 };
