@@ -5,6 +5,7 @@ import json
 import os
 import shlex
 import shutil
+import signal
 import subprocess
 import tempfile
 import unittest
@@ -26,7 +27,7 @@ class WithServer(ServerFixture):
     def setUp(self) -> None:
         self.url = self.server.url() + "?connect_timeout=5"
         self.drop_tables()
-        self.expect(0, "", self.server.url(), "init")
+        self.expect(0, "", self.server.url(), "init", "--force", "--yes")
 
     def drop_tables(self) -> None:
         self.server.query("DROP TABLE IF EXISTS redlock_locks, redlock_guard, redlock_notes")
@@ -42,10 +43,10 @@ class WithServer(ServerFixture):
         return eventually(lambda: self.server.query(sql), sql, interval=0.1)[0]
 
     def convert_for_development(self, url: str) -> None:
-        self.expect(69, "dev=true", url, "acquire", "--try", "job")
-        command = self.expect_exit(64, url + "&dev=true", "acquire", "--try", "job").split("`")[1]
+        self.expect(69, "dev=true", url, "acquire", "--ttl=10s", "--try", "job")
+        command = self.expect_exit(64, url + "&dev=true", "acquire", "--ttl=10s", "--try", "job").split("`")[1]
         self.server.query(shlex.split(command)[-1])
-        self.expect(0, "", url + "&dev=true", "acquire", "--try", "job")
+        self.expect(0, "", url + "&dev=true", "acquire", "--ttl=10s", "--try", "job")
 
     def assert_names_closed_session(self, connection: str, close: str) -> None:
         holder = self.hold(self.url + "&lock=session")
@@ -82,14 +83,14 @@ class InPostgreSQL(WithServer):
         self.expect(2, "?search_path=app", self.url, "doctor")
         self.expect(0, "", self.url + "&search_path=public")
         for explicit in ("&search_path=app", "&options=-csearch_path%3Dapp"):
-            self.expect(0, "", self.url + explicit, "init")
+            self.expect(0, "", self.url + explicit, "init", "--force", "--yes")
             self.drop_tables()
 
     def test_conversion_for_development_concerns_only_the_schema_of_the_url(self) -> None:
         self.server.query("CREATE SCHEMA app")
         self.addCleanup(self.server.query, "DROP SCHEMA app CASCADE")
         self.convert_for_development(self.url + "&search_path=app")
-        self.expect(0, "", self.url, "acquire", "--try", "job")
+        self.expect(0, "", self.url, "acquire", "--ttl=10s", "--try", "job")
 
     def test_connected_client_waits_for_the_restore_of_its_tables(self) -> None:
         dump = self.directory / "dump"
@@ -132,16 +133,36 @@ class InPostgreSQL(WithServer):
 
     def test_documented_schema_leaves_the_first_migration_an_empty_one(self) -> None:
         self.server.query("CREATE DATABASE migrated")
+        self.addCleanup(self.server.query, "ALTER ROLE CURRENT_USER RESET client_connection_check_interval")
         url = self.server.url().removesuffix("postgres") + "migrated"
         programs = self.directory / "bin"
         count = "SELECT count(*) FROM pg_tables WHERE schemaname = 'public'"
         manual.stand_in(programs, "prisma", f'psql -XAt "$SHOP_URL" -c "{count}" | grep -qx 0')  # Prisma's check for P3005
-        manual.stand_in(programs, "redlock", f'exec {os.environ["REDLOCK"]} "$@"')
+        manual.stand_in(programs, "redlock", f'[ "$*" = init ] && set -- init --force --yes; exec {os.environ["REDLOCK"]} "$@"')
         env = processes.environment(SHOP_URL=url, PATH=f"{programs}:{self.server.programs}:{os.environ['PATH']}")
         subprocess.run(
             ["sh", "-c", manual.strict(manual.MIGRATION.lines())], env=env, check=True, timeout=60, stdout=subprocess.DEVNULL
         )
         self.expect(0, "", url + "?schema=locks")
+
+    def test_documented_migration_that_is_stopped_is_applied_once(self) -> None:
+        self.server.query("CREATE TABLE applied (version integer)")
+        self.addCleanup(self.server.query, "DROP TABLE applied")
+        # The first migration hangs in its statement, and is stopped there. The second notes what still runs.
+        running = "FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
+        programs = self.directory / "migration"
+        manual.stand_in(programs, "prisma", 'exec psql -X "$SHOP_URL" -c "INSERT INTO applied $STEP"')
+        manual.stand_in(programs, "redlock", f'exec {os.environ["REDLOCK"]} --nodes "$SHOP_URL" "$@"')
+        shell = ["env", f"SHOP_URL={self.server.url()}", f"PATH={programs}:{self.server.programs}:{os.environ['PATH']}"]
+        lines = manual.MIGRATION.lines()
+        self.addCleanup(self.server.query, "ALTER ROLE CURRENT_USER RESET client_connection_check_interval")
+        self.addCleanup(self.server.query, f"SELECT pg_terminate_backend(pid) {running}")
+        processes.output([*shell, "sh", "-c", manual.strict([line for line in lines if "ALTER" in line])], timeout=20)
+        first = self.background(*shell, "STEP=SELECT 1 FROM pg_sleep(60)", "sh", "-c", f"exec {lines[-1]}")
+        self.await_row(f"SELECT pid {running}")
+        first.send_signal(signal.SIGTERM)
+        processes.output([*shell, f"STEP=SELECT 2 + count(*) {running}", "sh", "-c", lines[-1]], timeout=60)
+        self.assertEqual(self.server.query("SELECT version FROM applied"), [["2"]])
 
     def test_new_client_creates_no_tables_during_a_restore(self) -> None:
         self.drop_tables()
@@ -181,7 +202,7 @@ class InPostgreSQL(WithServer):
             "CREATE EVENT TRIGGER slow_disk ON ddl_command_end WHEN TAG IN ('CREATE TABLE') EXECUTE FUNCTION slow_disk()"
         )
         self.addCleanup(self.server.query, "DROP FUNCTION slow_disk CASCADE")
-        self.expect(0, "", self.server.url(), "init")
+        self.expect(0, "", self.server.url(), "init", "--force", "--yes")
 
     def test_doctor_prints_the_missing_grants(self) -> None:
         self.server.query(f"CREATE USER clerk PASSWORD '{PASSWORD}'")
@@ -267,11 +288,11 @@ class InSQLite(unittest.TestCase):
         directory = self.enterContext(tempfile.TemporaryDirectory())
         absolute, relative = Path(directory, "app.db"), Path(directory + directory, "app.db")
         relative.parent.mkdir(parents=True)
-        self.assertEqual(redlock(f"sqlite:{relative}", "init")[0], 0)
-        code, output = redlock(f"sqlite://{absolute}", "acquire", "--try", "job", cwd=directory)
+        self.assertEqual(redlock(f"sqlite:{relative}", "init", "--force", "--yes")[0], 0)
+        code, output = redlock(f"sqlite://{absolute}", "acquire", "--ttl=10s", "--try", "job", cwd=directory)
         self.assertEqual((code, absolute.exists()), (64, False))
         self.assertIn(f"sqlite:{relative}", output)
-        self.assertEqual(redlock(f"sqlite:{absolute}", "init", cwd=directory)[0], 0)
+        self.assertEqual(redlock(f"sqlite:{absolute}", "init", "--force", "--yes", cwd=directory)[0], 0)
         self.assertEqual(redlock(f"sqlite://{absolute}", "run", "--try", "job", "--", "true", cwd=directory), (0, ""))
 
 

@@ -107,10 +107,12 @@ class Files(unittest.TestCase):
         plain = [*program, *PATIENT, "--nodes", ",".join(f"redis://{host}:{node.port}" for node in cluster.nodes)]
         secure = [*program, *PATIENT, "--nodes", ",".join(f"rediss://{host}:{port}" for port in ports)]
 
-        run(*plain, "init")
+        run(*plain, "init", "--force", "--yes")
         run(*plain, "run", "--try", "free", "--", *command)
-        self.assertEqual(attempt(*secure, "acquire", "--try", "x").returncode, 69, "an unknown authority is accepted")
-        token = run(*secure, "--tls-ca", ca, "acquire", "--try", "x").strip()
+        self.assertEqual(
+            attempt(*secure, "acquire", "--ttl=10s", "--try", "x").returncode, 69, "an unknown authority is accepted"
+        )
+        token = run(*secure, "--tls-ca", ca, "acquire", "--ttl=10s", "--try", "x").strip()
         self.assertEqual(cluster.holder("x"), token)
         self.assertEqual(attempt(*plain, "run", "--try", "x", "--", *command).returncode, 75)
         self.assert_agent_locks(plain, cluster)
@@ -140,7 +142,7 @@ class Files(unittest.TestCase):
         self.assertEqual((refused.returncode, refused.stderr.count("\n")), (64, 1), refused.stderr)
         (package,) = re.findall(r"install the package (\S+)", refused.stderr)
         registry.install("Debian", ["chroot", system, "apt-get", "install", "-qq", package])
-        run(*program, "init")
+        run(*program, "init", "--force", "--yes")
         run(*program, "run", "--try", "x", "--", "true")
 
     def install(self, lines: Sequence[str]) -> Path:

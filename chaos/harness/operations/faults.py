@@ -9,7 +9,7 @@ from ..child import output
 from ..faults import fault
 from ..faults.memory import start_again
 from ..resp import Redis
-from .clients import CORRECT, Config, extra_worker, redlock
+from .clients import CORRECT, Config, duration, extra_worker, redlock
 
 MARK = "redlock:guard"
 CONTENDING = ("--threads", "3", "--own-percent", "10", "--wait-max", "1s")
@@ -19,7 +19,7 @@ CONTENDING = ("--threads", "3", "--own-percent", "10", "--wait-max", "1s")
 async def wrong_settings(c: Any, f: Any, config: Config, name: str) -> AsyncIterator[None]:
     # A new process sends its first request before it has seen the nodes' settings.
     for kind in (["--shared"], ["--permits", "2"], ["--fence"]):
-        result = await redlock(c, "acquire", "--try", *kind, name, config=config)
+        result = await redlock(c, "acquire", "--try", "--ttl", duration(config.max_ttl_s(c)), *kind, name, config=config)
         f.prove(result.code != 0, f"acquire {kind[0]} exited with {result.code}")
     async with extra_worker(c, *CONTENDING, "--share-percent", "50", config=config) as worker:
         yield
@@ -98,7 +98,7 @@ async def corrupt_mark(c: Any, f: Any) -> AsyncIterator[None]:
 async def foreign_replica(c: Any, f: Any) -> AsyncIterator[None]:
     (node,) = f.nodes
     foreign = node.replica
-    await redlock(c, "init", config=Config(f"redis://{foreign.address}", deployment="other"))
+    await redlock(c, "init", "--force", "--yes", config=Config(f"redis://{foreign.address}", deployment="other"))
     await node.master.redis.call("REPLICAOF", foreign.host, foreign.port)
     try:
         yield

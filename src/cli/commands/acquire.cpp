@@ -9,6 +9,7 @@
 #include "cli/display/lock_table.h"
 #include "cli/output/json.h"
 #include "cli/parse/command.h"
+#include "redlock/duration.h"
 
 namespace redlock::cli {
 
@@ -68,6 +69,12 @@ int acquire(const ClientOptions& client, const AcquireArguments& arguments, Sign
 Action prepare_acquire(const Input& input) {
   input.reject_session_locks();
   AcquireArguments arguments = read_acquire_arguments(input);
+  if (!input.settings.find("ttl"))
+    reject(
+        "acquire: --ttl is missing; nothing extends this lock, so pass a TTL that covers the work, such as "
+        "--ttl " +
+        format_duration(input.client.max_ttl) +
+        ", or use 'redlock run', which holds a lock until its command exits");
   arguments.options.watchdog = false;  // this process exits, so it cannot extend the lock
   return action(acquire, std::move(arguments));
 }
@@ -80,8 +87,9 @@ extern const Command kAcquireCommand{
     .arguments = "NAME",
     .summary = "acquire a lock and print its token",
     .description =
-        "Acquires the lock, prints its token and exits. The lock expires after --ttl unless you extend or "
-        "release it. To hold a lock for as long as a script runs, start the script with this instead:"
+        "Acquires the lock, prints its token and exits. The lock expires after --ttl, which has no default, "
+        "unless you extend or release it. To hold a lock for as long as a script runs, start the script with "
+        "this instead:"
         "\n\n  [ \"${1-}\" = --locked ] && shift ||"
         "\n    exec redlock run deploy -- \"$(realpath \"$0\")\" --locked \"$@\"",
     .footer =
@@ -89,7 +97,7 @@ extern const Command kAcquireCommand{
         "After a signal, the work may still be running, so the lock is left to expire."
         "\n\n  token=$(redlock acquire --ttl 30s deploy) || exit"
         "\n  code=0"
-        "\n  ./deploy && redlock extend deploy \"$token\" || code=$?"
+        "\n  ./deploy && redlock extend --ttl 30s deploy \"$token\" || code=$?"
         "\n  [ $code -gt 128 ] || redlock release deploy \"$token\" || true"
         "\n  exit $code",
     .prepare = prepare_acquire};

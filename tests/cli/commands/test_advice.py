@@ -14,8 +14,8 @@ class Advice(OwnNodesTest):
         return program
 
     def test_acquire_tells_only_a_terminal_when_the_lock_expires(self) -> None:
-        self.typed("acquire", "a").expect(r"expires in [\d.]+s.*redlock run")
-        self.assertEqual(self.expect(self.redlock("acquire", "b"), 0).stderr, "")
+        self.typed("acquire", "--ttl=10s", "a").expect(r"expires in [\d.]+s.*redlock run")
+        self.assertEqual(self.expect(self.redlock("acquire", "--ttl=10s", "b"), 0).stderr, "")
 
     def test_break_announces_the_longer_wait_after_data_loss(self) -> None:
         for node in self.cluster.nodes:
@@ -48,7 +48,7 @@ class Advice(OwnNodesTest):
         node.command("FLUSHALL")
         node.command("CONFIG", "SET", "requirepass", "s3cret")
         text = f"127.0.0.1:{node.port};password=s3cret;db=3"
-        self.expect(self.redlock(*PATIENT, "--nodes", "server=" + text, "init"), 0)
+        self.expect(self.redlock(*PATIENT, "--nodes", "server=" + text, "init", "--force", "--yes"), 0)
         self.expect(self.redlock("--nodes", text, "run", "--try", "a", "--", "true"), 0)
         self.assertNotIn("s3cret", self.expect(self.redlock("--nodes", "server=" + text, "config"), 0).stdout)
 
@@ -63,7 +63,7 @@ class Advice(OwnNodesTest):
             f"redis://{address}": None,
         }
         for nodes, guess in guesses.items():
-            for command in (["doctor"], ["status"], ["acquire", "--try", "a"]):
+            for command in (["doctor"], ["status"], ["acquire", "--ttl=10s", "--try", "a"]):
                 with self.subTest(nodes=nodes, command=command):
                     result = self.redlock("--nodes", nodes, *command)
                     said = result.stdout + result.stderr

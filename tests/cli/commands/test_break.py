@@ -87,11 +87,11 @@ class Break(ProgramTest):
         token = self.take(self.name, "4s")
         breaker = self.start("break", "--yes", self.name)
         eventually(lambda: token not in self.cluster.owners(self.name), "taken over")
-        self.expect(self.redlock(*PATIENT, "acquire", "--try", self.name), 75, f"'{self.name}'")
+        self.expect(self.redlock(*PATIENT, "acquire", "--ttl=10s", "--try", self.name), 75, f"'{self.name}'")
         out, err = breaker.communicate(timeout=LIMIT)
         self.assertEqual((breaker.returncode, err), (0, ""))
         self.assert_mentions(out, "5 of 5", "waited")
-        self.expect(self.redlock(*PATIENT, "acquire", "--try", self.name), 0)
+        self.expect(self.redlock(*PATIENT, "acquire", "--ttl=10s", "--try", self.name), 0)
 
     def test_now_does_not_wait(self):
         self.take(self.name, "30s")

@@ -18,10 +18,12 @@ class Slots(ClusterTest):
     def setUpClass(cls) -> None:
         super().setUpClass()
         urls = ",".join(cls.redis.url(tag, LOGIN) for tag in cls.tags)
-        subprocess.run([support.PROGRAM, "--nodes", urls, "init"], check=True, capture_output=True, timeout=support.LIMIT)
+        subprocess.run(
+            [support.PROGRAM, "--nodes", urls, "init", "--force", "--yes"], check=True, capture_output=True, timeout=support.LIMIT
+        )
 
     def test_commands(self) -> None:
-        token = self.expect(self.redlock("acquire", self.name, "--note", "a note"), 0).stdout.strip()
+        token = self.expect(self.redlock("acquire", "--ttl=10s", self.name, "--note", "a note"), 0).stdout.strip()
         self.expect(self.redlock("run", "--try", self.name, "--", "true"), 75)
         self.assertIn("a note", self.expect(self.redlock("inspect", self.name), 0).stdout)
         self.assertIn(f" {self.name} ", self.expect(self.redlock("list"), 0).stdout)
@@ -34,7 +36,7 @@ class Slots(ClusterTest):
     def test_waiter_gets_the_lock_by_a_sharded_message_and_a_larger_token(self) -> None:
         fence = ("run", "--fence", self.name, "--", "printenv", "REDLOCK_FENCE")
         first = int(self.expect(self.redlock(*fence), 0).stdout)
-        token = self.expect(self.redlock("acquire", self.name), 0).stdout.strip()
+        token = self.expect(self.redlock("acquire", "--ttl=10s", self.name), 0).stdout.strip()
         waiter = self.start(*fence)
         for tag in self.tags:
             owner = self.redis.owner(tag)
@@ -136,7 +138,7 @@ class AbortedMigration(ClusterTest):
     def test_lock_whose_key_was_lost_is_not_given_again(self) -> None:
         tag = self.tags[0]
         env = self.new_deployment(tag)
-        self.expect(self.redlock("acquire", self.name, env=env), 0)
+        self.expect(self.redlock("acquire", "--ttl=10s", self.name, env=env), 0)
         migration = self.redis.migration(tag, self.redis.owner(self.tags[1]))
         self.assertTrue(migration.move([f"{{{tag}}}lock:{self.name}"]))
         migration.abort()

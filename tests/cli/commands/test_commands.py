@@ -14,7 +14,7 @@ STRANGER = "0" * 31 + "1"
 
 class Commands(ProgramTest):
     def test_acquire_prints_the_token_alone(self):
-        result = self.expect(self.redlock("acquire", self.name), 0)
+        result = self.expect(self.redlock("acquire", "--ttl=10s", self.name), 0)
         self.assertRegex(result.stdout, r"^[0-9a-f]{32}\n$")
         self.assertEqual(result.stderr, "")
         self.assert_held(self.name, result.stdout.strip())
@@ -22,7 +22,7 @@ class Commands(ProgramTest):
     def test_a_fencing_token_follows_the_token(self):
         tokens = []
         for arguments in (["--fence"], ["--fence", "--json"], ["--fence"]):
-            result = self.expect(self.redlock("acquire", *arguments, self.name), 0)
+            result = self.expect(self.redlock("acquire", "--ttl=10s", *arguments, self.name), 0)
             if "--json" in arguments:
                 shown = json.loads(result.stdout)
                 token, fence = shown["token"], shown["fencing_token"]
@@ -32,7 +32,7 @@ class Commands(ProgramTest):
             tokens.append(int(fence))
             self.expect(self.redlock("release", self.name, token), 0)
         self.assertEqual(tokens, sorted(set(tokens)))
-        plain = self.expect(self.redlock("--json", "acquire", self.name), 0)
+        plain = self.expect(self.redlock("--json", "acquire", "--ttl=10s", self.name), 0)
         self.assertNotIn("fencing_token", json.loads(plain.stdout))
 
     def test_the_lock_outlives_acquire_for_its_ttl(self):
@@ -64,15 +64,15 @@ class Commands(ProgramTest):
 
     def test_held_by_somebody_else(self):
         self.take(self.name)
-        self.expect(self.redlock(*PATIENT, "acquire", "--try", self.name), 75, f"'{self.name}'")
-        self.expect(self.redlock(*PATIENT, "acquire", "--wait", "0s", self.name), 75, f"'{self.name}'")
+        self.expect(self.redlock(*PATIENT, "acquire", "--ttl=10s", "--try", self.name), 75, f"'{self.name}'")
+        self.expect(self.redlock(*PATIENT, "acquire", "--ttl=10s", "--wait", "0s", self.name), 75, f"'{self.name}'")
         start = time.monotonic()
-        self.expect(self.redlock("acquire", "--wait", "3s", self.name), 75, f"'{self.name}'")
+        self.expect(self.redlock("acquire", "--ttl=10s", "--wait", "3s", self.name), 75, f"'{self.name}'")
         self.assertGreaterEqual(time.monotonic() - start, 3)
 
     def test_waits_until_it_is_free(self):
         token = self.take(self.name)
-        waiter = self.start("acquire", self.name)
+        waiter = self.start("acquire", "--ttl=10s", self.name)
         self.assertRaises(subprocess.TimeoutExpired, waiter.wait, 0.3)
         self.expect(self.redlock("release", self.name, token), 0)
         out, err = waiter.communicate(timeout=LIMIT)
@@ -83,7 +83,7 @@ class Commands(ProgramTest):
         token = self.take(self.name)
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT, signal.SIGUSR1):
             with self.subTest(signal=number):
-                waiter = self.start("acquire", self.name)
+                waiter = self.start("acquire", "--ttl=10s", self.name)
                 self.wait_for_signals_taken(waiter)
                 waiter.send_signal(number)
                 out, err = waiter.communicate(timeout=LIMIT)
@@ -102,7 +102,7 @@ class Commands(ProgramTest):
 
     def test_ignored_signals_stay_ignored(self):
         self.take(self.name)
-        waiter = self.start("acquire", "--wait", "3s", self.name,
+        waiter = self.start("acquire", "--ttl=10s", "--wait", "3s", self.name,
                             preexec_fn=lambda: signal.signal(signal.SIGHUP, signal.SIG_IGN))
         self.wait_for_signals_taken(waiter)
         waiter.send_signal(signal.SIGHUP)
@@ -111,7 +111,7 @@ class Commands(ProgramTest):
 
     def test_a_token_that_cannot_be_printed_releases_the_lock(self):
         with open("/dev/full", "w", encoding="utf-8") as full:
-            result = subprocess.run([PROGRAM, "acquire", self.name], stdin=subprocess.DEVNULL, stdout=full,
+            result = subprocess.run([PROGRAM, "acquire", "--ttl=10s", self.name], stdin=subprocess.DEVNULL, stdout=full,
                                     stderr=subprocess.PIPE, text=True, env=self.env(), timeout=LIMIT, check=False)
         self.expect(result, 70, "standard output")
         self.assert_free(self.name)
@@ -129,7 +129,7 @@ class Commands(ProgramTest):
         self.assertEqual(process.returncode, 76)
 
     def test_closed_standard_output_is_noticed(self):
-        result = subprocess.run([PROGRAM, "acquire", self.name], stdin=subprocess.DEVNULL, stderr=subprocess.PIPE,
+        result = subprocess.run([PROGRAM, "acquire", "--ttl=10s", self.name], stdin=subprocess.DEVNULL, stderr=subprocess.PIPE,
                                 text=True, env=self.env(), timeout=LIMIT, check=False,
                                 preexec_fn=lambda: os.close(1))
         self.expect(result, 70, "standard output")
@@ -139,18 +139,18 @@ class Commands(ProgramTest):
         read, write = os.pipe()
         os.close(read)
         with os.fdopen(write, "w") as pipe:
-            result = subprocess.run([PROGRAM, "acquire", self.name], stdin=subprocess.DEVNULL, stdout=pipe,
+            result = subprocess.run([PROGRAM, "acquire", "--ttl=10s", self.name], stdin=subprocess.DEVNULL, stdout=pipe,
                                     stderr=subprocess.PIPE, text=True, env=self.env(), timeout=LIMIT, check=False)
         self.expect(result, 70, "standard output")
         self.assert_free(self.name)
 
     def test_prefix(self):
-        self.expect(self.redlock("--prefix", "p:", "acquire", self.name), 0)
+        self.expect(self.redlock("--prefix", "p:", "acquire", "--ttl=10s", self.name), 0)
         self.assertTrue(any(node.command("GET", "p:" + self.name) for node in self.cluster.nodes))
         self.assertEqual(self.cluster.owners(self.name), [None] * 5)
 
     def test_options_after_the_command_and_names_that_begin_with_a_dash(self):
-        result = self.redlock("acquire", "--nodes", self.cluster.urls(), "--json", "--", "-name", env=environment())
+        result = self.redlock("acquire", "--ttl=10s", "--nodes", self.cluster.urls(), "--json", "--", "-name", env=environment())
         self.assertEqual(json.loads(self.expect(result, 0).stdout)["name"], "-name")
 
     def test_names_in_utf8(self):
@@ -169,12 +169,12 @@ class Commands(ProgramTest):
 
     def test_one_node(self):
         node = self.cluster.nodes[0].url()
-        result = self.expect(self.redlock("--no-guard", "--nodes", node, *PATIENT, "acquire", "--try", self.name), 0)
+        result = self.expect(self.redlock("--no-guard", "--nodes", node, *PATIENT, "acquire", "--ttl=10s", "--try", self.name), 0)
         self.assertEqual(result.stderr, "")
         self.expect(self.redlock("--nodes", node, "release", self.name, result.stdout.strip()), 0)
 
     def test_verbose_logs_on_standard_error_only(self):
-        result = self.expect(self.redlock("-v", "acquire", self.name), 0)
+        result = self.expect(self.redlock("-v", "acquire", "--ttl=10s", self.name), 0)
         self.assertRegex(result.stdout, r"^[0-9a-f]{32}\n$")
         self.assertIn("connected", result.stderr)
         self.assertNotIn("\033", result.stderr)
@@ -197,7 +197,7 @@ class Json(ProgramTest):
         return json.loads(result.stdout)
 
     def test_acquire_extend_release(self):
-        taken = self.lines(self.redlock("--json", "acquire", self.name), 0)
+        taken = self.lines(self.redlock("--json", "acquire", "--ttl=10s", self.name), 0)
         self.assertEqual(list(taken), ["name", "token", "validity_ms", "nodes"])
         self.assertEqual(taken["name"], self.name)
         self.assertTrue(0 < taken["validity_ms"] < 10000)
@@ -218,7 +218,7 @@ class Json(ProgramTest):
 
     def test_errors(self):
         token = self.take(self.name)
-        error = self.expect_json_error(self.redlock("--json", *PATIENT, "acquire", "--try", self.name), 75, "contended")
+        error = self.expect_json_error(self.redlock("--json", *PATIENT, "acquire", "--ttl=10s", "--try", self.name), 75, "contended")
         self.assert_reports(error["nodes"])
         self.assertGreaterEqual(sum(n["error"] == "held" for n in error["nodes"]), 3)
         self.assertNotIn(token, error["message"])
@@ -228,7 +228,7 @@ class Json(ProgramTest):
 
     def test_interrupted(self):
         self.take(self.name)
-        waiter = self.start("--json", "acquire", self.name)
+        waiter = self.start("--json", "acquire", "--ttl=10s", self.name)
         Commands.wait_for_signals_taken(self, waiter)
         waiter.terminate()
         out, err = waiter.communicate(timeout=LIMIT)
@@ -310,7 +310,7 @@ class NoQuorum(ProgramTest):
 
     def test_works_with_a_minority_down(self):
         env = self.env(REDLOCK_NODES=self.nodes(3))
-        token = self.expect(self.redlock("acquire", self.name, env=env), 0).stdout.strip()
+        token = self.expect(self.redlock("acquire", "--ttl=10s", self.name, env=env), 0).stdout.strip()
         self.expect(self.redlock("extend", self.name, token, env=env), 0)
         self.expect(self.redlock("inspect", self.name, env=env), 0)
         self.expect(self.redlock("run", "other", "--", "true", env=env), 0)
@@ -318,7 +318,7 @@ class NoQuorum(ProgramTest):
 
     def test_majority_down(self):
         env = self.env(REDLOCK_NODES=self.nodes(2))
-        for arguments in (["acquire", "--try", self.name], ["acquire", "--wait", "200ms", self.name],
+        for arguments in (["acquire", "--ttl=10s", "--try", self.name], ["acquire", "--ttl=10s", "--wait", "200ms", self.name],
                       ["run", "--try", self.name, "--", "true"], ["extend", self.name, STRANGER],
                       ["release", self.name, STRANGER]):
             with self.subTest(arguments=arguments):
@@ -337,7 +337,7 @@ class NoQuorum(ProgramTest):
         self.expect(self.redlock("inspect", self.name), 69)
 
     def test_interrupted_while_nobody_answers(self):
-        waiter = self.start("acquire", self.name, env=self.env(REDLOCK_NODES=self.nodes(0)))
+        waiter = self.start("acquire", "--ttl=10s", self.name, env=self.env(REDLOCK_NODES=self.nodes(0)))
         Commands.wait_for_signals_taken(self, waiter)
         waiter.send_signal(signal.SIGINT)
         waiter.communicate(timeout=LIMIT)
@@ -348,7 +348,7 @@ class Denied(ProgramTest):
     options = ("--requirepass", "geheim")
 
     def test_without_password(self):
-        for arguments in ([*PATIENT, "acquire", "--try", "n"], [*PATIENT, "run", "--try", "n", "--", "true"], ["extend", "n", STRANGER],
+        for arguments in ([*PATIENT, "acquire", "--ttl=10s", "--try", "n"], [*PATIENT, "run", "--try", "n", "--", "true"], ["extend", "n", STRANGER],
                       ["release", "n", STRANGER]):
             for env in (self.env(), self.env(REDLOCK_PASSWORD="falsch")):
                 with self.subTest(arguments=arguments):
@@ -360,7 +360,7 @@ class Denied(ProgramTest):
     def test_with_password(self):
         with open(self.path("password"), "w", encoding="utf-8") as file:
             file.write("geheim\r\nsecond line\n")
-        token = self.expect(self.redlock("acquire", "n", env=self.env(REDLOCK_PASSWORD="geheim")), 0).stdout.strip()
+        token = self.expect(self.redlock("acquire", "--ttl=10s", "n", env=self.env(REDLOCK_PASSWORD="geheim")), 0).stdout.strip()
         # The option --password-file takes precedence over REDLOCK_PASSWORD.
         self.expect(self.redlock("--password-file", self.path("password"), "extend", "n", token,
                                  env=self.env(REDLOCK_PASSWORD="falsch")), 0)

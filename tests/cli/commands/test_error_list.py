@@ -32,7 +32,7 @@ class LongErrorList(OwnNodesTest):
             self.skipTest("only Redis 6.2 to 7.2.4 list any number of error codes")
 
     def assert_works(self) -> None:
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
         token = self.expect(self.redlock("acquire", "--try", "--ttl", "30s", "job"), 0).stdout.strip()
         waiter = self.start("run", "--wait", "20s", "job", "--", "true")
         eventually(lambda: json.loads(self.redlock("--json", "list", "--waited-for").stdout)["locks"], "the waiter queues")
@@ -56,13 +56,13 @@ class LongErrorList(OwnNodesTest):
         self.assert_works()
         node.command("CONFIG", "RESETSTAT")
         self.inflate(node)
-        self.expect_json_error(self.redlock("--json", "acquire", "--try", "job"), 69, "settling")
+        self.expect_json_error(self.redlock("--json", "acquire", "--ttl=10s", "--try", "job"), 69, "settling")
 
     def test_a_node_that_may_evict_keys_is_rarely_asked_for_it(self) -> None:
         skip_without(Feature.VOLATILE_LRU)
         node = self.use(*VOLATILE, "--slowlog-log-slower-than", "0", "--slowlog-max-len", "100000")
         self.inflate(node)
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
         while int(re.findall(r"cmdstat_info:calls=\d+,usec=(\d+)", node.command("INFO", "commandstats"))[0]) < 3_000_000:
             node.command("EVAL", "for i = 1, 10 do redis.call('INFO', 'errorstats') end", 0)
         node.command("SLOWLOG", "RESET")
@@ -81,7 +81,7 @@ class LongErrorList(OwnNodesTest):
     def test_a_user_who_may_not_run_scripts_reads_a_short_list_of_many_errors(self) -> None:
         skip_without(Feature.VOLATILE_LRU)
         node = self.use(*VOLATILE)
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
         node.command("EVAL", "local t = {} for i = 1, 2000 do t[i] = {err = 'ORDER x'} end return t", 0)
         node.command("ACL", "SETUSER", "default", "-eval", "-evalsha", "-@write")
         (status,) = json.loads(self.redlock("--json", "status").stdout)["nodes"]

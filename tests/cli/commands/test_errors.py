@@ -15,21 +15,21 @@ class Errors(ProgramTest):
         with open(self.path("plain"), "w", encoding="utf-8") as file:
             file.write("no program\n")
         for arguments, code, fault, remedy in (
-            ([*PATIENT, "acquire", "--try", self.name], 75, f"'{self.name}'", "--wait"),
+            ([*PATIENT, "acquire", "--ttl=10s", "--try", self.name], 75, f"'{self.name}'", "--wait"),
             (["run", "--wait", "3s", self.name, "--", "true"], 75, ", pid ", "--wait"),
             (["extend", self.name, STRANGER], 76, f"'{self.name}'", "acquire"),
-            (["--deployment", "other", *PATIENT, "acquire", "--try", "n"], 64, "deployment default", " init --reconfigure`"),
+            (["--deployment", "other", *PATIENT, "acquire", "--ttl=10s", "--try", "n"], 64, "deployment default", " init --reconfigure`"),
             (["init", "--force"], 64, "terminal", "--yes"),
             (["release", "n", "x" * 32], 64, "TOKEN: ", "32 hexadecimal"),
             (["break", self.name], 64, "terminal", "--yes"),
-            (["--nodes", dead, "acquire", "--try", "n"], 69, "connection refused", "'redlock config'"),
+            (["--nodes", dead, "acquire", "--ttl=10s", "--try", "n"], 69, "connection refused", "'redlock config'"),
             (["--nodes", dead, "release", "n", STRANGER], 69, "connection refused", "'redlock config'"),
             (["--nodes", dead, "break", "--yes", "n"], 69, "connection refused", "'redlock config'"),
-            (["--nodes", "redis://name.invalid", "acquire", "--try", "n"], 69, "resolve name.invalid", "--nodes"),
-            (["--nodes", "unix:///nowhere", "acquire", "--try", "n"], 69, "/nowhere: no vote", "--nodes"),
-            (["--nodes", self.cluster.nodes[0].url("u:geheim@"), *PATIENT, "acquire", "--try", "n"], 77, "WRONGPASS",
+            (["--nodes", "redis://name.invalid", "acquire", "--ttl=10s", "--try", "n"], 69, "resolve name.invalid", "--nodes"),
+            (["--nodes", "unix:///nowhere", "acquire", "--ttl=10s", "--try", "n"], 69, "/nowhere: no vote", "--nodes"),
+            (["--nodes", self.cluster.nodes[0].url("u:geheim@"), *PATIENT, "acquire", "--ttl=10s", "--try", "n"], 77, "WRONGPASS",
              "--password-file, REDLOCK_PASSWORD"),
-            (["--nodes", self.cluster.nodes[0].url().replace("redis:", "rediss:"), "acquire", "--try", "n"], 69,
+            (["--nodes", self.cluster.nodes[0].url().replace("redis:", "rediss:"), "acquire", "--ttl=10s", "--try", "n"], 69,
              "TLS handshake", "use redis://"),
             (["--tls-ca", "/nowhere", "inspect", "n"], 64, "'/nowhere'", "rediss://"),
             (["run", "n", "--", "no-such-command"], 127, "'no-such-command'", "PATH"),
@@ -52,7 +52,7 @@ class Errors(ProgramTest):
                 self.skipTest("not with this sanitizer")
         for limit in range(8, 13):
             with self.subTest(limit=limit):
-                result = self.redlock("acquire", "--try", "n", preexec_fn=lambda: resource.setrlimit(
+                result = self.redlock("acquire", "--ttl=10s", "--try", "n", preexec_fn=lambda: resource.setrlimit(
                     resource.RLIMIT_NOFILE, (limit, limit)))
                 # If the limit on open files is very low, the CLI cannot start, and exits with 70. With a few more
                 # files it starts, but cannot connect to the nodes, and exits with 69.

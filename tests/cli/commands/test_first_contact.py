@@ -39,7 +39,7 @@ class Development(FirstContactTest):
         for number, nodes in enumerate([*forms, f"sqlite:{self.path('locks.db')}?dev=true"]):
             with self.subTest(nodes):
                 for code in (0, 75):
-                    self.expect(self.redlock("--nodes", nodes, "acquire", "--try", "--fence", f"job{number}"), code)
+                    self.expect(self.redlock("--nodes", nodes, "acquire", "--ttl=10s", "--try", "--fence", f"job{number}"), code)
 
     def test_the_first_lock_of_the_readme(self) -> None:
         variables = {"PATH": f"{Path(PROGRAM).parent}:/usr/bin:/bin", "REDLOCK_CONFIG": "/dev/null"}
@@ -50,7 +50,7 @@ class Development(FirstContactTest):
     def test_a_hundred_flushes_and_a_restart_cause_no_pause(self) -> None:
         node, url = self.cluster.nodes[0], self.urls("?dev=true", 1)
         for _ in range(100):
-            self.expect(self.redlock("--nodes", url, "acquire", "--try", "job"), 0)
+            self.expect(self.redlock("--nodes", url, "acquire", "--ttl=10s", "--try", "job"), 0)
             node.command("FLUSHALL")
         node.kill()
         self.attempt(self.urls("?dev=true"), 0)
@@ -59,7 +59,7 @@ class Development(FirstContactTest):
 
     def test_the_mode_shows_and_init_leaves_it_intact(self) -> None:
         nodes = ("--nodes", self.urls("?dev=true"))
-        self.expect(self.redlock(*nodes, "init"), 0)
+        self.expect(self.redlock(*nodes, "init", "--force", "--yes"), 0)
         self.assertIs(json.loads(self.expect(self.redlock(*nodes, "--json", "status"), 0).stdout)["dev"], True)
         for command in ("status", "doctor"):
             self.assertIn("dev=true", self.redlock(*nodes, command).stdout)
@@ -133,28 +133,30 @@ class Advice(FirstContactTest):
 
     def test_the_advised_repair_reaches_the_nodes_of_the_command_line(self) -> None:
         options = ("--nodes", self.urls(), "--deployment", "shop")
-        self.expect(self.redlock(*options, "init"), 0)
+        self.expect(self.redlock(*options, "init", "--force", "--yes"), 0)
         self.cluster.nodes[2].command("FLUSHALL")
-        self.expect(self.redlock("--nodes", self.urls().split(",")[2], "init"), 0)
+        self.expect(self.redlock("--nodes", self.urls().split(",")[2], "init", "--force", "--yes"), 0)
         self.cluster.nodes[0].command("CLIENT", "PAUSE", 500)  # or a majority may answer before the stray node
-        command = self.redlock(*options, "acquire", "--try", "job").stderr.split("run: ")[1].strip()
+        command = self.redlock(*options, "acquire", "--ttl=10s", "--try", "job").stderr.split("run: ")[1].strip()
         variables = {"PATH": f"{Path(PROGRAM).parent}:/usr/bin:/bin", "REDLOCK_CONFIG": "/dev/null"}
         subprocess.run(f"{command} --yes", shell=True, env=variables, check=True, capture_output=True)
-        self.expect(self.redlock(*options, "acquire", "--wait", "5s", "job"), 0)
+        self.expect(self.redlock(*options, "acquire", "--ttl=10s", "--wait", "5s", "job"), 0)
 
     def test_an_advised_command_shows_no_password(self) -> None:
         node = self.cluster.nodes[0]
-        self.expect(self.redlock("--nodes", node.url(), "init"), 0)
+        self.expect(self.redlock("--nodes", node.url(), "init", "--force", "--yes"), 0)
         node.command("CONFIG", "SET", "requirepass", "S3cr3t")
         for form in ("redis://:S3cr3t@{}", "redis://{}?auth=S3cr3t", "{},password=S3cr3t", "{};auth=S3cr3t"):
-            done = self.redlock("--nodes", form.format(f"127.0.0.1:{node.port}"), "--max-ttl", "1m", "acquire", "--try", "job")
+            done = self.redlock(
+                "--nodes", form.format(f"127.0.0.1:{node.port}"), "--max-ttl", "1m", "acquire", "--ttl=10s", "--try", "job"
+            )
             self.assert_mentions(done.stderr, "`redlock --nodes ... --max-ttl 1m init --reconfigure`")
             self.assertNotIn("S3cr3t", done.stderr)
 
     def test_after_a_failover_nobody_is_told_to_delete_the_guards_keys(self) -> None:
         master, replica, _ = self.cluster.nodes
         master.command("CONFIG", "SET", "repl-diskless-sync-delay", 0)
-        self.expect(self.redlock("--nodes", master.url(), "init"), 0)
+        self.expect(self.redlock("--nodes", master.url(), "init", "--force", "--yes"), 0)
         replica.command("REPLICAOF", "127.0.0.1", master.port)
         eventually(lambda: replica.command("EXISTS", "redlock:guard"), "the replica has the mark")
         master.kill()
@@ -167,10 +169,10 @@ class Advice(FirstContactTest):
         for node in self.cluster.nodes:
             node.command("SET", "redlock:settling", 1, "PX", 30000)
         for prefix, name in (("", "redlock:settling"), ("red", "lock:settling"), ("redlock", ":settling")):
-            for command in (["acquire", "--try"], ["break", "--yes", "--now"]):
+            for command in (["acquire", "--ttl=10s", "--try"], ["break", "--yes", "--now"]):
                 with self.subTest(prefix=prefix, command=command):
                     self.expect(self.redlock("--prefix", prefix, *command, name), 64, "reserved")
-        self.expect(self.redlock("--prefix", "redlock", "acquire", "--try", ":job"), 69)  # the nodes settle
+        self.expect(self.redlock("--prefix", "redlock", "acquire", "--ttl=10s", "--try", ":job"), 69)  # the nodes settle
 
     def test_a_misplaced_dev_parameter_is_reported_once(self) -> None:
         for count in (2, 3):
@@ -195,7 +197,7 @@ class Advice(FirstContactTest):
         # Redis 6.0 takes up to a second to connect to its master.
         eventually(lambda: "connected_slaves:2" in master.command("INFO", "replication"), "the master knows its replicas")
         for count in (2, 3):
-            said = self.redlock("--nodes", self.urls(count=count), "acquire", "--wait", "2s", "job").stderr
+            said = self.redlock("--nodes", self.urls(count=count), "acquire", "--ttl=10s", "--wait", "2s", "job").stderr
             self.assertIn("without its replicas", said.splitlines()[-1])
             self.assertNotIn("wait until", said)
             self.assertEqual(master.command("KEYS", "redlock:*"), [])
@@ -244,7 +246,7 @@ class Clusters(FirstContactTest):
         cluster = self.enterContext(Cluster(1, 1))
         master, replica = cluster.servers
         url = f"redis+cluster://{master.address}/locks"
-        self.expect(self.redlock("--nodes", url, "init"), 0)
+        self.expect(self.redlock("--nodes", url, "init", "--force", "--yes"), 0)
         self.assertIn(
             "min-replicas-to-write", self.expect(self.redlock("--nodes", url, "run", "a", "--", "sleep", "1"), 0).stderr
         )
@@ -253,7 +255,7 @@ class Clusters(FirstContactTest):
         master.kill()
         cluster.fail_over(replica, "TAKEOVER")
         eventually(lambda: replica.call("PTTL", "{locks}redlock:settling") > 31_000, "the holder starts a quarantine with grace")
-        self.expect(self.redlock("--nodes", cluster.url("locks"), "acquire", "--try", "other"), 69)
+        self.expect(self.redlock("--nodes", cluster.url("locks"), "acquire", "--ttl=10s", "--try", "other"), 69)
         holder.terminate()
         holder.wait(LIMIT)
 

@@ -2,6 +2,7 @@
 
 import json
 import re
+import signal
 
 from support import LIMIT, PATIENT, ProgramTest, Typed, eventually, free_port, main
 
@@ -29,7 +30,7 @@ class Guard(ProgramTest):
         """A client ends as soon as a majority settles, perhaps before it has reached the last node."""
 
         def all_settle():
-            tried = self.redlock("--json", *PATIENT, "acquire", "--try", self.name)
+            tried = self.redlock("--json", *PATIENT, "acquire", "--ttl=10s", "--try", self.name)
             self.expect_json_error(tried, 69, "settling")
             return self.settling() == self.count
 
@@ -37,18 +38,28 @@ class Guard(ProgramTest):
 
 
 class Init(Guard):
-    def test_marks_new_nodes_once(self):
-        result = self.expect(self.redlock("init"), 0)
+    def test_waits_for_new_nodes_once(self):
+        result = self.expect(self.redlock("--max-ttl", "2s", "init"), 0, "waiting", "quarantine")
         self.assertEqual(len(re.findall(r"unmarked +ready", result.stdout)), 3, result.stdout)
-        self.assertEqual(result.stderr, "")
-        self.take(self.name)
+        self.expect(self.redlock("--max-ttl", "2s", *PATIENT, "acquire", "--try", "--ttl", "2s", self.name), 0)
         before = self.marks()
-        result = self.expect(self.redlock("init"), 65, "already initialized")
+        result = self.expect(self.redlock("--max-ttl", "2s", "init"), 0)
         self.assertEqual(len(re.findall(r"ready +ready\n", result.stdout)), 3, result.stdout)
-        self.assertEqual(self.marks(), before)
+        self.assertEqual((result.stderr, self.marks()), ("", before))
+
+    def test_emptied_nodes_grant_no_held_lock_while_it_shows_a_bar_nor_after_an_interrupt(self):
+        self.cluster.init()
+        self.take(self.name)
+        for node in self.cluster.nodes:
+            node.command("FLUSHALL")
+        program = self.typed("init")
+        program.expect(r"quarantine.*\[#*-+\] \d+s left")
+        program.type("\x03")
+        self.assertEqual(program.wait(), -signal.SIGINT)
+        self.expect_json_error(self.redlock("--json", *PATIENT, "acquire", "--try", "--ttl", "5s", self.name), 69, "settling")
 
     def test_an_error_of_settling_says_how_long(self):
-        result = self.redlock(*PATIENT, "acquire", "--try", self.name)
+        result = self.redlock(*PATIENT, "acquire", "--ttl=10s", "--try", self.name)
         self.expect(result, 69, "cannot vote for another ")
         self.assertRegex(result.stderr, r"for another (31|30|2\d)s")
 
@@ -58,7 +69,7 @@ class Init(Guard):
         self.assertRegex(waiter.stderr.readline(), rf"^redlock: .*'{self.name}'.*\d+ s\b.*\bready\b.* \d+s\b")
 
     def test_nodes_out_of_memory(self):
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
         for node in self.cluster.nodes:
             node.command("CONFIG", "SET", "maxmemory", "1")
             self.addCleanup(node.command, "CONFIG", "SET", "maxmemory", "0")
@@ -67,15 +78,17 @@ class Init(Guard):
 
     def test_times_have_units(self):
         self.settle()
-        self.assertRegex(self.expect(self.redlock("init"), 65).stdout, r"settling\D* (30|2\d)s\b")
+        self.assertRegex(self.start("init").stderr.readline(), r"waiting (31|30|2\d)s\b")
         findings = json.loads(self.redlock("--json", "doctor").stdout)["findings"]
         self.assertIn(" 30s", next(finding["what"] for finding in findings if finding["id"] == "persistence"))
 
     def test_json(self):
-        seen = json.loads(self.expect(self.redlock("--json", "init"), 0).stdout)
+        seen = json.loads(self.expect(self.redlock("--json", "init", "--force", "--yes"), 0).stdout)
         self.assertEqual((seen["done"], seen["written"], seen["notes"]), (True, True, []))
         self.assertEqual([(n["found"], n["outcome"], n["error"]) for n in seen["nodes"]], [("unmarked", "marked", None)] * 3)
-        result = self.expect(self.redlock("--json", "init"), 65, "nothing was written")
+        seen = json.loads(self.expect(self.redlock("--json", "init"), 0).stdout)
+        self.assertEqual((seen["done"], seen["written"], {n["outcome"] for n in seen["nodes"]}), (True, False, {"untouched"}))
+        result = self.expect(self.redlock("--json", "--deployment", "b", "init"), 65, "nothing was written")
         seen = json.loads(result.stdout)
         self.assertEqual({n["outcome"] for n in seen["nodes"]}, {"refused"})
 
@@ -106,7 +119,7 @@ class Init(Guard):
         self.expect(self.redlock("init", "-y", "--force-node", "redis://:pa55@10.1.1.1"), 64, "10.1.1.1", f":{first.port}")
 
     def test_reconfigure_needs_a_confirmation(self):
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
         self.expect(self.redlock("--deployment", "b", "init", "--reconfigure"), 64, "--yes")
         before = self.marks()
         program = self.typed("--deployment", "b", "init", "--reconfigure")
@@ -117,12 +130,12 @@ class Init(Guard):
         self.assertEqual(self.marks(), before)
 
     def test_reconfigure(self):
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
         result = self.expect(self.redlock("--deployment", "b", "init", "--reconfigure", "-y"), 0)
         self.assertEqual(len(re.findall(r"mismatched +settling for 30", result.stdout)), 3, result.stdout)
-        result = self.redlock(*PATIENT, "acquire", "--try", self.name)
+        result = self.redlock(*PATIENT, "acquire", "--ttl=10s", "--try", self.name)
         self.expect(result, 64, "deployment b")
-        result = self.redlock("--json", *PATIENT, "acquire", "--try", self.name, env=self.env(REDLOCK_DEPLOYMENT="b"))
+        result = self.redlock("--json", *PATIENT, "acquire", "--ttl=10s", "--try", self.name, env=self.env(REDLOCK_DEPLOYMENT="b"))
         self.expect_json_error(result, 69, "settling")
         result = self.redlock("--deployment", "b", "init", "--reconfigure", "-y")
         self.expect(result, 0)
@@ -136,13 +149,13 @@ class Init(Guard):
         self.assertEqual(self.marks(), [None] * 3)
 
     def test_without_the_guard_nobody_settles(self):
-        self.expect(self.redlock("--no-guard", *PATIENT, "acquire", "--try", self.name), 0)
+        self.expect(self.redlock("--no-guard", *PATIENT, "acquire", "--ttl=10s", "--try", self.name), 0)
         self.assertEqual((self.settling(), self.marks()), (0, [None] * 3))
 
 
 class Status(Guard):
     def test_ready(self):
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
         self.take(self.name)
         result = self.expect(self.redlock("status"), 0)
         shown = re.findall(r"ready +master +(\S+)", result.stdout)
@@ -170,7 +183,7 @@ class Status(Guard):
         self.assertTrue(0 < seen["ready_in_ms"] <= 30302, seen)
 
     def test_json(self):
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
         for i in range(7):
             self.cluster.nodes[0].command("SET", f"lock:{i}", "x", "PX", "60000")
         seen = json.loads(self.expect(self.redlock("--json", "status"), 0).stdout)
@@ -200,7 +213,7 @@ class Status(Guard):
         self.assertEqual(seen["nodes"][1]["locks"], 0)
 
     def test_other_settings_and_silent_nodes(self):
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
         result = self.expect(self.redlock("--max-ttl", "20s", "status"), 69)
         self.assertRegex(result.stdout, "3 nodes, max_ttl 30s, deployment default.*client.* 3 nodes, max_ttl 20s")
         nodes = ",".join([*(node.url() for node in self.cluster.nodes[:2]), f"redis://127.0.0.1:{free_port()}"])
@@ -209,7 +222,7 @@ class Status(Guard):
         self.assertIn("ready: 2 of 3", result.stdout)
 
     def test_narrow_terminals_lose_columns_not_rows(self):
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
         for columns, shown, hidden in ((120, "RUN", "nothing"), (60, "CLOCK", "VERSION"), (34, "GUARD", "CLOCK")):
             program = self.typed("status", columns=columns)
             self.assertEqual(program.wait(), 0)
@@ -222,7 +235,7 @@ class Status(Guard):
 
 class Watch(Guard):
     def test_a_block_each_time_where_there_is_no_terminal(self):
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
         watch = self.start("status", "--watch=100ms")
         text = "".join(watch.stdout.readline() for _ in range(14))
         self.assertEqual(text.count("ready: 3 of 3"), 2, text)
@@ -233,7 +246,7 @@ class Watch(Guard):
         self.assertEqual([json.loads(watch.stdout.readline())["voting"] for _ in range(2)], [3, 3])
 
     def test_on_a_terminal_it_repaints_and_restores(self):
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
         program = self.typed("status", "--watch=100ms", rows=12)
         program.expect(re.escape("\033[?1049h\033[?25l"))
         for _ in range(3):
@@ -272,7 +285,7 @@ class Watch(Guard):
 
 class Doctor(Guard):
     def test_exit_codes_and_shapes(self):
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
         result = self.expect(self.redlock("doctor"), 1)  # warnings: no password, and all nodes on one host
         self.assertRegex(result.stdout, r"warning +open +all nodes\n")
         self.assertRegex(result.stdout, r"0 errors, \d+ warnings, \d notes?\n")
@@ -284,7 +297,7 @@ class Doctor(Guard):
         self.assertEqual(findings[0]["nodes"], [f"127.0.0.1:{self.cluster.nodes[1].port}"])
 
     def test_narrow_terminals_wrap(self):
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
         program = self.typed("doctor", columns=50)
         self.assertEqual(program.wait(), 1)
         text = re.sub(r"\033\[\d+m", "", program.seen)

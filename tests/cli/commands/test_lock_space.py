@@ -22,7 +22,7 @@ class LockSpace(support.OwnNodesTest):
     def assert_warns(self, text: str, *options: str) -> None:
         """The warning appears once with -v. Otherwise, nothing is printed that cron would mail."""
         self.assertEqual(self.lock(*options), [])
-        token = self.expect(self.redlock(*options, "acquire", self.name), 0)
+        token = self.expect(self.redlock(*options, "acquire", "--ttl=10s", self.name), 0)
         released = self.expect(self.redlock(*options, "release", self.name, token.stdout.strip()), 0)
         self.assertEqual(token.stderr + released.stderr, "")
         self.assertEqual(sum(text in line and " warning " in line for line in self.lock("-v", *options)), 1)
@@ -41,7 +41,7 @@ class LockSpace(support.OwnNodesTest):
         return f"{name}:s3cret@"
 
     def test_clients_of_both_databases_are_warned_once(self) -> None:
-        self.expect(self.redlock(*self.database(1), "init"), 0)
+        self.expect(self.redlock(*self.database(1), "init", "--force", "--yes"), 0)
         locker, doctor = self.add_documented_user("locker", "+select"), self.add_documented_user("doctor", "+select")
         for own, other in ((0, 1), (1, 0)):
             text = f'uses database {own}, but deployment "default" also exists in database {other}'
@@ -58,7 +58,7 @@ class LockSpace(support.OwnNodesTest):
 
     def test_another_deployment_other_data_and_outdated_marks_are_no_finding(self) -> None:
         staging = (*self.database(1), "--deployment", "staging")
-        self.expect(self.redlock(*staging, "init"), 0)
+        self.expect(self.redlock(*staging, "init", "--force", "--yes"), 0)
         store = "redis.call('SELECT', ARGV[1]) redis.call(ARGV[2], 'redlock:guard', ARGV[3])"
         mark_of_another_run = self.cluster.nodes[0].command("GET", "redlock:guard")
         for node in self.cluster.nodes[1:]:
@@ -69,7 +69,7 @@ class LockSpace(support.OwnNodesTest):
             self.assertNotIn("other-database", self.findings(*options))
 
     def test_user_without_select_locks_as_usual(self) -> None:
-        self.expect(self.redlock(*self.database(1), "init"), 0)
+        self.expect(self.redlock(*self.database(1), "init", "--force", "--yes"), 0)
         options = self.database(0, self.add_documented_user("locker"))
         self.assertEqual(self.database_warnings(*options), [])
         for node in self.cluster.nodes:

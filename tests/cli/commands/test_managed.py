@@ -41,12 +41,12 @@ class ServiceTest(OwnNodesTest):
         return {each["id"]: f"{each['what']}; {each['remedy']}" for each in found if each["severity"] == severity}
 
     def init_and_take(self) -> str:
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
         return self.take("job")
 
     def assert_settles(self) -> None:
         self.expect(self.redlock("status"), 69)
-        refused = self.expect(self.redlock("--json", "acquire", "--wait", "300ms", "job"), 69)
+        refused = self.expect(self.redlock("--json", "acquire", "--ttl=10s", "--wait", "300ms", "job"), 69)
         self.assertEqual(json.loads(refused.stdout)["error"]["code"], "settling")
 
 
@@ -66,7 +66,7 @@ class DisabledDefaultUser(ServiceTest):
 class Supported(ServiceTest):
     def assert_works(self, *warnings: str) -> None:
         token = self.init_and_take()
-        self.expect(self.redlock("acquire", "--try", "job"), 75)
+        self.expect(self.redlock("acquire", "--ttl=10s", "--try", "job"), 75)
         waiter = self.start("run", "--wait", "20s", "--fence", "job", "--", "true")
         eventually(lambda: json.loads(self.redlock("--json", "list", "--waited-for").stdout)["locks"], "the waiter queues")
         self.expect(self.redlock("extend", "job", token), 0)
@@ -104,7 +104,7 @@ class Supported(ServiceTest):
         skip_without(Feature.VOLATILE_LRU)
         self.use(services.ELASTICACHE)
         self.node.command("provider-config", "SET", "repl-diskless-sync-delay", 0)
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
 
         def warnings_with(replicas: int) -> str:
             while len(self.cluster.nodes) <= replicas:
@@ -153,7 +153,7 @@ class Refused(ServiceTest):
     def assert_refused(self, service: services.Service, missing: str) -> None:
         self.use(service)
         self.assertNotEqual(self.redlock("init").returncode, 0)
-        self.assertIn(missing, self.expect(self.redlock("acquire", "--wait-settling", "job"), 69).stderr)
+        self.assertIn(missing, self.expect(self.redlock("acquire", "--ttl=10s", "--wait-settling", "job"), 69).stderr)
         self.assertIn(missing, self.findings("error")["refused"])
         self.assertIsNone(self.node.command("GET", "redlock:guard"))
 
@@ -180,7 +180,7 @@ class Unguarded(ServiceTest):
     def assert_works(self, service: services.Service) -> None:
         self.follow_advice(service)
         token = self.take("job")
-        self.expect(self.redlock("acquire", "--try", "job"), 75)
+        self.expect(self.redlock("acquire", "--ttl=10s", "--try", "job"), 75)
         waiter = self.start("run", "--wait", "20s", "--fence", "--ttl", "3s", "job", "--", "sleep", "3.5")
         eventually(lambda: json.loads(self.redlock("--json", "list", "--waited-for").stdout)["locks"], "the waiter queues")
         self.expect(self.redlock("release", "job", token), 0)
@@ -241,7 +241,7 @@ class Evictions(ServiceTest):
                 self.assert_settles()
 
     def assert_all_mention(self, severity: str, finding: str, *facts: str) -> None:
-        self.assert_mentions(self.expect(self.redlock("acquire", "--try", "job"), 69).stderr, *facts)
+        self.assert_mentions(self.expect(self.redlock("acquire", "--ttl=10s", "--try", "job"), 69).stderr, *facts)
         (node,) = json.loads(self.expect(self.redlock("--json", "status"), 69).stdout)["nodes"]
         self.assert_mentions(node["error"] or "", *facts)
         self.assert_mentions(self.findings(severity)[finding], *facts)
@@ -252,7 +252,7 @@ class Evictions(ServiceTest):
         self.use(services.ELASTICACHE)
         self.init_and_take()
         self.node.command("provider-config", "RESETSTAT")
-        self.assertNotIn("evict", self.expect(self.redlock("acquire", "--try", "job"), 69).stderr)
+        self.assertNotIn("evict", self.expect(self.redlock("acquire", "--ttl=10s", "--try", "job"), 69).stderr)
         self.evict()
         self.assert_mentions(self.findings("warning")["guard-changed"], "raise maxmemory")
         self.assert_all_mention("note", "settling", "evicted", "raise maxmemory")
@@ -285,12 +285,12 @@ class Evictions(ServiceTest):
         skip_without(Feature.VOLATILE_LRU)
         self.use(services.ELASTICACHE)
         env = self.env(REDLOCK_MAX_TTL="1s")
-        self.expect(self.redlock("init", env=env), 0)
+        self.expect(self.redlock("init", "--force", "--yes", env=env), 0)
         self.node.command("SET", "cached", "page", "EX", 600)
         self.evict()
         self.expect(self.redlock("status", env=env), 69)
         self.expect(self.redlock("probe", "--wait", "20s", self.url, env=env), 0)
-        self.expect(self.redlock("acquire", "--try", "job", env=env), 0)
+        self.expect(self.redlock("acquire", "--ttl=1s", "--try", "job", env=env), 0)
 
 
 if __name__ == "__main__":

@@ -40,7 +40,9 @@ class NarrowTerminal(OwnNodesTest):
         self.assertEqual(question.wait(), 0)
         self.assert_fits(question.seen)
         self.cluster.nodes[1].kill()
-        self.assert_mentions(self.shown(69, "acquire", "--try", "job"), f"127.0.0.1:{self.cluster.nodes[1].port}", "--nodes")
+        self.assert_mentions(
+            self.shown(69, "acquire", "--ttl=10s", "--try", "job"), f"127.0.0.1:{self.cluster.nodes[1].port}", "--nodes"
+        )
 
     def test_the_configuration_fits_and_keeps_each_value_whole(self) -> None:
         nodes = [f"redis://redis-{number}.locks.example:6379" for number in range(5)]

@@ -27,7 +27,7 @@ class Callers(OperatingTest):
         self.assertRegex(short, rf" sh on \S+, pid {holder.pid}\b.* [0-9:]{{8}} .* ago.*'the report'.*--wait")
         self.assertNotIn("127.0.0.1", short)
         self.assertRegex(self.redlock("-v", "run", "--try", self.name, "--", "true").stderr, r"127\.0\.0\.1:.*another token")
-        error = self.expect_json_error(self.redlock("--json", "acquire", "--try", self.name), 75, "contended")
+        error = self.expect_json_error(self.redlock("--json", "acquire", "--ttl=10s", "--try", self.name), 75, "contended")
         self.assertEqual(len(error["nodes"]), 5)
 
     def test_nodes_that_differ_are_named(self) -> None:
@@ -35,7 +35,7 @@ class Callers(OperatingTest):
         self.cluster.held_everywhere(self.name)
         dead = f"127.0.0.1:{free_port()}"
         urls = ",".join([node.url() for node in self.cluster.nodes[:2]] + [f"redis://{dead}"])
-        self.expect(self.redlock("--nodes", urls, "--no-guard", "acquire", "--wait", "3s", self.name), 75, dead)
+        self.expect(self.redlock("--nodes", urls, "--no-guard", "acquire", "--ttl=10s", "--wait", "3s", self.name), 75, dead)
 
     def test_inspect_answers_by_its_exit_code(self) -> None:
         self.take(self.name)
@@ -64,7 +64,7 @@ class OwnNodes(OperatingTest):
         super().setUp()
         self.cluster = Cluster()
         self.addCleanup(self.cluster.close)
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
 
     def env(self, **changes: str) -> dict[str, str]:
         return super().env(**{"REDLOCK_MAX_TTL": "6s", **changes})

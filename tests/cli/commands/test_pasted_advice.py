@@ -100,44 +100,46 @@ class PastedAdvice(OwnNodesTest):
     def test_new_nodes(self) -> None:
         self.advice(" init", "doctor")
         self.paste(self.advice(" init", "status"))
-        self.succeed("acquire", "--try", "job")
+        self.succeed("acquire", "--ttl=1s", "--try", "job")
 
     def test_other_settings_on_all_nodes(self) -> None:
-        self.succeed("init")
+        self.succeed("init", "--force", "--yes")
         self.given["--max-ttl"] = "2s"
-        self.assert_mentions(self.paste(self.advice(" status", "acquire", "--try", "job"), 64, 69), *self.labels[:3])
-        commands = [self.advice("--reconfigure", *said) for said in (["acquire", "--try", "job"], ["status"], ["doctor"])]
+        self.assert_mentions(self.paste(self.advice(" status", "acquire", "--ttl=1s", "--try", "job"), 64, 69), *self.labels[:3])
+        commands = [
+            self.advice("--reconfigure", *said) for said in (["acquire", "--ttl=1s", "--try", "job"], ["status"], ["doctor"])
+        ]
         for command in commands:
             self.paste(command + " --yes")
-        self.succeed("acquire", "--wait", "20s", "job")
+        self.succeed("acquire", "--ttl=1s", "--wait", "20s", "job")
 
     def test_other_settings_on_one_node(self) -> None:
-        self.succeed("init")
+        self.succeed("init", "--force", "--yes")
         self.nodes[2].command("FLUSHALL")
-        self.succeed_alone(self.labels[2], "init")
+        self.succeed_alone(self.labels[2], "init", "--force", "--yes")
         (command,) = {self.advice("--heal", said) for said in ("status", "doctor")}
         self.paste(command + " --yes")
-        self.succeed("acquire", "--wait", "20s", "job")
+        self.succeed("acquire", "--ttl=1s", "--wait", "20s", "job")
 
     def succeed_alone(self, label: str, *arguments: str) -> None:
         self.expect(self.redlock(*self.typed(*arguments)[2:], "--nodes", f"rediss://{label}"), 0)
 
     def test_nodes_that_refuse_writes(self) -> None:
-        self.succeed("init")
+        self.succeed("init", "--force", "--yes")
         for node in self.nodes:
             node.command("CONFIG", "SET", "min-replicas-to-write", 1)
-        self.assert_mentions(self.paste(self.advice(" doctor", "acquire", "--try", "job"), 2), "NOREPLICAS")
+        self.assert_mentions(self.paste(self.advice(" doctor", "acquire", "--ttl=1s", "--try", "job"), 2), "NOREPLICAS")
 
     def test_unreachable_nodes_of_a_configuration_file(self) -> None:
         address = f"127.0.0.1:{free_port()}"
         (self.files / "conf").write_text(f"nodes = rediss://{address}\n")
         del self.given["--nodes"]
         self.given["--config"] = str(self.files / "conf")
-        self.assert_mentions(self.paste(self.advice("redlock config", "acquire", "--try", "job")), address)
+        self.assert_mentions(self.paste(self.advice("redlock config", "acquire", "--ttl=1s", "--try", "job")), address)
 
     def test_an_interrupted_replacement(self) -> None:
         self.given["--max-ttl"] = "3s"
-        self.succeed("init")
+        self.succeed("init", "--force", "--yes")
         first = self.start(*self.typed("replace", *self.labels[2:]))
         eventually(lambda: '"leaving":"' in self.redlock(*self.typed("--json", "status")).stdout, "the old node leaves")
         first.send_signal(signal.SIGTERM)
@@ -145,42 +147,42 @@ class PastedAdvice(OwnNodesTest):
         self.assert_mentions(self.paste(self.advice(" replace", "doctor")), *self.labels[2:])
 
     def test_the_holder_of_a_lock(self) -> None:
-        self.succeed("init")
+        self.succeed("init", "--force", "--yes")
         for name in ("it's $HOME", "-n", "invoice:\u202e17"):
             self.store(name, "PX", 600_000)
-            waiter = self.start(*self.typed("acquire", "--", name))
+            waiter = self.start(*self.typed("acquire", "--ttl=1s", "--", name))
             said = next(line for line in waiter.stderr if " inspect" in line)
             self.assert_mentions(self.paste(self.command_in(said, " inspect"), 0, 65), "stranger")
 
     def test_a_lost_lock(self) -> None:
-        self.succeed("init")
+        self.succeed("init", "--force", "--yes")
         run = self.start(*self.typed("run", "--ttl", "1s", "it's mine", "--", "sh", "-c", "echo on; exec sleep 1000"))
         self.assertEqual(run.stdout.readline(), "on\n")
         self.store("it's mine", "PX", 600_000)
         self.assert_mentions(self.paste(self.command_in(run.communicate(timeout=LIMIT)[1], " inspect"), 0, 65), "stranger")
 
     def test_a_wait_for_nodes_that_are_down(self) -> None:
-        self.succeed("init")
+        self.succeed("init", "--force", "--yes")
         for node in self.nodes[1:]:
             node.kill()
-        waiter = self.start(*self.typed("acquire", "job"))
+        waiter = self.start(*self.typed("acquire", "--ttl=1s", "job"))
         said = next(line for line in waiter.stderr if " status" in line)
         self.assert_mentions(self.paste(self.command_in(said, " status"), 69), *self.labels[:3])
 
     def test_lists_of_locks(self) -> None:
-        self.succeed("init")
+        self.succeed("init", "--force", "--yes")
         self.store("stuck")
         self.assert_mentions(self.paste(self.advice(" inspect", "list").replace("NAME", "stuck"), 65), "stranger")
         self.assert_mentions(self.paste(self.command_in(self.redlock(*self.typed("top")).stderr, " list"), 65), "stuck")
 
     def test_a_pattern_in_place_of_a_name(self) -> None:
-        self.succeed("init")
+        self.succeed("init", "--force", "--yes")
         self.store("it's 1", "PX", 600_000)
         option = re.findall("--match .*", self.redlock(*self.typed("break", "--yes", "it's *")).stderr)[0]
         self.assert_mentions(self.paste(f"redlock {shlex.join(self.typed('break', '--dry-run'))} {option}"), "it's 1")
 
     def test_a_command_without_dashes_stays_under_the_lock(self) -> None:
-        self.succeed("init")
+        self.succeed("init", "--force", "--yes")
         work = "true && printenv 'REDLOCK_NAME'; echo $REDLOCK_FENCE"
         for form in (["-c", work], ["--command", work], [work]):
             with self.subTest(form=form):
@@ -201,9 +203,13 @@ class PastedAdvice(OwnNodesTest):
                 self.assertIn('{"' + command.replace(" ", '", "') + '"}', known, path)
 
     def test_the_removal_of_the_guard_asks_for_the_password(self) -> None:
-        self.succeed("init")
+        self.succeed("init", "--force", "--yes")
         nodes = self.given["--nodes"]
-        for parameter, *arguments in (("dev=true", "status"), ("dev=true", "acquire", "x"), ("guard=off", "acquire", "x")):
+        for parameter, *arguments in (
+            ("dev=true", "status"),
+            ("dev=true", "acquire", "--ttl=1s", "x"),
+            ("guard=off", "acquire", "--ttl=1s", "x"),
+        ):
             self.given["--nodes"] = ",".join(f"{url}?{parameter}" for url in nodes.split(","))
             done = self.redlock(*self.typed(*arguments))
             self.assertIn("--user ops --askpass", done.stdout + done.stderr, (parameter, arguments))

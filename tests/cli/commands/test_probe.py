@@ -33,7 +33,7 @@ class Probe(NewNodesTest):
         for probe in [self.start("probe", label(node), "--wait", "50s", env=env) for node in self.nodes[:2]]:
             self.assertRegex(probe.communicate(timeout=LIMIT)[0], r"\A127.0.0.1:\d+ votes\n\Z")
             self.assertEqual(probe.returncode, 0)
-        self.expect(self.redlock("acquire", "--try", "n", env=env), 0)
+        self.expect(self.redlock("acquire", "--ttl=1s", "--try", "n", env=env), 0)
 
     def test_a_user_who_cannot_mark_is_told_so(self) -> None:
         self.add_documented_users()

@@ -21,7 +21,7 @@ class ReservedKeys(ProgramTest):
 
     def assert_reserved(self, key: str) -> None:
         for split in (0, 3, len("redlock")):
-            for command in (["acquire", "--try"], ["break", "--yes", "--now"]):
+            for command in (["acquire", "--ttl=10s", "--try"], ["break", "--yes", "--now"]):
                 with self.subTest(key=key, split=split, command=command):  # kOwnKeyList must have it
                     self.expect(self.redlock("--prefix", key[:split], *command, key[split:]), 64, "reserved")
 
@@ -46,7 +46,7 @@ class ReservedKeys(ProgramTest):
 
     def test_similar_keys_remain_usable(self) -> None:
         for prefix, name in (("redlock", ":floors"), ("redlock", ":job"), ("lock:", "redlock:floor"), ("", "floor")):
-            self.expect(self.redlock("--prefix", prefix, "acquire", "--try", "--fence", name), 0)
+            self.expect(self.redlock("--prefix", prefix, "acquire", "--ttl=10s", "--try", "--fence", name), 0)
 
 
 if __name__ == "__main__":

@@ -55,10 +55,10 @@ class Schema(ProgramTest):
         return self.holds(name, self.redlock("--json", *arguments, **options), code)
 
     def test_results(self):
-        taken = self.call("lease", 0, "acquire", self.name)
+        taken = self.call("lease", 0, "acquire", "--ttl=10s", self.name)
         token = taken["token"]
         self.call("lease", 0, "extend", self.name, token)
-        self.assertIsInstance(self.call("lease", 0, "acquire", "--fence", "fenced")["fencing_token"], int)
+        self.assertIsInstance(self.call("lease", 0, "acquire", "--ttl=10s", "--fence", "fenced")["fencing_token"], int)
         self.call("inspection", 0, "inspect", self.name, "free")
         self.call("leader", 0, "leader", "fenced")
         self.call("leader", 1, "leader", "free")
@@ -99,18 +99,19 @@ class Schema(ProgramTest):
         self.call("init", 77, "init", env=secret)
         self.call("status", 77, "status", env=secret)
         self.call("doctor", 2, "doctor", env=secret)
-        self.assertTrue(self.call("init", 0, "init", env=env)["done"])
-        self.call("init", 65, "init", env=env)
+        self.assertTrue(self.call("init", 0, "init", "--force", "--yes", env=env)["done"])
+        self.assertFalse(self.call("init", 0, "init", env=env)["written"])
+        self.call("init", 65, "--deployment", "another", "init", env=env)
         self.call("init", 0, "init", "--force-node", cluster.nodes[0].url(), "--yes", env=env)
         self.call("status", 0, "status", env=env)
         self.call("status", 0, "--no-guard", "status", env=env)
         self.call("status", 0, "status", env=short)
         self.assertIsNone(self.call("status", 69, "--deployment", "another", "status", env=env)["ready_in_ms"])
-        self.call("error", 64, "--deployment", "another", *PATIENT, "acquire", "--try", "n", env=env)
+        self.call("error", 64, "--deployment", "another", *PATIENT, "acquire", "--ttl=10s", "--try", "n", env=env)
         made = self.call("init", 0, "--deployment", "another", "init", "--reconfigure", "-y", env=env)
         self.assertGreater(made["nodes"][0]["settling_ms"], 0)
         self.assertGreater(self.call("status", 69, "--deployment", "another", "status", env=env)["ready_in_ms"], 0)
-        self.assertEqual(self.call("error", 69, "--deployment", "another", *PATIENT, "acquire", "--try", "n", env=env)["error"]["code"],
+        self.assertEqual(self.call("error", 69, "--deployment", "another", *PATIENT, "acquire", "--ttl=10s", "--try", "n", env=env)["error"]["code"],
                          "settling")
         for arguments in (["init", "--no-guard"], ["init", "--force"], ["init", "--reconfigure"], ["init", "--reconfigure", "--force", "--yes"],
                       ["status", "--watch=1ms"], ["--guard-grace", "x", "status"]):
@@ -143,7 +144,7 @@ class Schema(ProgramTest):
         self.call("inspection", 69, "inspect", self.name, env=few)
         self.assertFalse(self.call("list", 69, "list", env=few)["complete"])
         self.call("break", 0, "break", "--yes", "--now", self.name, env=some)
-        for arguments in ([*PATIENT, "acquire", "--try", "x"], ["extend", "x", STRANGER], ["release", "x", STRANGER],
+        for arguments in ([*PATIENT, "acquire", "--ttl=10s", "--try", "x"], ["extend", "x", STRANGER], ["release", "x", STRANGER],
                       ["break", "--yes", "x"], [*PATIENT, "run", "--try", "x", "--", "true"]):
             with self.subTest(arguments=arguments):
                 self.call("error", 69, *arguments, env=few)
@@ -153,8 +154,8 @@ class Schema(ProgramTest):
 
     def test_errors(self):
         token = self.take(self.name)
-        self.call("error", 75, *PATIENT, "acquire", "--try", self.name)
-        self.call("error", 75, "acquire", "--wait", "3s", self.name)
+        self.call("error", 75, *PATIENT, "acquire", "--ttl=10s", "--try", self.name)
+        self.call("error", 75, "acquire", "--ttl=10s", "--wait", "3s", self.name)
         self.call("error", 75, *PATIENT, "run", "--try", self.name, "--", "true")
         self.call("error", 76, "extend", self.name, STRANGER)
         self.call("error", 127, "run", "x", "--", "/no/such/command")
@@ -173,7 +174,7 @@ class Schema(ProgramTest):
                 self.call("error", 64, *arguments)
 
     def test_the_schema_can_refuse(self):
-        taken = self.call("lease", 0, "acquire", self.name)
+        taken = self.call("lease", 0, "acquire", "--ttl=10s", self.name)
 
         def changed(path, value):
             copied = copy.deepcopy(taken)

@@ -65,7 +65,7 @@ class BehindSentinel(ProgramTest):
         label = f"@127.0.0.1:{self.open.port}"
         result = self.expect(self.redlock("run", self.name, "--", "echo", "in", env=env), 0)
         self.assertEqual((result.stdout, result.stderr), ("in\n", ""))
-        token = self.expect(self.redlock("acquire", self.name, env=env), 0).stdout.strip()
+        token = self.expect(self.redlock("acquire", "--ttl=10s", self.name, env=env), 0).stdout.strip()
         self.assertEqual(self.cluster.held_everywhere(self.name), token)
         shown = self.expect(self.redlock("inspect", self.name, env=env), 0).stdout
         self.assertIn("m0" + label, shown)
@@ -88,7 +88,7 @@ class BehindSentinel(ProgramTest):
         self.expect(self.redlock("--config", path, "run", self.name, "--", "true", env=self.env(REDLOCK_NODES="")), 0)
 
     def test_its_password(self):
-        arguments = [*PATIENT, "acquire", "--try", self.name]
+        arguments = [*PATIENT, "acquire", "--ttl=10s", "--try", self.name]
         missing = self.redlock("--nodes", self.urls(self.locked), *arguments)
         self.expect(missing, 77, "?sentinel_password=")
         wrong = self.redlock("--nodes", self.urls(self.locked, "?sentinel_password=wr0ng"), *arguments)
@@ -111,7 +111,7 @@ class BehindSentinel(ProgramTest):
             self.assertNotIn("s3cret", file.read())
 
     def test_errors(self):
-        arguments = [*PATIENT, "acquire", "--try", self.name]
+        arguments = [*PATIENT, "acquire", "--ttl=10s", "--try", self.name]
         unknown = f"redis+sentinel://127.0.0.1:{self.open.port}/nobody"
         self.expect(self.redlock("--nodes", unknown, *arguments), 69, "no master", " nobody")
         dead = f"redis+sentinel://127.0.0.1:{free_port()}/m0"

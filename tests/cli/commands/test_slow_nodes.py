@@ -72,7 +72,7 @@ class SlowNodesTimed(TimedProgramTest):
     @with_margin(0.2)
     def test_a_wait_that_the_first_attempt_has_used_up_still_names_the_holder(self) -> None:
         self.take(self.name)
-        on_time(self.redlock("acquire", "--wait", "1ms", self.name).returncode == 75, "the nodes have answered")
+        on_time(self.redlock("acquire", "--ttl=10s", "--wait", "1ms", self.name).returncode == 75, "the nodes have answered")
 
 
 if __name__ == "__main__":

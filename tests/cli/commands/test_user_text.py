@@ -43,8 +43,8 @@ class UserText(ProgramTest):
                 name = f"{index} " + "".join(filter(str.isprintable, text))  # other names are usage errors
                 note = f"note {text}"
                 stored = re.sub(r"[\0-\x1f]", " ", note)  # the stored format has no control characters
-                token = self.expect(self.redlock("acquire", "--note", note, name), 0).stdout.strip()
-                for command in (["acquire", "--try", name], ["run", "--try", "free", name, "--", "true"]):
+                token = self.expect(self.redlock("acquire", "--ttl=10s", "--note", note, name), 0).stdout.strip()
+                for command in (["acquire", "--ttl=10s", "--try", name], ["run", "--try", "free", name, "--", "true"]):
                     refused = self.expect(self.redlock("--json", *command), 75)
                     for message in (refused.stderr, json.loads(refused.stdout)["error"]["message"]):
                         self.assertIn(name, unescaped(message))
@@ -58,7 +58,7 @@ class UserText(ProgramTest):
         commands = re.findall(r"^  ([a-z]+)  ", self.redlock("--help").stdout, re.MULTILINE)
         self.assertIn("inspect", commands)
         special: dict[str, list[list[str]]] = {
-            "acquire": [["--try", text], ["-vv", "--try", text], ["-vv", "--log-format", "json", "--try", text]],
+            "acquire": [[*log, "--ttl=10s", "--try", text] for log in ([], ["-vv"], ["-vv", "--log-format", "json"])],
             "run": [["--try", text, "--", "true"], ["-vv", text + "!", "--", text], ["job", text]],
             "extend": [[text, token]],
             "release": [[text, token]],
@@ -76,7 +76,7 @@ class UserText(ProgramTest):
         self.assertEqual(json.loads(self.redlock("--json", "inspect", text).stdout)["locks"][0]["name"], text)
 
     def test_a_name_that_quotes_another_shows_its_own_holder(self) -> None:
-        self.expect(self.redlock("acquire", "--note", "the holder", "b 'a'"), 0)
+        self.expect(self.redlock("acquire", "--ttl=10s", "--note", "the holder", "b 'a'"), 0)
         self.expect(self.redlock("run", "--try", "a", "b 'a'", "--", "true"), 75, "the holder")
 
 

@@ -183,7 +183,7 @@ class Finding(ElectionTest):
         self.assertRegex(self.redlock(*PATIENT, "leader", "x").stdout, r"\Aleader\ta[ -~]+\t-\t\S+\n\Z")
 
     def test_neither_a_reader_nor_a_minority_nor_other_data_leads(self) -> None:
-        self.expect(self.redlock("acquire", "--shared", "read"), 0)
+        self.expect(self.redlock("acquire", "--ttl=10s", "--shared", "read"), 0)
         self.cluster.nodes[0].command("SET", "lock:minority", "0" * 32, "PX", 30000)
         for node in self.cluster.nodes:
             node.command("SET", "lock:data", "x")

@@ -76,7 +76,7 @@ class Holder(ProgramTest):
         self.assertIsNone(self.inspect()["holder"])
 
     def test_a_note_that_is_too_long(self) -> None:
-        result = self.expect(self.redlock("acquire", "--note", "x" * 201, self.name), 64)
+        result = self.expect(self.redlock("acquire", "--ttl=10s", "--note", "x" * 201, self.name), 64)
         self.assert_mentions(result.stderr, "note", "200 bytes")
 
     def test_the_log_as_json(self) -> None:

@@ -116,7 +116,7 @@ class StaleNames(NamesTest):
         self.port = free_port()
         self.pods = [self.pod(f"127.0.1.{i + 1}") for i in range(3)]
         self.answer(*(pod.host for pod in self.pods))
-        self.expect(self.named("init"), 0)
+        self.expect(self.named("init", "--force", "--yes"), 0)
 
     def pod(self, host: str) -> Node:
         pod = Node(self.directory, "--protected-mode", "no", host=host, port=self.port)
@@ -143,7 +143,7 @@ class StaleNames(NamesTest):
         pods = [self.pod(f"127.0.1.{i}") for i in (4, 5, 6)]
         ours = [pod.host for pod in pods]
         self.answer(*ours)
-        self.expect(self.named("init"), 0)
+        self.expect(self.named("init", "--force", "--yes"), 0)
 
         def reads() -> list[int]:
             return [pod.calls("mget") for pod in pods[1:]]
@@ -184,7 +184,7 @@ class NamesTimed(TimedProgramTest, NamesTest):
         self.answer(HANG, HANG)
         began = time.monotonic()
         ran = self.named("run", "--try", self.name, "--", "true")
-        taken = self.named("--json", "acquire", "--try", "other")
+        taken = self.named("--json", "acquire", "--ttl=10s", "--try", "other")
         self.with_manager("locks")
         took = time.monotonic() - began
         on_time((ran.returncode, taken.returncode) == (0, 0), ran.stderr + taken.stderr)

@@ -54,7 +54,7 @@ class Shared(ProgramTest):
             self.assertIn(holder["token"], table)
 
     def test_a_token_extends_and_releases_its_share(self) -> None:
-        tokens = [self.expect(self.redlock("acquire", "--shared", *PATIENT, self.name), 0).stdout.strip() for _ in range(2)]
+        tokens = [self.expect(self.redlock("acquire", "--ttl=10s", "--shared", *PATIENT, self.name), 0).stdout.strip() for _ in range(2)]
         for token in tokens:
             self.expect(self.redlock("extend", *PATIENT, self.name, token), 0)
         self.expect(self.redlock("release", *PATIENT, self.name, tokens[0]), 0)

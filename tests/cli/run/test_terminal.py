@@ -93,7 +93,7 @@ class Terminal(ProgramTest):
             # redlock must forward the signal.
             (f"echo | $redlock run {self.name} -- sh -c 'echo on; exec sleep 100'", "on\r\n"),
             ("$redlock run held -- true", "waiting for"),
-            ("$redlock acquire held", "waiting for"),
+            ("$redlock acquire --ttl 10s held", "waiting for"),
         ):
             with self.subTest(line=line):
                 self.shell.line(f"for round in 1 2 3; do echo round=$round; {line}; done; echo behind")

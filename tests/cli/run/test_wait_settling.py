@@ -36,11 +36,11 @@ class WaitSettling(NewNodesTest):
         self.assertEqual([host.stdout.readline() for host in hosts if host.returncode is None], ["ran\n"])
 
     def test_acquire_waits_where_try_alone_fails(self) -> None:
-        self.expect(self.redlock("acquire", "--try", "job"), 69)
-        self.expect(self.redlock("acquire", "--try", "--wait-settling", "job"), 0)
+        self.expect(self.redlock("acquire", "--ttl=2s", "--try", "job"), 69)
+        self.expect(self.redlock("acquire", "--ttl=2s", "--try", "--wait-settling", "job"), 0)
 
     def test_it_gives_up_if_settling_never_ends(self) -> None:
-        waiter = self.start("--guard-grace", "100ms", "acquire", "--wait-settling", "job")
+        waiter = self.start("--guard-grace", "100ms", "acquire", "--ttl=2s", "--wait-settling", "job")
 
         def gives_up() -> bool:
             for node in self.nodes:
@@ -55,27 +55,27 @@ class WaitSettling(NewNodesTest):
         self.init()
         for node in self.nodes:
             restart_loading(node, 11)
-        self.expect(self.redlock("--guard-grace", "3s", "acquire", "--wait-settling", "job"), 0)
+        self.expect(self.redlock("--guard-grace", "3s", "acquire", "--ttl=2s", "--wait-settling", "job"), 0)
 
     def test_it_waits_if_a_loading_and_a_settling_node_make_the_majority(self) -> None:
         self.init()
         self.nodes[0].kill()
         restart_empty(self.nodes[1])
         restart_loading(self.nodes[2], 2)
-        self.expect(self.redlock("acquire", "--wait-settling", "job"), 0)
+        self.expect(self.redlock("acquire", "--ttl=2s", "--wait-settling", "job"), 0)
 
     def test_it_gives_up_if_loading_never_ends(self) -> None:
         for node in self.nodes:
             restart_loading(node, 600)
-        self.expect(self.redlock("--guard-grace", "100ms", "acquire", "--wait-settling", "job"), 69, "loading")
+        self.expect(self.redlock("--guard-grace", "100ms", "acquire", "--ttl=2s", "--wait-settling", "job"), 69, "loading")
 
     def test_it_does_not_wait_for_nodes_that_are_down(self) -> None:
         for node in self.nodes:
             node.kill()
-        self.expect(self.redlock("--max-ttl", "10m", "acquire", "--wait-settling", "job"), 69)
+        self.expect(self.redlock("--max-ttl", "10m", "acquire", "--ttl=10s", "--wait-settling", "job"), 69)
 
     def test_a_signal_interrupts_the_wait(self) -> None:
-        waiter = self.start("--max-ttl", "10m", "acquire", "--wait-settling", "job")
+        waiter = self.start("--max-ttl", "10m", "acquire", "--ttl=10s", "--wait-settling", "job")
         eventually(lambda: self.nodes[0].command("EXISTS", "redlock:settling"), "the nodes settle")
         time.sleep(1)
         waiter.send_signal(signal.SIGTERM)
@@ -88,13 +88,13 @@ class WaitSettling(NewNodesTest):
     def test_with_wait_it_outlasts_nodes_that_are_down_but_no_holder(self) -> None:
         for node in self.nodes:
             node.kill()
-        self.expect(self.redlock("acquire", "--wait-settling", "--wait", "1s", "job"), 69)
+        self.expect(self.redlock("acquire", "--ttl=2s", "--wait-settling", "--wait", "1s", "job"), 69)
         waiter = self.start("run", "--wait-settling", "--wait", "10m", "job", "--", "sh", "-c", "echo ran; exec sleep 600")
         time.sleep(1)
         for node in self.nodes:
             node.start()
         self.assertEqual(waiter.stdout.readline(), "ran\n")
-        self.expect(self.redlock("acquire", "--wait-settling", "--wait", "10m", "job"), 75)
+        self.expect(self.redlock("acquire", "--ttl=2s", "--wait-settling", "--wait", "10m", "job"), 75)
 
 
 if __name__ == "__main__":

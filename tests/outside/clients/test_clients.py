@@ -289,7 +289,7 @@ class ClientsTimed(support.TimedProgramTest):
             self.assertTrue(client.lock(name))
             self.expect(self.redlock("run", "--try", key, "--", "true"), 75)
             self.assertTrue(client.ask("release", name))
-            token = self.expect(self.redlock("acquire", "--try", key), 0).stdout.strip()
+            token = self.expect(self.redlock("acquire", "--ttl=10s", "--try", key), 0).stdout.strip()
             self.assertFalse(client.lock(name))
             client.tell("lock", name, ttl=TTL, wait=LONG)
             time.sleep(0.1)

@@ -119,7 +119,7 @@ class LockClassTimed(TimedTest, ShopTest):
         return program.communicate("\n", support.LIMIT)[0].strip()
 
     def acquire_as_rival(self) -> None:
-        self.expect(self.redlock("acquire", "--wait", "15s", "job"), 0)
+        self.expect(self.redlock("acquire", "--ttl=10s", "--wait", "15s", "job"), 0)
 
     def test_loss_is_signalled_despite_a_starved_pool_and_a_blocking_callback_of_another_lock(self) -> None:
         self.assertEqual(self.play("starved", self.acquire_as_rival), "True")

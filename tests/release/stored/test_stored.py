@@ -10,7 +10,7 @@ import tempfile
 import time
 import unittest
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -22,7 +22,7 @@ from shared import resp
 from shared.polling import eventually
 from shared.redis_server import RedisServer, start_all
 from shared.resp import EXTEND, RELEASE
-from shared.stores import STORES
+from shared.stores import STORES, ReplicatedStore
 
 HERE = Path(__file__).resolve().parent
 CLI, ADOPTER = Path(sys.argv.pop(1)), Path(sys.argv.pop(1))
@@ -31,7 +31,7 @@ LEFT_MS = TTL_MS - AGE_S * 1000
 # With the clock set back, only the stored counter can make the next fencing token larger. The limit is max_ttl/4.
 SET_BACK_S = 60
 CONTENDED, UNAVAILABLE = 75, 69
-FIRST_FORMAT_WITH_INDEX = 4
+FORMATS_WITH_INDEX = range(4, 8)
 COUNTERS = ("counter", "incr")
 
 
@@ -76,7 +76,7 @@ class Fixtures(unittest.TestCase):
         return self.programs.json("inspect", name)["locks"][0]
 
     def refused(self, name: str, *options: str) -> None:
-        self.programs.call("acquire", "--try", *options, name, code=CONTENDED)
+        self.programs.call("acquire", "--ttl=10s", "--try", *options, name, code=CONTENDED)
 
     def states(self, programs: Programs, code: int) -> set[str]:
         return {node["state"] for node in programs.json("status", code=code)["nodes"]}
@@ -144,7 +144,7 @@ class Fixtures(unittest.TestCase):
 
     def test_long_locks(self) -> None:
         def check(entries: list[Entry]) -> None:
-            if self.format < FIRST_FORMAT_WITH_INDEX:
+            if self.format not in FORMATS_WITH_INDEX:
                 return self.assertEqual(self.long_locks(), {})
             index, locks = self.index(), self.long_locks()
             self.assertCountEqual(locks, [entry["name"] for entry in entries if entry["kind"] == "long"])
@@ -172,7 +172,7 @@ class Fixtures(unittest.TestCase):
 
     def test_a_larger_max_ttl_keeps_long_locks(self) -> None:
         def check(_: list[Entry]) -> None:
-            if self.format >= FIRST_FORMAT_WITH_INDEX:
+            if self.format in FORMATS_WITH_INDEX:
                 raised, index = replace(self.programs, max_ttl_ms=2 * MAX_TTL_MS), self.index()
                 raised.call("init", "--reconfigure", "--yes")
                 self.assertEqual(raised.json("status", code=UNAVAILABLE)["long_locks"]["count"], 2)
@@ -277,7 +277,7 @@ class Fixtures(unittest.TestCase):
 
     def check_long(self, name: str, entry: Entry) -> None:
         """The keys of format 3 last for at most max_ttl, because its agents refreshed them."""
-        if self.format >= FIRST_FORMAT_WITH_INDEX:
+        if self.format in FORMATS_WITH_INDEX:
             self.assertGreater(self.inspect(name)["time_left_ms"], 5 * MAX_TTL_MS)
         if entry["expires"]:
             self.assertAlmostEqual(self.agent.ask("TTL", name), 3600 - AGE_S, delta=120)
@@ -308,6 +308,29 @@ class Redis(Fixtures):
             stranger.call("SET", "redlock:guard", " ".join([version, *ids, *settings]))
             has_list = first.call("EXISTS", "redlock:voters")  # format 1 has none
             self.assertEqual(self.states(programs, 0), {"ready", "not_listed"} if has_list else {"ready"})
+
+        self.for_each_format(check, AGE_S)
+
+
+class Replicated(Fixtures):
+    store_name = "replicated"
+
+    def test_replica_record(self) -> None:
+        """Only the record tells a master whose replicas are gone from one that never had any."""
+        store = self.dump.store
+        assert isinstance(store, ReplicatedStore)
+        (master,) = store.servers
+
+        def check(_: list[Entry]) -> None:
+            record = master.call("GET", "redlock:replicas")
+            self.programs.acquire("unused")
+            self.assertEqual(master.call("MGET", "redlock:replicas", "redlock:settling"), [record, None])
+            with ExitStack() as paused:
+                for replica in store.replicas:
+                    replica.pause()
+                    paused.callback(replica.resume)
+                eventually(lambda: "0 of 2 replicas" in self.programs.run("--json", "status").stdout, "the master is refused")
+            eventually(lambda: self.programs.run("status").returncode == 0, "the replicas follow again")
 
         self.for_each_format(check, AGE_S)
 
