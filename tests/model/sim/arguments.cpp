@@ -20,9 +20,9 @@ constexpr std::string_view kUsage =
        always: [--unguarded] [--turns] [--several | --ring | --slow | --contention | --overload |
                --flood | --routine | --upkeep]
                [--lists] [--agents | --libraries | --resumes | --durable]
-               [--cluster | --one-shard | --replicas | --isolation | --development | --deletions]
-               [--restarts] [--cohorts] [--adoptions] [--ttls]
-               [--settle-percent N] [--apart-percent N]
+               [--cluster | --one-shard | --replicas [--one-shard] | --isolation | --development | --deletions]
+               [--restarts] [--cohorts] [--adoptions] [--ttls] [--breaks]
+               [--settle-percent N] [--apart-percent N] [--only-full-syncs] [--restored-count]
        to shorten a history: [--without A,B,...] [--only crash.0,cut.3,... | none] [--nodes N]
                [--processes N] [--actors N] [--names N] [--calls N] [--until MS]
 )";
@@ -70,6 +70,7 @@ constexpr Mode kModes[] = {
     {"--durable", &Arguments::durable},
     {"--overload", &Arguments::overload},
     {"--adoptions", &Arguments::adoptions},
+    {"--breaks", &Arguments::breaks},
     {"--flood", &Arguments::flood},
     {"--resumes", &Arguments::resumes},
     {"--one-shard", &Arguments::one_shard},
@@ -79,6 +80,8 @@ constexpr Mode kModes[] = {
     {"--routine", &Arguments::routine},
     {"--upkeep", &Arguments::upkeep},
     {"--replicas", &Arguments::replicas},
+    {"--only-full-syncs", &Arguments::only_full_syncs},
+    {"--restored-count", &Arguments::restored_count},
 };
 
 void add_system_options(test::CommandLine& line, Arguments& args) {
@@ -133,11 +136,14 @@ Swarm Arguments::drawn(std::uint64_t seed) const {
   if (deletions) swarm.use_trouble_alone(seed, Swarm::Trouble::deletion);
   if (restarts) swarm.use_restarts(seed);
   if (cohorts) swarm.use_cohorts(seed);
+  swarm.has_breaks = breaks;
   if (adoptions) swarm.detach_per_million = 500000;
   swarm.changes_ttls = ttls && !swarm.keeps_leases;
   if (ttls && swarm.masters > 0) swarm.nodes = 1;  // only then does a migrating slot renew votes
   if (swarm.changes_ttls) swarm.ttl_low = std::min(swarm.ttl_low, swarm.max_ttl / 8);
   if (unguarded) swarm.guard = false;
+  swarm.ignores_partial_syncs = only_full_syncs;
+  swarm.restores_link_count = restored_count;
   swarm.check_turns = turns;
   swarm.settle_percent = static_cast<int>(settle_percent);
   swarm.apart_percent = static_cast<int>(apart_percent);

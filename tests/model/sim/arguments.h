@@ -38,9 +38,12 @@ struct Arguments {
   bool routine = false;     // routine operation, in which no rule has an exemption
   bool upkeep = false;      // the same, with failovers behind a name, stale Sentinels and corrected clocks
   bool replicas = false;    // each node has replicas, and may fail over
-  bool overload = false;    // requests arrive faster than they can be served
+  bool only_full_syncs = false;  // see Swarm::ignores_partial_syncs
+  bool restored_count = false;   // see Swarm::restores_link_count
+  bool overload = false;         // requests arrive faster than they can be served
   bool restarts = false;
   bool adoptions = false;
+  bool breaks = false;
   bool cohorts = false;  // many callers of a process want the same lock
   bool one_shard = false;
   bool deletions = false;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <functional>
 #include <memory>
+#include <numeric>
 #include <optional>
 
 #include "tests/model/sim/agents/agent_workload.h"
@@ -15,6 +16,7 @@
 #include "tests/model/sim/clients/process.h"
 #include "tests/model/sim/clients/workload.h"
 #include "tests/model/sim/faults.h"
+#include "tests/model/sim/isolation/operator.h"
 #include "tests/model/sim/isolation/troublemakers.h"
 #include "tests/model/sim/nodes/node_changes.h"
 #include "tests/model/sim/nodes/replica_sets.h"
@@ -44,7 +46,7 @@ class Simulation {
     const int per_node = world_.swarm.has_replicas() ? ReplicaSets::kServersPerNode : has_slots ? 2 : 1;
     for (int i = 0; i < world_.swarm.nodes * per_node + world_.swarm.spares; ++i) add_server(i);
     if (has_slots) cluster_.begin();
-    if (world_.swarm.has_replicas()) replica_sets_.begin();
+    if (world_.swarm.has_replicas()) replica_sets_.begin([this] { add_process(); });
     const bool at_once = world_.swarm.idle_first == Micros{0};
     for (int i = 0; i < world_.swarm.processes; ++i) add_process(at_once);
     if (!at_once) end_idle_time();
@@ -54,6 +56,7 @@ class Simulation {
     overload_.plan();
     flood_.plan();
     routine_.plan();
+    if (world_.swarm.has_breaks) plan_break();
     if (world_.swarm.is_durable) truth_.watch();
     if (world_.swarm.trouble != Swarm::Trouble::none)
       troublemakers_.emplace(world_, observer_, servers_).plan();
@@ -120,6 +123,16 @@ class Simulation {
     if (!calls || world_.swarm.several == 0) return;
     multi_workloads_.push_back(std::make_unique<MultiWorkload>(world_, observer_, *processes_.back()));
     multi_workloads_.back()->start();
+  }
+
+  void plan_break() {
+    world_.queue.after(dice_.between(Micros{1ms}, Micros{2s}), [this] {
+      if (world_.calm()) return;
+      std::vector<int> nodes(static_cast<std::size_t>(world_.swarm.nodes));
+      std::iota(nodes.begin(), nodes.end(), 0);
+      operator_.break_lock(nodes, "lock:n0");
+      plan_break();
+    });
   }
 
   void end_trouble() {
@@ -269,6 +282,7 @@ class Simulation {
   ReplicaSets replica_sets_{world_, servers_};
   NodeChanges changes_{world_, servers_};
   std::optional<Troublemakers> troublemakers_;
+  Operator operator_{world_, servers_};
   std::vector<std::unique_ptr<Process>> processes_;
   std::vector<std::unique_ptr<Workload>> workloads_;
   std::vector<std::unique_ptr<MultiWorkload>> multi_workloads_;

@@ -309,6 +309,7 @@ void Process::try_connect(int node) {
   auto& link = links_[static_cast<std::size_t>(node)];
   if (cluster_ != nullptr && !aim_at_owner(node)) return connect(node, Micros{world_.swarm.named_for} / 10);
   if (replica_sets_ != nullptr && !aim_at_master(node)) return connect(node, world_.swarm.reconnect_max);
+  aim_at_only_shard(node);
   auto& server = this->server(node);
   const auto now = world_.queue.now();
   link.attempt_began = now;

@@ -263,6 +263,8 @@ class Process final : public test::NodeHost, public Listener, public Subscriber 
   void on_survey(int node, const std::vector<Cluster::Report>& reports);
   bool aim_at_owner(int node);
   void aim_at(int node, int server);
+  void aim_at_only_shard(int node);
+  void hear_only_shard(int node, const core::Reading& reading);
   void complete(int node, core::Reading& reading, bool is_whole);
 
   // ---- in process_failovers.cpp

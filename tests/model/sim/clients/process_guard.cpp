@@ -206,6 +206,7 @@ void Process::on_verification(int node, core::Verification found, core::Instant 
   found.reading.received = read_clocks();
   links_[static_cast<std::size_t>(node)].list_read_at = asked;
   has_met_list_ = has_met_list_ || shows_our_list(found);
+  hear_only_shard(node, found.reading);
   if (auto& slot = links_[static_cast<std::size_t>(node)].slot) slot->complete(found);
   if (cluster_ != nullptr) find_demoted(node, found);
   found.naming = links_[static_cast<std::size_t>(node)].search.naming();

@@ -75,6 +75,29 @@ void Process::aim_at(int node, int server) {
   if (const auto old = subscriptions_[n].subscription; old != nullptr && has_moved) old->sever(false);
 }
 
+void Process::aim_at_only_shard(int node) {
+  if (replica_sets_ == nullptr || !world_.swarm.starts_with_one_shard) return;
+  auto& slot = links_[static_cast<std::size_t>(node)].slot;
+  if (!slot) slot.emplace(std::uint16_t{0}, world_.swarm.named_for);
+  slot->connected(Cluster::id_of(server(node).index()));
+}
+
+// A master with replicas (replica_sets.h) is its own witness. Group::mark_of() explains its epoch.
+void Process::hear_only_shard(int node, const core::Reading& reading) {
+  auto& slot = links_[static_cast<std::size_t>(node)].slot;
+  if (replica_sets_ == nullptr || !slot || reading.failed != Cause::none || !reading.master) return;
+  const core::ServerId self = Cluster::id_of(server(node).index());
+  slot->heard({.witness = self,
+               .asked = reading.sent,
+               .is_master = true,
+               .masters = 1,
+               .masters_digest = self,
+               .owner = self,
+               .epoch = static_cast<std::int64_t>(reading.history.low),
+               .has_one_shard = true},
+              reading.received);
+}
+
 void Process::complete(int node, core::Reading& reading, bool is_whole) {
   Link& link = links_[static_cast<std::size_t>(node)];
   if (!link.slot) return;

@@ -31,7 +31,8 @@ void RedisModel::read(core::Micros truth, Command from, Command to, core::Verifi
     // This command does not read the node's clock. So `settling_left` first gets the time when settling ends.
     // The next command, TIME, subtracts the present time from it.
     reading.settling = settling(truth);
-    if (reading.settling) reading.settling_left = *data.settles_until;
+    if (reading.settling) reading.settles_at = reading.settling_left = *data.settles_until;
+    reading.replication.record = data.record;
   }
   if (has(time)) {
     reading.node_time = clock.read(truth);
@@ -42,11 +43,16 @@ void RedisModel::read(core::Micros truth, Command from, Command to, core::Verifi
     reading.history = identity.history;
     reading.was_replica = identity.second_replid;
     reading.from_snapshot = identity.from_snapshot;
-    reading.replicas = std::max(identity.replicas, identity.replication.listed);
-    reading.replication = identity.replication;
+    reading.replicas = identity.replicas;
+    reading.replication.links = identity.replication.links;
+    reading.replication.offset = identity.replication.offset;
+    reading.replication.has_minimum = identity.replication.has_minimum;
+    reading.replication.good = identity.replication.good;
+    reading.replication.inherited = identity.inherited;
   }
   if (has(info_rest)) {
     reading.lost = identity.lost;
+    reading.replication.syncs = identity.replication.syncs;
     if (is_in_cluster) {
       reading.migrations = identity.migrations;
       reading.migrations.connected = truth < identity.connected_until;
@@ -73,10 +79,13 @@ core::OrderResult RedisModel::carry_out(core::Micros truth, const core::GuardOrd
   using core::OrderResult;
   if (!identity.master) return OrderResult::failed;
   if (order.receipt && order.receipt->evicted != identity.lost) return OrderResult::failed;
-  auto& mark = data.mark;
+  const auto& change = order.record;
+  if (change && change->reason != core::RecordChange::Reason::by_operator && change->expected != data.record)
+    return OrderResult::unneeded;
+  const auto& mark = data.mark;
   if (!order.settle) {
     if (!mark || *mark != order.expected) return OrderResult::unneeded;
-    mark = order.mark;
+    store_mark(order);
     return OrderResult::done;
   }
   if (order.why == core::Why::reclaim) {
@@ -93,7 +102,7 @@ core::OrderResult RedisModel::carry_out(core::Micros truth, const core::GuardOrd
 
 core::OrderResult RedisModel::reconfigure(core::Micros truth, const core::GuardOrder& order, int percent) {
   using core::OrderResult;
-  auto& mark = data.mark;
+  const auto& mark = data.mark;
   const auto max_ttl = std::max(order.mark.settings.max_ttl, mark ? mark->settings.max_ttl : Millis{0});
   const Millis ttl = ((max_ttl * 101 + Millis{99}) / 100 + Millis{2} + order.grace) * percent / 100;
   const auto now = this->now(truth);
@@ -102,8 +111,13 @@ core::OrderResult RedisModel::reconfigure(core::Micros truth, const core::GuardO
   if (order.why == core::Why::endless || left < ttl) data.settles_until = now + ttl;
   data.mark_is_corrupt = false;
   if (order.receipt) identity.has_receipt = true;
-  mark = order.mark;
+  store_mark(order);
   return OrderResult::done;
+}
+
+void RedisModel::store_mark(const core::GuardOrder& order) {
+  if (order.record) data.record = order.record->next;
+  data.mark = order.mark;
 }
 
 RedisModel::Data RedisModel::translated(const RedisModel& other, core::Micros truth) const {

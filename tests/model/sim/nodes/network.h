@@ -31,7 +31,7 @@ class Server;
 //   - `order` makes the node settle, or only replaces the guard's mark.
 //   - `trim` shortens the TTL of a lock's key.
 //   - `voters` replaces the list of the nodes that vote.
-//   - `prompt` makes the replicas acknowledge their offsets, and reads those.
+//   - `prompt` makes the replicas acknowledge their offsets, and is followed by a check.
 enum class Ask : std::uint8_t { request, check, verify, clock, order, trim, voters, prompt };
 
 // Returns how long the node keeps the key that this request sets, or 0 if it sets none.
@@ -57,7 +57,7 @@ struct Flight {
   std::string key;
   core::GuardOrder guard_order;
   core::Voters::Write voters;
-  core::Prompt prompt = core::Prompt::none;
+  core::Prompt prompt;
   core::DeploymentSettings settings;  // of the client, for trim
   core::Micros asked{0};  // when the client wanted to send it; the connection may have begun later
   core::Micros sent{0};

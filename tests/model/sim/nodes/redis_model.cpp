@@ -65,8 +65,11 @@ core::Fencing client_value_of(const core::Request& request) {
   return std::visit(of, request);
 }
 
+// The message tells less about the replicas than a check.
 void add_check(RedisModel::Message& message, const core::Verification& found) {
+  const core::Replication& all = found.reading.replication;
   message.reading = found.reading;
+  message.reading->replication = {.links = all.links, .has_minimum = all.has_minimum, .good = all.good};
   message.receipted_spaces = found.receipted_spaces;
 }
 

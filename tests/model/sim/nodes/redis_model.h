@@ -1,6 +1,6 @@
 // The model of one Redis master: its data and its clock. The data are the locks' keys, the wait queues, the
-// fencing counters and the guard's two keys. The guard's mark describes the server that was last ready to
-// vote. The guard's other key says until when the node settles. src/databases/record decides how requests
+// fencing counters and the guard's three keys: the mark, which describes the server that was last ready to
+// vote, the end of its settling, and the replica record. src/databases/record decides how requests
 // change the data of a lock, and server_faults.cpp when a node loses data.
 //
 // All times named `truth` are the simulation's own time, from which the node's clock may differ.
@@ -51,6 +51,7 @@ class RedisModel {
     std::map<std::string, core::Millis, std::less<>> counter_markers{};  // when each expires
     FencingFloor floor{};
     std::map<Token, std::string> notes{};  // holders' notes; only scripted histories store any
+    std::optional<core::ReplicaRecord> record{};
     // Ignores the floor, and when counters and wait queues expire. A counter expires only when it is
     // redundant, and the entries of a queue expire before the queue.
     friend bool operator==(const Data& a, const Data& b);
@@ -69,6 +70,7 @@ class RedisModel {
     bool has_receipt = false;
     bool from_snapshot = false;  // the second replication id is its own, from before a restart
     core::Replication replication{};
+    core::ServerId inherited{};  // the second replication id, if the server has received data from a master
   };
 
   // The hand-over message that the server publishes to the new owner of a key.
@@ -142,6 +144,7 @@ class RedisModel {
   // Takes the record of one lock out of the data, or stores it there.
   record::LockRecord take(std::string_view key);
   void put(std::string_view key, record::LockRecord record);
+  void store_mark(const core::GuardOrder& order);
   [[nodiscard]] core::Millis now(core::Micros truth) const;
 };
 

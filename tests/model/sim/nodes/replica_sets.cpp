@@ -1,7 +1,7 @@
 #include "tests/model/sim/nodes/replica_sets.h"
 
 #include <algorithm>
-#include <numeric>
+#include <utility>
 
 namespace redlock::sim {
 
@@ -11,48 +11,65 @@ using core::Micros;
 ReplicaSets::ReplicaSets(World& world, std::vector<std::unique_ptr<Server>>& servers)
     : world_(world), servers_(servers), dice_(world.dice_for(World::Luck::replicas, 0)) {}
 
-void ReplicaSets::begin() {
+void ReplicaSets::begin(const std::function<void()>& add_process) {
+  using enum Swarm::Replication;
   const Swarm& swarm = world_.swarm;
+  const bool are_alike = dice_.coin();  // only a majority of the nodes can give a lock twice
   for (int node = 0; node < swarm.nodes; ++node) {
-    nodes_.push_back({node, node, std::nullopt});
-    for (int i = 0; i < swarm.sentinels; ++i)
-      state(node).sentinels.push_back({node, true, dice_.chance(200000)});
-    at(node).replicas().attach(draw_round_trips());
-    at(swarm.nodes + node).become_replica();
+    const std::uint64_t luck = are_alike ? 0 : static_cast<std::uint64_t>(node);
+    std::vector<Server*> members;
+    members.reserve(Group::kServers);
+    for (int member = 0; member < Group::kServers; ++member) members.push_back(&at(server_of(node, member)));
+    nodes_.push_back(
+        {.group = std::make_unique<Group>(world_, members, world_.dice_for(World::Luck::replicas, 1, luck)),
+         .master = node,
+         .named = node});
+    Node& added = nodes_.back();
+    for (int i = 0; i < swarm.sentinels; ++i) added.sentinels.push_back({node, true, dice_.chance(200000)});
+    added.group->begin(swarm.replicas, swarm.replication != healthy || dice_.coin());
     at(stranger(node)).flush();
-    if (swarm.replication == Swarm::Replication::healthy) begin_healthy(node);
+    if (swarm.replication == healthy) begin_healthy(node);
+    if (swarm.replication != competing) continue;
+    added.faults = std::make_unique<GroupFaults>(
+        world_, *added.group, world_.dice_for(World::Luck::replicas, 2, luck), add_process);
+    added.faults->plan();
   }
-  if (swarm.replication == Swarm::Replication::healthy) return;
-  plan_failovers();
-  if (swarm.sentinels > 0 && swarm.replication == Swarm::Replication::failing) disturb_sentinels();
+  if (swarm.replication == healthy) return;
+  if (swarm.replication != competing) plan_failovers();
+  if (swarm.sentinels > 0 && swarm.replication == failing) disturb_sentinels();
   world_.queue.at(swarm.faults_stop + 1us, [this] { end_faults(); });  // after the last promotion
 }
 
-std::vector<Micros> ReplicaSets::draw_round_trips() {
-  const Micros scales[] = {200us, 200us, 10ms, 300ms, world_.swarm.replica_round_trip_max};
-  const Micros scale = std::min(dice_.pick(scales), world_.swarm.replica_round_trip_max);
-  std::vector<Micros> round_trips(static_cast<std::size_t>(dice_.between(1, 3)));
-  for (Micros& round_trip : round_trips) round_trip = dice_.between(scale / 2, scale);
-  return round_trips;
+void ReplicaSets::begin_healthy(int node) {
+  if (world_.swarm.has_maintenance)
+    return world_.queue.after(dice_.between(0us, world_.swarm.faults_stop), [this, node] { maintain(node); });
+  std::vector<Sentinel>& sentinels = state(node).sentinels;
+  if (sentinels.size() != 3 || dice_.coin()) return;
+  const std::size_t down = dice_.below(3);
+  sentinels[down].answers = false;
+  Sentinel& odd = sentinels[(down + 1 + dice_.below(2)) % 3];
+  const int named[] = {node, stranger(node), server_of(node, 1)};
+  odd = {dice_.pick(named), true, true};
 }
 
-// A server that has won a tie gets no exemption, so only nodes without a tie need one.
-void ReplicaSets::begin_healthy(int node) {
-  Server& master = at(node);
-  std::vector<Sentinel>& sentinels = state(node).sentinels;
-  if (sentinels.size() == 3 && dice_.coin()) {
-    const std::size_t down = dice_.below(3);
-    sentinels[down].answers = false;
-    Sentinel& odd = sentinels[(down + 1 + dice_.below(2)) % 3];
-    const int named[] = {node, stranger(node), world_.swarm.nodes + node};
-    odd = {dice_.pick(named), true, true};
-    return;
-  }
-  master.denies_wait = dice_.chance(150000);
-  master.replicas().are_hidden = dice_.chance(150000);
-  if (dice_.coin())
-    world_.queue.after(dice_.skewed(world_.swarm.faults_stop),
-                       [&master, time = dice_.between(1s, 30s)] { master.replicas().load(time); });
+// Without CLIENT LIST, a backup that no client sees costs a quarantine.
+void ReplicaSets::maintain(int node) {
+  Group& group = *state(node).group;
+  const Micros takes = dice_.skewed(30s);
+  const int replicas = world_.swarm.replicas;
+  if (!world_.swarm.denies_client_list && dice_.chance(400000)) return at(node).back_up(takes);
+  if (replicas < 2 || dice_.coin()) return group.add(0, takes);
+  const auto member = static_cast<int>(dice_.between(1, replicas));
+  group.shut_down(member);
+  world_.queue.after(until_calm(dice_.skewed(30s)), [&group, member, takes] {
+    group.start(member, {});
+    group.follow(member, 0, takes);
+  });
+}
+
+bool ReplicaSets::has_settled() const {
+  return std::ranges::any_of(
+      nodes_, [](const Node& node) { return node.group->server(0).redis().data.settles_until.has_value(); });
 }
 
 Micros ReplicaSets::until_calm(Micros time) const {
@@ -79,47 +96,53 @@ void ReplicaSets::plan_failovers() {
 
 void ReplicaSets::fail_over(int node) {
   const Swarm& swarm = world_.swarm;
+  Group& group = *state(node).group;
   const int old = state(node).master;
-  const int successor = (old + swarm.nodes) % (2 * swarm.nodes);
+  const auto successor =
+      static_cast<int>((member_of(old) + dice_.between(1, swarm.replicas)) % (swarm.replicas + 1));
   const Micros leave_after = until_calm(dice_.between(0us, 2500ms));
   const Micros promote_after = until_calm(leave_after + dice_.skewed(2s));
   const Micros quarantine = swarm.max_ttl + swarm.grace;
   const Micros hang = until_calm(dice_.chance(850000) ? dice_.between(0us, 2 * quarantine) : 0us);
   const Micros demote_after = std::max(promote_after, hang) + dice_.between(0us, 2 * quarantine);
   const bool cut_off = dice_.coin();
+  if (!group.may_promote(successor) || group.has_unseen_replica()) return;
   if (std::exchange(state(node).is_failing_over, true)) return;
   world_.trace(world_.queue.now(), "node", node, "fails over from server", old, cut_off ? "(cut off)" : "");
-  if (dice_.chance(200000)) at(old).replicas().load(dice_.between(1s, 30s));
   if (hang > 0us) at(old).stop(hang);
-  world_.queue.after(leave_after, [=, this] { at(old).replicas().leave(cut_off); });
+  world_.queue.after(leave_after, [&group, cut_off] {
+    for (const int member : group.members())
+      if (cut_off && !group.is_master(member)) group.cut(member, true);
+  });
   world_.queue.after(promote_after, [=, this] { promote(node, successor); });
   // After the last failover, the former master may run for ever. Clients must leave it all the same.
   if (until_calm(demote_after) == demote_after) world_.queue.after(demote_after, [=, this] { demote(node); });
 }
 
-// The master keeps its other replicas for up to a second after the promotion, so it grants locks that its
-// successor lacks.
+// The master keeps voting for some seconds after the promotion, so it grants locks that its successor lacks.
 void ReplicaSets::fail_over_as_planned(int node) {
   world_.trace(world_.queue.now(), "node", node, "fails over as planned");
-  promote(node, world_.swarm.nodes + node);
-  world_.queue.after(dice_.between(0us, 1100ms), [=, this] { at(node).replicas().leave(false); });
+  state(node).group->catch_up(1);
+  promote(node, 1);
   world_.queue.after(8s, [=, this] { demote(node); });
 }
 
-// The successor refuses writes until a replica follows it.
 void ReplicaSets::promote(int node, int successor) {
   Node& now = state(node);
   const bool is_planned = world_.swarm.replication == Swarm::Replication::planned;
-  at(successor).replace(at(now.master), !is_planned && dice_.coin());
-  at(successor).replicas().attach({});
-  now.former = std::exchange(now.master, successor);
+  now.group->promote(successor);
+  now.former = std::exchange(now.master, server_of(node, successor));
   now.is_split = !world_.swarm.replicas_keep_leases() && dice_.chance(700000);
-  const auto soon = [this, node, successor](const std::function<void(Node&)>& change) {
-    world_.queue.after(until_calm(dice_.skewed(3s)), [this, node, successor, change] {
-      if (state(node).master == successor) change(state(node));
+  const auto soon = [this, node, master = now.master](const std::function<void(Node&)>& change) {
+    world_.queue.after(until_calm(dice_.skewed(3s)), [this, node, master, change] {
+      if (state(node).master == master) change(state(node));
     });
   };
-  soon([this](Node& later) { at(later.master).replicas().attach(draw_round_trips()); });
+  for (const int member : now.group->members()) {
+    if (now.group->is_master(member)) continue;
+    const Micros sync_time = !is_planned && dice_.chance(200000) ? dice_.between(1s, 30s) : 0us;
+    soon([=](Node& later) { later.group->follow(member, successor, sync_time); });
+  }
   soon([](Node& later) { later.named = later.master; });
   for (std::size_t i = 0; i < now.sentinels.size(); ++i)
     if (is_planned || dice_.chance(700000))
@@ -128,13 +151,19 @@ void ReplicaSets::promote(int node, int successor) {
 
 // The next failover waits until the successor has its replicas.
 void ReplicaSets::demote(int node) {
-  at(*std::exchange(state(node).former, std::nullopt)).become_replica();
+  Node& now = state(node);
+  now.group->follow(member_of(*std::exchange(now.former, std::nullopt)), member_of(now.master));
   world_.queue.after(3s, [this, node] { state(node).is_failing_over = false; });
 }
 
 void ReplicaSets::end_faults() {
-  for (Node& node : nodes_)
+  for (int index = 0; Node & node : nodes_) {
+    if (node.faults) node.master = node.named = server_of(index, node.faults->end());
+    if (node.former) node.group->remove(member_of(*node.former));
+    node.group->reunite(member_of(node.master));
     for (Sentinel& sentinel : node.sentinels) sentinel = {node.master, true, sentinel.uses_host_names};
+    ++index;
+  }
 }
 
 void ReplicaSets::excuse_unreachable_keys() {
@@ -144,6 +173,7 @@ void ReplicaSets::excuse_unreachable_keys() {
 
 int ReplicaSets::resolve(int node, int process) const {
   const Node& now = nodes_[static_cast<std::size_t>(node)];
+  if (now.faults) return server_of(node, now.faults->route(process));
   return now.former && now.is_split && !world_.calm() && process % 2 == 1 ? *now.former : now.named;
 }
 

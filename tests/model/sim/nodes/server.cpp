@@ -89,6 +89,7 @@ bool Server::publish(core::Waiter waiter, const RedisModel::Message& message) {
 }
 
 void Server::arrived(Connection& connection, Flight flight) {
+  if (intercepts && intercepts(connection, flight)) return;
   switch (state_) {
     case State::down:
       return;
@@ -112,12 +113,13 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
   Answer answer;
   const bool loading = now < loading_until_;
   const bool refuses = !loading && !world_.calm() && dice_.chance(world_.swarm.refusal_per_million);
-  const bool examines = flight.ask == Ask::check || flight.ask == Ask::verify || flight.ask == Ask::clock;
+  const bool examines = flight.ask == Ask::check || flight.ask == Ask::verify || flight.ask == Ask::clock ||
+                        flight.ask == Ask::prompt;
   if (!examines && redirects(flight)) {
     answer.reply = {core::ReplyKind::failed, Cause::no_owner};
     return answer;
   }
-  redis_.identity.replication = replicas_.shown();
+  show_replicas();
   if (lacks_replicas_for(flight)) {
     answer.reply = {core::ReplyKind::failed, Cause::misconfigured};
     return answer;
@@ -142,7 +144,9 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
     case Ask::check:
     case Ask::verify:
     case Ask::clock:
+    case Ask::prompt:
       answer = examine(connection, flight);
+      if (flight.ask == Ask::prompt) complete_prompt(flight, answer);
       if (loading) answer.found.reading.failed = Cause::loading;
       if (refuses) answer.found.reading.failed = refusal().cause;
       break;
@@ -156,11 +160,6 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
       break;
     case Ask::voters:
       if (!loading && !refuses && !demoted()) answer.voters = write_list_under_mark(redis_, flight);
-      break;
-    case Ask::prompt:
-      redis_.read(now, RedisModel::info_replication, RedisModel::info_rest, answer.found);
-      if (flight.prompt != core::Prompt::none)  // otherwise it has blocked
-        answer.wait = denies_wait ? core::PromptAnswer::Wait::denied : core::PromptAnswer::Wait::failed;
       break;
   }
   const bool has_written =
@@ -187,35 +186,6 @@ void Server::execute(Connection& connection, const Flight& flight, Answer& answe
   answer.kept = redis_.kept_for(now, core::token_of(flight.request), flight.key);
   answer.share = redis_.share_of(core::token_of(flight.request), flight.key);
   note_lateness(connection, flight);
-}
-
-// NOREPLICAS
-bool Server::lacks_replicas_for(const Flight& flight) const {
-  if (demoted() || replicas_.allow_writes()) return false;
-  if (flight.ask != Ask::request)
-    return flight.ask == Ask::order || flight.ask == Ask::trim || flight.ask == Ask::voters;
-  const auto value = core::value_request(flight.request);
-  return !value || value->step != core::ValueRequest::Step::read;
-}
-
-// Executes WAIT. If it returns true, the rest of the prompt follows later. An idle server notices the timeout
-// only with its next timer.
-bool Server::blocks(Connection& connection, const Flight& flight) {
-  if (flight.ask != Ask::prompt || flight.prompt == core::Prompt::none || denies_wait || demoted())
-    return false;
-  const bool awaits_one = flight.prompt == core::Prompt::after_write;
-  Micros time{0};
-  if (!awaits_one || replicas_.shown().acknowledged < connection.last_write) {
-    const Micros first = replicas_.request_acknowledgements();
-    time = std::min(awaits_one ? first : Micros::max(), dice_.between(20ms, 120ms));
-  }
-  connection.is_blocked = true;
-  connection.unread.emplace_front(flight).prompt = core::Prompt::none;
-  world_.queue.after(time + 1us, [this, blocked = connection.shared_from_this()] {
-    blocked->is_blocked = false;
-    if (state_ == State::up) read_sockets();
-  });
-  return true;
 }
 
 // Executes the guard's check of this node, or one half of it. The node has just executed the requests for
@@ -273,6 +243,9 @@ void Server::execute(Connection& connection, const Flight& flight) {
       world_.trace(now, "node", index_,
                    "is mended:", flight.guard_order.settle ? "settles" : "gets a new mark", "answer",
                    answer.result);
+      if (const auto& change = flight.guard_order.record)
+        world_.trace(now, "node", index_, "is to record replicas", change->next ? change->next->replicas : 0,
+                     "links", change->next ? change->next->syncs : 0, "for reason", change->reason);
       break;
     case Ask::trim:
       world_.trace(now, "node", index_, "trims", flight.key);
@@ -282,7 +255,7 @@ void Server::execute(Connection& connection, const Flight& flight) {
       break;
     case Ask::prompt:
       world_.trace(now, "node", index_, "has the offset", answer.found.reading.replication.offset.value_or(0),
-                   "and its replicas", answer.found.reading.replication.acknowledged);
+                   "and links", answer.found.reading.replicas, flight.prompt.reads_ages ? "(with ages)" : "");
       break;
     case Ask::check:
     case Ask::verify:
@@ -310,7 +283,7 @@ void Server::resume() {
   world_.trace(world_.queue.now(), "node", index_, "resumed");
   replicas_.resume();
   read_sockets();
-  replicas_.drop_ended_links();
+  replicas_.drop_closed_links();
 }
 
 // Reads the sockets in random order, and the requests of each in the order of their arrival.

@@ -58,8 +58,10 @@ class Server {
   // A planned failover. The node's address leads to the new master after `lag`, but open connections stay.
   void switch_over(core::Micros lag);
   bool has_stale_sentinel = false;  // the first of its three Sentinels names a dead address
+  // Adds a replica that is not simulated as a server. It reconnects at once whenever it can.
   void attach_replica();
-  void back_up();
+  // As with `redis-cli --rdb`, which leaves a replication backlog behind.
+  void back_up(core::Micros how_long = {});
   // For a `volatile-*` policy: evicts some keys, and may then reset the statistics.
   void evict_and_reset();
   // Lets the server evict some keys, by a policy that is switched on for `how_long`.
@@ -75,10 +77,19 @@ class Server {
   void replicate_foreign_master();
   std::function<void(int process, const Flight&, const Answer&)> on_executed;  // may be empty
 
-  // ---- as a member of a replica set; see replica_sets.h
+  // ---- as a member of a group; see group.h
   Replicas& replicas() { return replicas_; }
   bool denies_wait = false;
+  bool denies_client_list = false;
+  // Sees each request as it arrives, and returns true if it takes it away. May be empty.
+  std::function<bool(Connection&, const Flight&)> intercepts;
+  void create_backlog();
   void become_replica();
+  // REPLICAOF NO ONE. `has_received` says whether any master has sent it data since it started.
+  void take_over(bool has_received);
+  void shut_down();
+  void start_as_replica(RedisModel::Data data);
+  void resume();
 
   // ---- as a member of a cluster; see cluster.h
   [[nodiscard]] bool has_slot() const { return has_slot_; }
@@ -147,8 +158,10 @@ class Server {
   void note_lateness(const Connection& connection, const Flight& flight);
   void execute(Connection& connection, const Flight& flight);
   bool publish(core::Waiter waiter, const RedisModel::Message& message);
-  void resume();
   void read_sockets();
+  void show_replicas();
+  void complete_prompt(const Flight& flight, Answer& answer) const;
+  void connect_standbys();
   [[nodiscard]] bool blocks(Connection& connection, const Flight& flight);
   [[nodiscard]] bool lacks_replicas_for(const Flight& flight) const;
   [[nodiscard]] core::Reply refusal();
@@ -179,6 +192,7 @@ class Server {
   // Whether the server has a replication backlog. The first replica creates the backlog, which changes the
   // server's replication id. Later replicas do not change it.
   bool has_backlog_ = false;
+  int standbys_ = 0;  // replicas that are not simulated as servers
   std::vector<std::shared_ptr<Connection>> connections_;
   std::vector<std::shared_ptr<Subscription>> subscriptions_;
 };

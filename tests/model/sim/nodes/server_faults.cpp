@@ -27,6 +27,7 @@ void Server::forget(std::string_view how) {
 void Server::take(RedisModel::Data data) {
   store(std::move(data));
   note_later_ends();
+  connect_standbys();
 }
 
 // If all nodes that a client reaches forget the list of nodes, it has only its own settings. To rule that
@@ -53,8 +54,17 @@ void Server::save() {
 
 void Server::crash(Micros how_long, Memory memory) {
   if (state_ == State::down) return;
-  state_ = State::down;
   world_.trace(world_.queue.now(), "node", index_, "down for us", how_long.count());
+  shut_down();
+  world_.queue.after(how_long, [this, memory] { come_up(memory); });
+}
+
+void Server::shut_down() {
+  state_ = State::down;
+  replicas_.close_all();
+  replicas_.resume();
+  replicas_.reset_statistics();
+  standbys_ = 0;
   for (auto& c : connections_) {
     c->kill_leftovers();
     c->sever(true);
@@ -62,7 +72,6 @@ void Server::crash(Micros how_long, Memory memory) {
   connections_.clear();
   for (auto& subscription : subscriptions_) subscription->sever(true);
   subscriptions_.clear();
-  world_.queue.after(how_long, [this, memory] { come_up(memory); });
 }
 
 void Server::retire() {
@@ -83,9 +92,11 @@ void Server::come_up(Memory memory) {
   redis_.identity = {new_id(), new_id(), false, true, 0, false, 0};
   has_backlog_ = has_backlog_ && memory != Memory::none;
   redis_.identity.second_replid = redis_.identity.from_snapshot = has_backlog_;
+  replicas_.is_relay = false;
   switch (memory) {
     case Memory::kept:
       world_.trace(now, "node", index_, "up");
+      connect_standbys();
       break;
     case Memory::old:
       take(saved_);
@@ -108,7 +119,7 @@ void Server::demote(Micros how_long, Server* source) {
   if (state_ == State::down || demoted()) return;
   auto& self = redis_.identity;
   self.master = self.from_snapshot = false;
-  self.replicas = 0;
+  replicas_.close_all();
   writable_replica_ = dice_.coin();
   const auto ttl = self.run_id;
   world_.trace(world_.queue.now(), "node", index_, "demoted");
@@ -129,26 +140,6 @@ void Server::demote(Micros how_long, Server* source) {
   });
 }
 
-void Server::become_replica() {
-  redis_.identity.master = redis_.identity.from_snapshot = writable_replica_ = false;
-  replicas_.attach({});
-  note_later_ends();
-  world_.trace(world_.queue.now(), "node", index_, "becomes a replica");
-}
-
-void Server::switch_over(Micros lag) {
-  attach_replica();
-  redis_.identity.master = redis_.identity.from_snapshot = writable_replica_ = false;
-  world_.trace(world_.queue.now(), "node", index_, "hands over to its replica");
-  world_.queue.after(lag, [this] {
-    for (const auto& connection : connections_) connection->former_master = redis_.identity.run_id;
-    for (const auto& subscription : subscriptions_) subscription->sever(false);
-    note_later_ends();
-    redis_.identity.run_id = new_id();
-    promote();
-  });
-}
-
 void Server::redirect(Server* to) {
   world_.trace(world_.queue.now(), "the address of node", index_, "leads to node",
                to != nullptr ? to->index_ : index_);
@@ -162,36 +153,12 @@ void Server::replicate_foreign_master() {
   if (state_ != State::up) return;
   const core::Deployment theirs("foreign");
   redis_.identity.master = writable_replica_ = false;
+  replicas_.close_all();
   redis_.identity.history = new_id();
   store({});
   redis_.data.mark = {new_id(), redis_.identity.history, 0, {1, 1s, theirs}};
   redis_.data.voters = core::format_voters({new_id(), 0, theirs, {0, 0, 0, {{{"elsewhere"}, false}}}});
   forget("replicates a foreign master");
-}
-
-void Server::promote() {
-  auto& self = redis_.identity;
-  self.master = true;
-  self.history = new_id();
-  self.second_replid = true;
-  has_backlog_ = true;
-  world_.trace(world_.queue.now(), "node", index_, "promoted");
-}
-
-void Server::attach_replica() {
-  auto& self = redis_.identity;
-  if (state_ == State::down || demoted()) return;
-  ++self.replicas;
-  world_.trace(world_.queue.now(), "node", index_, "has a replica");
-  if (std::exchange(has_backlog_, true)) return;
-  self.history = new_id();
-  self.second_replid = false;
-}
-
-// As with `redis-cli --rdb`, which leaves a replication backlog behind.
-void Server::back_up() {
-  attach_replica();
-  redis_.identity.replicas = 0;
 }
 
 // Switches on a policy that evicts keys, and switches it off again later. Clients read the policy only once a
@@ -290,7 +257,7 @@ bool Server::may_be_distrusted() const {
 }
 
 core::Verification Server::introduce() {
-  redis_.identity.replication = replicas_.shown();
+  show_replicas();
   auto found = redis_.verify(world_.queue.now());
   if (world_.queue.now() < loading_until_) found.reading.failed = Cause::loading;
   if (!has_slot_ || is_migrating_) found.reading.failed = Cause::no_owner;

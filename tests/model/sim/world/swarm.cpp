@@ -4,6 +4,7 @@
 
 #include <sstream>
 
+#include "tests/model/sim/world/enum_name.h"
 #include "tests/model/sim/world/random.h"
 
 namespace redlock::sim {
@@ -304,8 +305,10 @@ std::string Swarm::describe() const {
     out << " use_of_libraries=" << static_cast<int>(use_of_libraries) << " value_type=" << value_type
         << " hears_losses=" << hears_losses;
   if (has_replicas())
-    out << " replicas=" << (replication == Replication::healthy ? "healthy" : "failing")
-        << " sentinels=" << sentinels << " longer_grace_ms=" << longer_grace.count();
+    out << " replicas=" << replicas << " replication=" << enum_name(replication)
+        << " script=" << enum_name(script) << " minimum=" << has_minimum << " denies_wait=" << denies_wait
+        << " denies_client_list=" << denies_client_list << " sentinels=" << sentinels
+        << " longer_grace_ms=" << longer_grace.count();
   if (masters > 0)
     out << " masters=" << masters << " named_for_ms=" << named_for.count()
         << " move_us=" << move_every.count();

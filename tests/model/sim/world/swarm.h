@@ -143,13 +143,31 @@ struct Swarm {
   void use_one_shard(std::uint64_t seed);
 
   // ---- nodes that consist of a master and its replicas: see replica_sets.h
-  enum class Replication : std::uint8_t { none, healthy, failing, planned };
+  enum class Replication : std::uint8_t { none, healthy, failing, planned, competing };
   Replication replication = Replication::none;
+  // See group_scripts.cpp.
+  enum class Script : std::uint8_t {
+    none,
+    late_majority,
+    early_quarantine,
+    reset_and_return,
+    brief_absence,
+    failback,
+    slow_ages
+  };
+  Script script = Script::none;
+  int replicas = 0;          // of each node, at first
+  bool has_minimum = false;  // min-replicas-to-write 1
+  bool denies_wait = false;
+  bool denies_client_list = false;
+  bool has_maintenance = false;
   int sentinels = 0;  // of each node; 0: clients reach it by a name
   core::Micros failover_every{0};
   core::Micros replica_round_trip_max{0};
-  core::Micros servers_apart{1000};  // how far the clocks of masters and replicas differ
-  core::Millis longer_grace{0};      // if set, every other process has this one
+  core::Micros servers_apart{1000};    // how far the clocks of masters and replicas differ
+  core::Millis longer_grace{0};        // if set, every other process has this one
+  bool ignores_partial_syncs = false;  // on purpose, the count of links omits sync_partial_ok
+  bool restores_link_count = false;    // after CONFIG RESETSTAT, which is beyond the rule's limits
   void use_replicas(std::uint64_t seed);
   void use_planned_failovers(std::uint64_t seed);
   [[nodiscard]] bool replicas_keep_leases() const {
@@ -183,6 +201,7 @@ struct Swarm {
   int several = 0;        // callers per process that take several locks
   int ring_sections = 0;  // in a ring, how often each caller takes its two locks
   void use_several_names(std::uint64_t seed);
+  bool has_breaks = false;  // an operator breaks locks, and their holders work on; see after_loss.h
   static Swarm draw_ring(std::uint64_t seed);
 
   // ---- many processes that compete for locks: see contention.h

@@ -30,14 +30,16 @@ Swarm with_healthy_network(const Swarm& drawn) {
   s.reconnect_max = 300ms;
   s.hand_over_max = s.subscribe_max = 1ms;
   s.backlog = 1000;
+  s.starts_with_one_shard = drawn.starts_with_one_shard;
   return s;
 }
 
-// Servers only fail over, and keep their data.
+// Most faults of a server hit one that has no clients.
 void add_client_faults(const Swarm& drawn, Swarm& s) {
   for (Micros Swarm::*every : {&Swarm::cut_every, &Swarm::silence_every, &Swarm::partition_every,
                                &Swarm::stall_every, &Swarm::pause_every, &Swarm::freeze_every})
     s.*every = drawn.*every * 8;
+  for (Micros Swarm::*every : {&Swarm::cut_every, &Swarm::silence_every}) s.*every /= 2;
   s.outage_max = 15s;
   s.late_max = drawn.late_max;
   s.hand_over_late_max = drawn.hand_over_late_max * 15;
@@ -58,6 +60,70 @@ void add_busy_agents(const Swarm& drawn, Dice& dice, Swarm& s) {
   s.expire_per_million = 600000;
 }
 
+// Most servers have their default settings, and most users may run all commands.
+void draw_servers(Dice& dice, Swarm& s) {
+  s.replicas = static_cast<int>(dice.between(1, 4));
+  s.has_minimum = dice.chance(200000);
+  s.denies_wait = dice.chance(200000);
+  s.denies_client_list = dice.chance(300000);
+}
+
+void add_healthy_group(Dice& dice, Swarm& s) {
+  s.replication = Swarm::Replication::healthy;
+  s.has_maintenance = dice.coin();
+  if (s.has_maintenance) {
+    s.replica_round_trip_max = 10ms;
+  } else {
+    s.ttl_low = 200ms;
+  }
+}
+
+void add_client_trouble(const Swarm& drawn, Dice& dice, Swarm& s) {
+  s.death_every = dice.coin() ? 8s : 0s;
+  if (s.grace == 12s && dice.chance(300000)) s.longer_grace = 40s;
+  if (dice.coin()) add_client_faults(drawn, s);
+}
+
+// Only a lease that outlasts the grace can be renewed on a successor.
+void add_competing_masters(const Swarm& drawn, Dice& dice, Swarm& s) {
+  s.replication = Swarm::Replication::competing;
+  s.sentinels = 0;
+  if (dice.coin()) s.replicas = static_cast<int>(dice.between(s.starts_with_one_shard ? 1 : 0, 2));
+  s.has_minimum = s.has_minimum && s.replicas > 0;
+  if (dice.coin()) s.ttl_low = s.ttl_high = s.max_ttl = 20s;
+  s.faults_stop = (s.max_ttl + s.grace) * 7;
+  s.think_max = s.max_ttl * dice.between(1, 2);
+  s.hold_max = s.max_ttl * (dice.coin() ? 2 : 10);
+  s.calls_per_actor = 300;
+  if (dice.chance(300000)) s.servers_apart = 9ms;
+  if (dice.chance(300000)) s.client_ppm_high = s.node_ppm_high = 400;
+  s.client_ppm_low = s.node_ppm_low = -s.node_ppm_high;
+  if (dice.coin()) add_client_trouble(drawn, dice, s);
+}
+
+// Holders hold for long, and the others keep trying.
+void add_script(Swarm::Script script, Dice& dice, Swarm& s) {
+  using enum Swarm::Script;
+  s.replication = Swarm::Replication::competing;
+  s.script = script;
+  s.nodes = 1;
+  s.sentinels = 0;
+  s.grace = 12s;
+  s.has_minimum = false;
+  s.replicas = script == failback && dice.chance(300000) ? 1 : 2;
+  s.replica_round_trip_max = 10ms;
+  const bool has_long_leases = script == late_majority || script == slow_ages || dice.coin();
+  if (has_long_leases && script != brief_absence) s.ttl_low = s.ttl_high = s.max_ttl = 20s;
+  s.faults_stop = (s.max_ttl + s.grace) * 2 + 20s;
+  s.think_max = 2s;
+  s.hold_max = 10min;
+  s.calls_per_actor = 300;
+  if (script != slow_ages) return;
+  s.processes = 1;
+  s.think_max = 100us;  // the new client's first call precedes its connection
+  s.try_per_million = 0;
+}
+
 }  // namespace
 
 // Nothing else fails. Clients need the real max_ttl to find the successor in time.
@@ -65,7 +131,9 @@ void Swarm::use_planned_failovers(std::uint64_t seed) {
   Dice dice(seed ^ 0x91A22EDULL);
   Swarm s = with_healthy_network(*this);
   s.replication = Replication::planned;
-  s.sentinels = dice.coin() ? 3 : 0;
+  s.sentinels = !starts_with_one_shard && dice.coin() ? 3 : 0;
+  draw_servers(dice, s);
+  if (s.has_minimum || dice.coin()) s.replicas = 2;
   s.replica_round_trip_max = 10ms;
   s.grace = 12s;
   s.ttl_low = s.ttl_high = s.max_ttl = 30s;
@@ -85,6 +153,7 @@ void Swarm::use_planned_failovers(std::uint64_t seed) {
   *this = s;
 }
 
+// The seed's remainder selects the kind of run, so that --stride 32 repeats one.
 void Swarm::use_replicas(std::uint64_t seed) {
   if (agents ? seed % 4 == 3 : seed % 16 == 15) return use_planned_failovers(seed);
   Dice dice(seed ^ 0x2E911CA5ULL);
@@ -102,15 +171,23 @@ void Swarm::use_replicas(std::uint64_t seed) {
   s.watchdog_per_million = 1000000;
   s.ttl_low = s.ttl_high = s.max_ttl = 3s;
   s.replica_round_trip_max = s.agents || s.grace < 12s ? 300ms : 3s;
-  if (dice.chance(300000)) {
-    s.replication = Replication::healthy;
-    s.ttl_low = 200ms;
-  } else {
+  draw_servers(dice, s);
+  if (starts_with_one_shard) {
+    s.nodes = 1;
+    s.sentinels = 0;
+    s.grace = 12s;
+  }
+  const std::uint64_t kind = seed % 32;
+  if (kind < 6) {
+    add_script(static_cast<Script>(kind + 1), dice, s);
+  } else if (kind < 11) {
+    add_healthy_group(dice, s);
+  } else if (kind < 18) {
     s.replication = Replication::failing;
     s.failover_every = 10s;
-    s.death_every = dice.coin() ? 8s : 0s;
-    if (s.grace == 12s && dice.chance(300000)) s.longer_grace = 40s;
-    if (dice.coin()) add_client_faults(*this, s);
+    add_client_trouble(*this, dice, s);
+  } else {
+    add_competing_masters(*this, dice, s);
   }
   *this = s;
 }
