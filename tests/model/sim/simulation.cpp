@@ -80,6 +80,8 @@ class Simulation {
     observer_.check_history();
     if (world_.swarm.replicas_keep_leases() && !observer_.liveness().kept_leases(agent_history_.exemptions))
       observer_.violation("L9: a lease was lost, although its master and replicas are healthy");
+    if (world_.swarm.replication == Swarm::Replication::healthy && replica_sets_.has_settled())
+      observer_.violation("L10: a master had to settle, although a majority has always followed it");
     for (auto& violation : observer_.liveness().violations(truth_, agent_history_.exemptions))
       observer_.violation(std::move(violation));
     contention_.check();
