@@ -55,7 +55,7 @@ struct GuardOptions {
   std::string deployment = "default";
   // How much longer a node settles if it has or had replicas. Such a node may be a replica that was promoted.
   // Its former master may then still grant locks for a while. The promoted node must not vote before these
-  // locks have expired. Use at least 2 s more than the master's min-replicas-max-lag (default: 10 s).
+  // locks have expired. Keep the default: with less than 8 s, a former master's votes can outlast it.
   std::chrono::milliseconds grace{12000};
 };
 
@@ -171,7 +171,8 @@ struct AcquireOptions {
   // release returns at once, but the nodes keep the lock until this time has passed. At most max_ttl.
   //
   // Use this for a job that several machines start at about the same time, but that only one of them should
-  // do. It has no effect on a lease that expired, was taken by another client, or was detached.
+  // do. With a watchdog, the keys are extended to this time at once, so it also holds if the process dies.
+  // It has no effect on a lease that expired or was taken by another client.
   std::chrono::milliseconds min_hold{0};
 
   // What the lock is held for, such as "import of customer 4711". `redlock inspect` shows it to other people,
