@@ -78,7 +78,7 @@ class Secrets(ProgramTest):
 
     def test_no_output_holds_it(self):
         secret = self.cluster.urls(f":{PASSWORD}@")
-        for arguments in (["-vv", "acquire", "--ttl", "1s", self.name], ["-vv", "--json", "acquire", "--try", self.name],
+        for arguments in (["-vv", "acquire", "--ttl", "1s", self.name], ["-vv", "--json", "acquire", "--ttl=10s", "--try", self.name],
                       ["-vv", "inspect", self.name], ["-vv", "run", "--try", self.name, "--", "true"],
                       ["-vv", "run", "other", "--", "true"]):
             for options, env in ((["--nodes", secret], {}), ([], {"REDLOCK_PASSWORD": PASSWORD})):

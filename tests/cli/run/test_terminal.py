@@ -85,6 +85,13 @@ class Terminal(ProgramTest):
             self.assertEqual(self.shell.code(), code)
         self.assert_free(self.name)
 
+    def test_interrupt_ends_the_wait_for_a_worker(self) -> None:
+        self.run_line("sh -c 'sleep 100 &'")
+        self.shell.expect("setsid")
+        self.shell.type("\x03")
+        self.assertEqual(self.shell.code(), 130)
+        self.assert_free(self.name)
+
     def test_interrupt_ends_the_loop_around_it(self):
         self.take("held")
         for line, on in (
