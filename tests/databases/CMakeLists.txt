@@ -37,6 +37,10 @@ redlock_python_test(database_poolers GROUP main SECONDS 15 FILE test_poolers.py 
   ENVIRONMENT "REDLOCK=$<TARGET_FILE:redlock_program>")
 redlock_python_test(database_clusters GROUP main SECONDS 20 FILE test_clusters.py NEEDS redlock_program
   ENVIRONMENT "REDLOCK=$<TARGET_FILE:redlock_program>")
+redlock_python_test(database_rivals GROUP main SECONDS 40 FILE test_rivals.py NEEDS redlock_program
+  ENVIRONMENT "REDLOCK=$<TARGET_FILE:redlock_program>")
+redlock_python_test(database_replicas GROUP main SECONDS 40 FILE test_replicas.py NEEDS redlock_program
+  ENVIRONMENT "REDLOCK=$<TARGET_FILE:redlock_program>")
 
 # How protected resources check fencing tokens.
 redlock_test(resources_test GROUP main LABELS redis postgresql mariadb threads FOLDERS resources LINK redlock_fixtures PkgConfig::redlock_sqlite3)

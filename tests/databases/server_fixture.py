@@ -1,6 +1,7 @@
 """The base of tests that run the CLI against a database server of their own."""
 
 import os
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -8,6 +9,9 @@ from pathlib import Path
 
 from shared import processes
 from shared.databases import DatabaseServer, MariaDB
+
+# scripts/servers puts MySQL first on PATH. MariaDB's mysqld is a link.
+HAS_MYSQL = Path(shutil.which("mysqld") or "").resolve().name == "mysqld"
 
 
 def run_cli(url: str, *arguments: str, cwd: str | None = None, **env: str) -> subprocess.CompletedProcess[str]:
@@ -19,6 +23,7 @@ class ServerFixture(unittest.TestCase):
     """All tests of a class share one server of its `kind`."""
 
     kind: type[DatabaseServer]
+    options: tuple[str, ...] = ()  # for the server's command line
     server: DatabaseServer
     directory: Path
 
@@ -28,7 +33,7 @@ class ServerFixture(unittest.TestCase):
             MariaDB.skip_test_if_missing()
         cls.directory = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         cls.directory.chmod(0o755)
-        cls.server = cls.kind(cls.directory / "server")
+        cls.server = cls.kind(cls.directory / "server", *cls.options)
         cls.addClassCleanup(cls.server.end)
         cls.server.create()
 

@@ -29,6 +29,7 @@ class MariadbConnection final : public sql::Connection {
   bool listen(std::string_view /*channel*/, Done /*done*/) override { return false; }
   void close(std::function<void()> closed) override;
   [[nodiscard]] bool is_pooled() const override { return is_pooled_; }
+  [[nodiscard]] bool may_replace(std::string_view mark) const override { return replaceable_mark_ == mark; }
 
  private:
   struct Call {
@@ -58,6 +59,7 @@ class MariadbConnection final : public sql::Connection {
   std::unique_ptr<Connector> connector_;
   Session session_;
   Product product_ = Product::mariadb;
+  sql::Cell replaceable_mark_;
   bool is_pooled_ = false;
   bool with_tls_ = false;
 
@@ -108,6 +110,7 @@ void MariadbConnection::on_connected(Connected connected) {
   if (session_ == nullptr) return end(connected.failure);
   is_pooled_ = connected.is_pooled;
   product_ = connected.product;
+  replaceable_mark_ = std::move(connected.replaceable_mark);
   with_tls_ = uses_tls(session_.get());
   if (const int status = uv_poll_init(loop_, &socket_, mysql_get_socket(session_.get())); status != 0)
     return end({Cause::not_connected, uv_strerror(status)});

@@ -69,6 +69,21 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
   return parameters;
 }
 
+// Blocks until the statement has ended. Returns false if it failed.
+bool query(MYSQL* session, const std::string& statement, std::vector<sql::Row>& rows) {
+  if (mysql_real_query(session, statement.data(), static_cast<unsigned long>(statement.size())) != 0)
+    return false;
+  MYSQL_RES* result = mysql_store_result(session);
+  if (result == nullptr) return mysql_errno(session) == 0;
+  while (MYSQL_ROW cells = mysql_fetch_row(result)) {
+    sql::Row& row = rows.emplace_back();
+    for (unsigned i = 0; i < mysql_num_fields(result); ++i)
+      row.push_back(cells[i] == nullptr ? sql::Cell() : sql::Cell(cells[i]));
+  }
+  mysql_free_result(result);
+  return true;
+}
+
 }  // namespace
 
 Connector::Connector(const NodeUrl& url, const TlsOptions& tls, sql::Access access)
@@ -229,7 +244,7 @@ void Connector::set_options(MYSQL* session) const {
 // Sends the statements that each new connection needs, and finds out the server's product and version.
 bool Connector::set_up(MYSQL* session) {
   sql::Row row;
-  if (!ask(session, check(), row) || row.size() != 3 || !row[0] || !row[1]) return fail(session);
+  if (!ask(session, check(), row) || row.size() != 4 || !row[0] || !row[1]) return fail(session);
   result_.is_pooled = *row[0] != std::to_string(mysql_thread_id(session));
   const Server server(*row[1]);
   result_.product = server.product;
@@ -237,6 +252,8 @@ bool Connector::set_up(MYSQL* session) {
     return fail(Cause::other,
                 "the server is version " + *row[1] + ", but redlock needs MariaDB 10.5, MySQL 8.0 or later");
   if (!ask(session, mariadb::set_up(server, url_.session_locks), row)) return fail(session);
+  if (url_.session_locks && !rule_out_cluster(session)) return false;
+  if (row[3] == "1" && !rule_out_replica(session, row[2].has_value())) return false;
   if (!row[2]) return true;
   if (*row[2] != "InnoDB")
     return fail(Cause::other, "the table redlock_locks must use the InnoDB engine, not " + *row[2]);
@@ -248,16 +265,38 @@ bool Connector::set_up(MYSQL* session) {
   return cause == Cause::read_only || cause == Cause::permission || fail(session);
 }
 
+bool Connector::rule_out_cluster(MYSQL* session) {
+  Values variables;
+  if (!ask(session, cluster_variables(), variables)) return fail(session);
+  const std::string refusal = multi_primary_refusal(std::move(variables));
+  return refusal.empty() || fail(Cause::other, refusal);
+}
+
+// This precedes every write, since a replica that has changed a row may stop replicating.
+bool Connector::rule_out_replica(MYSQL* session, bool has_table) {
+  // A user who cannot read the table is refused later, with the missing privileges.
+  const auto is_denied = [session] { return cause_of(mysql_errno(session)) == Cause::permission; };
+  sql::Row guard;
+  Values status;
+  if (has_table && !ask(session, guard_origin(), guard) && !is_denied()) return fail(session);
+  if (!ask(session, replication_status(result_.product), status) && !is_denied()) return fail(session);
+  const std::string refusal = replica_refusal(result_.product, std::move(status), guard);
+  if (!guard.empty()) result_.replaceable_mark = guard.front();
+  return refusal.empty() || fail(Cause::read_only, refusal);
+}
+
+// Leaves `row` as it is if the statement returns none.
 bool Connector::ask(MYSQL* session, const std::string& statement, sql::Row& row) {
-  if (mysql_real_query(session, statement.data(), static_cast<unsigned long>(statement.size())) != 0)
-    return false;
-  MYSQL_RES* rows = mysql_store_result(session);
-  if (rows == nullptr) return mysql_errno(session) == 0;
-  row.clear();
-  if (MYSQL_ROW cells = mysql_fetch_row(rows); cells != nullptr)
-    for (unsigned i = 0; i < mysql_num_fields(rows); ++i)
-      row.push_back(cells[i] == nullptr ? sql::Cell() : sql::Cell(cells[i]));
-  mysql_free_result(rows);
+  std::vector<sql::Row> rows;
+  if (!query(session, statement, rows)) return false;
+  if (!rows.empty()) row = std::move(rows.front());
+  return true;
+}
+
+bool Connector::ask(MYSQL* session, const std::string& statement, Values& values) {
+  std::vector<sql::Row> rows;
+  if (!query(session, statement, rows)) return false;
+  for (const sql::Row& row : rows) values[row.at(0).value_or("")] = row.at(1).value_or("");
   return true;
 }
 

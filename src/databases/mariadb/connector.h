@@ -13,6 +13,7 @@
 
 #include "databases/mariadb/errors.h"
 #include "databases/mariadb/product.h"
+#include "databases/mariadb/rivals.h"
 #include "databases/mariadb/session.h"
 #include "lock/os/bell.h"
 #include "lock/os/lookup.h"
@@ -34,6 +35,7 @@ struct Connected {
   Session session;         // null if the attempt failed
   bool is_pooled = false;  // the connection's id differs from the one in the server's greeting
   Product product = Product::mariadb;
+  sql::Cell replaceable_mark{};  // the guard's mark, if the server was writable and showed no rival
   Failure failure{};
 };
 
@@ -65,7 +67,10 @@ class Connector {
   bool try_address(const std::string& address);
   void set_options(MYSQL* session) const;
   bool set_up(MYSQL* session);
+  bool rule_out_cluster(MYSQL* session);
+  bool rule_out_replica(MYSQL* session, bool has_table);
   bool ask(MYSQL* session, const std::string& statement, sql::Row& row);
+  bool ask(MYSQL* session, const std::string& statement, Values& values);
   bool fail(Cause cause, std::string text);
   bool fail(MYSQL* session);
 

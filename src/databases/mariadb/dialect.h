@@ -28,9 +28,12 @@ const sql::SessionDialect& session_dialect();
 // Adapts the session's settings. A client may wait for a session lock for as long as it likes; other
 // statements end after ten seconds.
 std::string set_up(const Server& server, bool for_session_locks);
-// Returns the connection's number on the server, the server's version, and the storage engine of the table,
-// which is NULL if there is no table.
+// Returns the connection's number on the server, the server's version, the storage engine of the table, which
+// is NULL if there is no table, and the fact `writable`.
 std::string check();
+// Returns the guard's mark, and what shows that it is this server's own: the fact `server` as it is now, the
+// same as it was without the guard's row, and 1 if rename_copy() has changed it on this server since.
+std::string guard_origin();
 // Gives the table's data a new random id if they may lack rows: after a restore from a backup, or after a
 // restart of a server that does not commit durably. The guard then sees another server, and makes the node
 // settle.

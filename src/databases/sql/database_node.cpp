@@ -6,6 +6,7 @@
 
 #include "databases/sql/access/facts.h"
 #include "databases/sql/table/lock_table.h"
+#include "lock/core/messages/holder_note.h"
 #include "lock/core/messages/needless.h"
 #include "lock/net/link/failure.h"
 #include "lock/os/clocks.h"
@@ -232,6 +233,7 @@ void DatabaseNode::finish(const Request& request, const LockReply& answer) {
   if (tables_ && answer.reply.kind == ReplyKind::failed && answer.reply.cause == Cause::missing)
     return link_.cut("the lock tables no longer exist");
   if (answer.facts && answer.facts->server != server_) return link_.cut(kReplaced);
+  if (answer.facts && link_.leave_if_unwatched()) return;
   if (answer.reply.cause == Cause::read_only && link_.leave_standby()) return;
   is_stalled_ = false;
   if (may_add_rows(request.request, answer.reply, tables_)) cleaner_.on_new_row();
@@ -415,53 +417,6 @@ void DatabaseNode::execute(const Statement& statement, Parameters parameters) {
   link_.connection()->execute(statement, std::move(parameters), [this](const Outcome& outcome) {
     if (outcome.end != End::unknown) --pending_;  // otherwise on_down() resets the number
   });
-}
-
-// ---- the guard's orders -----------------------------------------------------------------------------------
-
-constexpr int kOrderTries = 10;
-
-void DatabaseNode::carry_out(const core::GuardOrder& order) {
-  ++open_orders_;
-  if (link_.connection() == nullptr || !tables_) return order_ended(core::OrderResult::failed);
-  if (order.settle) return settle(order, kOrderTries);
-  link_.connection()->execute(
-      driver_.dialect->remark, {mark_text(order.expected), mark_text(order.mark)},
-      [this](const Outcome& outcome) {
-        if (outcome.end != End::done) return order_ended(core::OrderResult::failed);
-        order_ended(outcome.changed == 1 ? core::OrderResult::done : core::OrderResult::unneeded);
-      });
-}
-
-// Reads the mark, then replaces it and makes the node settle. Starts again if another client changes the mark
-// in between.
-void DatabaseNode::settle(const core::GuardOrder& order, int tries) {
-  if (tries == 0 || link_.connection() == nullptr) return order_ended(core::OrderResult::failed);
-  link_.connection()->execute(driver_.dialect->facts, {}, [this, order, tries](const Outcome& outcome) {
-    const auto found = facts_of(outcome);
-    if (!found || !found->reading.master || link_.connection() == nullptr)
-      return order_ended(core::OrderResult::failed);
-    const core::Reading& reading = found->reading;
-    const bool marked = reading.mark_state == core::MarkState::present;
-    if (reading.mark_state == core::MarkState::garbled ||
-        (marked && reading.mark.settings != order.mark.settings))
-      return order_ended(core::OrderResult::mismatched);
-    if (marked && order.why == core::Why::lost && reading.mark == order.mark)
-      return order_ended(core::OrderResult::unneeded);
-    const core::Millis ttl = core::settle_time(order.mark.settings.max_ttl, order.grace);
-    link_.connection()->execute(driver_.dialect->settle,
-                                {marked ? Parameter(mark_text(reading.mark)) : Parameter(nullptr),
-                                 mark_text(order.mark), ttl.count()},
-                                [this, order, tries](const Outcome& settled) {
-                                  const bool done = settled.end == End::done && settled.changed == 1;
-                                  done ? order_ended(core::OrderResult::done) : settle(order, tries - 1);
-                                });
-  });
-}
-
-void DatabaseNode::order_ended(core::OrderResult result) {
-  --open_orders_;
-  later([this, result] { client().on_order_result(node_, result); });
 }
 
 }  // namespace redlock::sql

@@ -2,7 +2,7 @@
 // statement. To run them, add dialect_contract.cpp to the sources of a test, and write there:
 //
 //   const Backend& my_database() {
-//     static const Backend backend{connect, dialect()};  // starts the server first
+//     static const Backend backend{connect, dialect(), true, restore};  // starts the server first
 //     return backend;
 //   }
 //   INSTANTIATE_TEST_SUITE_P(MyDatabase, DialectContract, testing::Values(&my_database));
@@ -29,9 +29,8 @@ struct Backend {
   Connect connect;
   const sql::Dialect& dialect;
   bool has_simple_case = true;  // `acquire` and `extend` do something
-  // Statements that give the same rows a new source, as a restore does. Empty if the dialect ignores the
-  // source.
-  std::vector<sql::Statement> restore{};
+  // Statements that give the same rows a new source, as a restore or a failover does.
+  std::vector<sql::Statement> restore;
 };
 
 class DialectContract : public testing::TestWithParam<const Backend& (*)()> {

@@ -117,7 +117,6 @@ TEST_P(DialectContract, QueueGetsNoLockThatWasExtendedMeanwhile) {
 }
 
 TEST_P(DialectContract, RowsReadBeforeARestoreAreNotWrittenAfterIt) {
-  if (backend_.restore.empty()) GTEST_SKIP() << "this dialect ignores the source";
   RacedRow row{*client_, dialect_, key()};
   const auto restore = [&] {
     for (const auto& statement : backend_.restore) run(statement);

@@ -54,7 +54,7 @@ class MariadbFaults : public testing::Test {
   static const sql::Dialect& dialect() { return mariadb::dialect(); }
   static sql::Outcome acquire(Client& client, const std::string& name) {
     return client.run(dialect().insert,
-                      {Bytes{name}, "token", std::int64_t{1} << 50, std::int64_t{0}, nullptr, "[]"});
+                      {Bytes{name}, "token", std::int64_t{1} << 50, std::int64_t{0}, nullptr, "[]", nullptr});
   }
   static void change(const std::string& sql) { EXPECT_EQ(server_->run(sql), ""); }
   // The text that identifies the data.

@@ -21,7 +21,14 @@ const Mariadb& server() {
   return one;
 }
 const Backend& server_for_contract() {
-  static const Backend backend{to(url_of(server())), mariadb::dialect(), !Mariadb::is_mysql()};
+  static const Backend backend = [] {
+    EXPECT_EQ(server().run("GRANT ALL ON *.* TO tester@'127.0.0.1'"), "");
+    // A new server_id is what a client sees when its proxy fails over.
+    return Backend{to(url_of(server())),
+                   mariadb::dialect(),
+                   !Mariadb::is_mysql(),
+                   {{"SET GLOBAL server_id = @@server_id + 1"}}};
+  }();
   return backend;
 }
 INSTANTIATE_TEST_SUITE_P(Mariadb, DialectContract, testing::Values(&server_for_contract));
@@ -54,12 +61,16 @@ TEST_F(MariadbTable, LongestKeyAndLongTextsAreKept) {
   const Bytes key{std::string(2100, '\xff')};
   const std::string more(100'000, 'x');
   EXPECT_EQ(
-      client_.run(dialect_.insert, {key, nullptr, std::int64_t{1}, std::int64_t{0}, more, "[]"}).changed, 1);
+      client_.run(dialect_.insert, {key, nullptr, std::int64_t{1}, std::int64_t{0}, more, "[]", nullptr})
+          .changed,
+      1);
   EXPECT_EQ(client_.run(dialect_.read, {key}).rows.at(0).at(10), more);
   const Bytes longer{std::string(2101, 'x')};
   EXPECT_EQ(client_.run(dialect_.read, {longer}).rows.at(0).at(6), sql::Cell{});
-  EXPECT_EQ(client_.run(dialect_.insert, {longer, "a", std::int64_t{9}, std::int64_t{0}, nullptr, "[]"}).end,
-            End::refused)
+  EXPECT_EQ(
+      client_.run(dialect_.insert, {longer, "a", std::int64_t{9}, std::int64_t{0}, nullptr, "[]", nullptr})
+          .end,
+      End::refused)
       << "and not cut to the key of another lock";
 }
 
@@ -78,7 +89,8 @@ TEST_F(MariadbTable, DeletingAllRowsDeletesTheMark) {
 
 // Another transaction has locked the row. The statement must not wait for it for long.
 TEST_F(MariadbTable, WaitForARowEndsWithAConflict) {
-  const sql::Parameters wanted{Bytes{"row"}, "token", std::int64_t{1}, std::int64_t{0}, nullptr, "[]"};
+  const sql::Parameters wanted{Bytes{"row"}, "token", std::int64_t{1}, std::int64_t{0},
+                               nullptr,      "[]",    nullptr};
   EXPECT_EQ(client_.run(dialect_.insert, wanted).changed, 1);
   std::jthread other([] {
     run("BEGIN; UPDATE redlock_locks SET used = 0 WHERE name = 'row'; SELECT GET_LOCK('changed', 0); DO "

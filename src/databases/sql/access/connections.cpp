@@ -34,11 +34,20 @@ bool Connections::has_provider() const {
 }
 
 expected<std::unique_ptr<Connection>, std::string> Connections::open(Connection::Events events, Waits waits) {
+  return open_at(hosts_.front(), std::move(events), std::move(waits));
+}
+
+expected<std::unique_ptr<Connection>, std::string> Connections::open_at(const NodeUrl::Endpoint& host,
+                                                                        Connection::Events events,
+                                                                        Waits waits) {
+  NodeUrl url = url_;
+  url.host = host.host;
+  url.port = host.port;
   if (has_provider()) {
     shared_.lifetime->add();
-    return std::make_unique<ProvidedLogin>(shared_, *this, std::move(events), std::move(waits));
+    return std::make_unique<ProvidedLogin>(shared_, *this, std::move(url), std::move(events),
+                                           std::move(waits));
   }
-  NodeUrl url = url_;
   if (!shared_.password_file.empty() && !url.has_password) {
     auto password = options::read_password_file(shared_.password_file);
     if (!password) return unexpected<std::string>(password.error());

@@ -1,7 +1,6 @@
 // Opens connections to a database, and keeps closed ones until the driver has finished with them.
 #pragma once
 
-#include <cstddef>
 #include <functional>
 #include <memory>
 #include <string>
@@ -24,6 +23,9 @@ class Connections {
   // Begins to connect. Fails if the password file cannot be read. With a provider, the connection waits for
   // it first.
   expected<std::unique_ptr<Connection>, std::string> open(Connection::Events events, Waits waits = {});
+  // The same for any one of hosts().
+  expected<std::unique_ptr<Connection>, std::string> open_at(const NodeUrl::Endpoint& host,
+                                                             Connection::Events events, Waits waits);
   [[nodiscard]] bool has_provider() const;
   // Begins to connect with the login in `url`.
   std::unique_ptr<Connection> connect(const NodeUrl& url, Connection::Events events);
@@ -33,7 +35,8 @@ class Connections {
 
   // The URL may name several hosts, of which only one takes writes. This makes open() use the next one.
   void use_next_host();
-  [[nodiscard]] std::size_t hosts() const { return hosts_.size(); }
+  [[nodiscard]] const std::vector<NodeUrl::Endpoint>& hosts() const { return hosts_; }
+  [[nodiscard]] bool has_several_hosts() const { return hosts_.size() > 1; }
 
   [[nodiscard]] const NodeUrl& url() const { return url_; }        // has the host that open() uses now
   [[nodiscard]] core::Millis timeout() const { return timeout_; }  // for connecting to one host

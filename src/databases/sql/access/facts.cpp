@@ -15,7 +15,8 @@ using core::ServerId;
 // Maps a text to a number that differs for different texts. These texts are not secret, and nobody gains from
 // a collision, so a simple hash (FNV-1a) is enough.
 ServerId id_of(std::string_view text) {
-  return {fnv1a(text), fnv1a(text, 0x84222325cbf29ce4U)};
+  const auto [high, low] = wide_fnv1a(text);
+  return {high, low};
 }
 
 std::string text_of(const ServerId& id) {

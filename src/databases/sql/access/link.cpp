@@ -20,6 +20,10 @@ constexpr const char* kStandby = "the server is a standby or is read-only";
 constexpr const char* kPooled =
     "lock=session does not work through a connection pooler such as pgbouncer; connect directly to the "
     "database, or use lock=table";
+constexpr const char* kRivals =
+    "two different servers are writable, and could grant the same lock; stop the former primary, or remove "
+    "an "
+    "unrelated host from every client's URL";
 // Creating the tables may take this many connect timeouts, because each table and index waits for the disk.
 constexpr int kCreationTimeouts = 8;
 
@@ -36,11 +40,12 @@ Link::Link(net::HostContext& shared, const NodeUrl& url, const Driver& driver, E
       driver_(driver),
       events_(std::move(events)),
       log_(shared.log, url.label()),
-      connections_(shared, url, driver) {}
+      connections_(shared, url, driver),
+      rivals_(connections_, *driver.dialect, rival_events()) {}
 
 void Link::attempt() {
   Connection::Events events;
-  events.ready = [this] { read_facts(); };
+  events.ready = [this] { connections_.has_several_hosts() ? check_hosts() : read_facts(); };
   events.ended = [this](Cause cause, const std::string& text) { fail(cause, text); };
   events.notified = [this](std::string_view, std::string_view payload) { events_.notified(payload); };
   auto opened = connections_.open(std::move(events), [this](bool waits) { time_attempt(waits); });
@@ -68,6 +73,42 @@ const Statement& Link::facts() const {
   return lacks_tables_ ? driver_.dialect->bare_facts : driver_.dialect->facts;
 }
 
+// Rules out a rival before anything is written, even the tables.
+void Link::check_hosts() {
+  connection_->execute(driver_.dialect->instance, {}, [this](const Outcome& outcome) {
+    if (outcome.end != End::done) return refuse(outcome);
+    auto instance = writable_instance(outcome);
+    if (!instance) return fail(Cause::read_only, kStandby);
+    deadline_.reset();  // the watch limits the wait for each host
+    rivals_.start(std::move(*instance), failed_hosts_ % connections_.hosts().size());
+    events_.moved();
+  });
+}
+
+RivalWatch::Events Link::rival_events() {
+  RivalWatch::Events events;
+  events.cleared = [this] {
+    time_attempt(false);
+    read_facts();
+  };
+  events.found = [this](const std::string& host) { on_rival(host); };
+  return events;
+}
+
+void Link::on_rival(const std::string& host) {
+  // After a regular failover, the server in use is no longer writable. The next attempt finds that out.
+  if (up_) return cut("the host " + host + " has become writable");
+  failed_hosts_ = 0;
+  failures_.clear();
+  go_down(Cause::other, kRivals + (" (" + connections_.hosts().front().label() + " and " + host + ')'));
+}
+
+bool Link::leave_if_unwatched() {
+  if (rivals_.is_current()) return false;
+  cut("this process was paused, and has to check the other hosts again");
+  return true;
+}
+
 // Reads the facts before any request, so that the guard knows the database. A client may only begin to use
 // locks when the tables exist.
 void Link::read_facts() {
@@ -84,7 +125,7 @@ void Link::read_facts() {
     if (!facts) return fail(Cause::protocol, "the server status query returned no valid result");
     if (const Row& row = outcome.rows.front(); row.size() > kFacts && row[kFacts])
       return fail(Cause::other, *row[kFacts]);
-    if (!facts->reading.master && connections_.hosts() > 1) return fail(Cause::read_only, kStandby);
+    if (!facts->reading.master && connections_.has_several_hosts()) return fail(Cause::read_only, kStandby);
     failed_hosts_ = 0;
     failures_.clear();
     if (!lacks_tables_ && !connections_.url().session_locks) restore_.on_tables_seen();
@@ -117,27 +158,33 @@ void Link::refuse(const Outcome& outcome) {
 
 // Tries the next host, if there is one. An attempt to connect has failed only when all hosts have failed.
 void Link::fail(Cause cause, const std::string& text) {
-  if (up_ || connections_.hosts() == 1) return go_down(cause, text);
+  if (up_ || !connections_.has_several_hosts()) return go_down(cause, text);
   const NodeUrl& url = connections_.url();
   failures_ += (failures_.empty() ? "" : "; ") + NodeUrl::Endpoint{url.host, url.port}.label() + ": " + text;
   connections_.use_next_host();
-  if (++failed_hosts_ % connections_.hosts() == 0) return go_down(cause, std::exchange(failures_, {}));
+  if (++failed_hosts_ % connections_.hosts().size() == 0) return go_down(cause, std::exchange(failures_, {}));
   drop_connection();
   deadline_ = os::transport_clock();
   events_.moved();
 }
 
 bool Link::leave_standby() {
-  if (connections_.hosts() > 1) {
+  if (connections_.has_several_hosts()) {
     cut(kStandby);
   } else if (const core::Micros now = os::transport_clock(); up_ && role_.must_reconnect(now)) {
     deadline_ = now;  // the caller first passes on the server's own answer
     events_.moved();
   }
-  return connections_.hosts() > 1;
+  return connections_.has_several_hosts();
+}
+
+std::optional<core::Micros> Link::deadline() const {
+  const auto of_rivals = rivals_.deadline();
+  return of_rivals ? std::min(*of_rivals, deadline_.value_or(*of_rivals)) : deadline_;
 }
 
 void Link::expire(core::Micros now) {
+  rivals_.expire(now);
   if (closed_ || !deadline_ || now < *deadline_) return;
   deadline_.reset();
   if (!connection_) return attempt();
@@ -168,6 +215,7 @@ void Link::go_down(Cause cause, const std::string& text) {
 }
 
 void Link::drop_connection() {
+  rivals_.stop();
   if (connection_) connections_.close(std::move(connection_));
 }
 

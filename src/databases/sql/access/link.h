@@ -1,6 +1,6 @@
 // Keeps a connection to the database: connects, creates the tables if they are missing, reads the facts for
 // the guard, and reconnects with growing pauses when the connection ends. If the URL names several hosts, the
-// link uses the first one that is writable.
+// link uses the one that is writable, and refuses if another server is writable too (rival_watch.h).
 #pragma once
 
 #include <cstddef>
@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "databases/sql/access/connections.h"
+#include "databases/sql/access/rival_watch.h"
 #include "databases/sql/access/tables.h"
 #include "databases/sql/driver/driver.h"
 #include "lock/client/links/role_watch.h"
@@ -51,13 +52,16 @@ class Link {
   // Call this when the server no longer takes writes. If the URL names other hosts, ends the connection to
   // try them, and returns true. Otherwise the link reconnects from time to time (role_watch.h).
   bool leave_standby();
+  // Call this before a vote counts. If the other hosts were not watched lately, ends the connection to check
+  // them, and returns true.
+  bool leave_if_unwatched();
   Connections& connections() { return connections_; }
   // Whether the first attempt to connect has ended.
   [[nodiscard]] bool tried() const { return tried_; }
   // See net::NodeLink::delay().
   [[nodiscard]] std::string delay() const;
   // When to call expire(), on the transport clock.
-  [[nodiscard]] std::optional<core::Micros> deadline() const { return deadline_; }
+  [[nodiscard]] std::optional<core::Micros> deadline() const;
   void expire(core::Micros now);
   // Frees connections that are closed. Call it at the end of a loop iteration.
   void tidy() { connections_.tidy(); }
@@ -65,6 +69,9 @@ class Link {
  private:
   void attempt();
   void time_attempt(bool awaits_credentials);
+  void check_hosts();
+  void on_rival(const std::string& host);
+  RivalWatch::Events rival_events();
   void read_facts();
   void on_missing_tables();
   void refuse(const Outcome& outcome);
@@ -79,6 +86,7 @@ class Link {
   net::Reconnect reconnect_;
   client::RoleWatch role_;
   Connections connections_;
+  RivalWatch rivals_;
   std::unique_ptr<Connection> connection_;
   std::optional<core::Micros> deadline_;
   core::Micros up_since_{0};

@@ -6,10 +6,10 @@
 
 namespace redlock::sql {
 
-ProvidedLogin::ProvidedLogin(net::HostContext& shared, Connections& connections, Events events,
+ProvidedLogin::ProvidedLogin(net::HostContext& shared, Connections& connections, NodeUrl url, Events events,
                              Connections::Waits waits)
     : connections_(connections),
-      url_(connections.url()),
+      url_(std::move(url)),
       events_(std::move(events)),
       waits_(std::move(waits)),
       credentials_(std::make_unique<net::NodeCredentials>(shared, url_, nullptr)) {

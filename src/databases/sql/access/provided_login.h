@@ -15,7 +15,8 @@ namespace redlock::sql {
 
 class ProvidedLogin final : public Connection {
  public:
-  ProvidedLogin(net::HostContext& shared, Connections& connections, Events events, Connections::Waits waits);
+  ProvidedLogin(net::HostContext& shared, Connections& connections, NodeUrl url, Events events,
+                Connections::Waits waits);
 
   void execute(const Statement& statement, Parameters parameters, Done done) override {
     inner_->execute(statement, std::move(parameters), std::move(done));
@@ -26,6 +27,7 @@ class ProvidedLogin final : public Connection {
   void close(std::function<void()> closed) override;
   [[nodiscard]] bool is_pooled() const override { return inner_ && inner_->is_pooled(); }
   [[nodiscard]] bool hears_all() const override { return !inner_ || inner_->hears_all(); }
+  [[nodiscard]] bool may_replace(std::string_view mark) const override { return inner_->may_replace(mark); }
 
  private:
   net::NodeCredentials::Done connect_with_credentials();
