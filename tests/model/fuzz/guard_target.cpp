@@ -1,15 +1,30 @@
 // Reads a hostile server's replies to the guard, which checks whether a node has lost data. The input is
-// decoded as RESP and read as the replies to such a check. The same bytes are also parsed as a mark and
-// as a list of nodes, which clients store on the node.
+// decoded as RESP and read as the replies to such a check. The same bytes are also parsed as a mark,
+// a replica record and a list of nodes, which clients store on the node.
 #include <algorithm>
 #include <string>
 #include <vector>
 
+#include "lock/core/guard/replica_group.h"
 #include "lock/redis/guard_wire.h"
+#include "lock/redis/replication/replica_wire.h"
 #include "tests/model/fuzz/check.h"
 #include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
+
+namespace {
+
+// Whatever the server shows, it confirms no offset without the links that it needs.
+void check_group(core::Reading reading, const std::vector<std::chrono::seconds>& ages) {
+  reading.replication.ages = ages;
+  const core::ReplicaGroup group(reading, reading.mark.server, {});
+  FUZZ_CHECK(2 * group.needed() >= group.size());
+  FUZZ_CHECK(group.confirmed_offset() == 0 || std::ssize(reading.replication.links) >= group.needed());
+  FUZZ_CHECK(!group.describe().empty());
+}
+
+}  // namespace
 
 void guard(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
@@ -22,6 +37,11 @@ void guard(const std::uint8_t* data, std::size_t size) {
     FUZZ_CHECK(!record->place || *record->place < record->list.nodes.size());
     FUZZ_CHECK(record->list.nodes.size() <= core::kMaxNodes);
   }
+  if (const auto record = redis::parse_record(bytes)) {
+    FUZZ_CHECK(redis::format_record(*record) == bytes);
+    FUZZ_CHECK(record->replicas > 0 && record->syncs >= 0);
+  }
+  const auto ages = redis::read_link_ages(bytes);
   redis::Decoder decoder;
   decoder.feed(bytes);
   std::vector<redis::Value> values;
@@ -39,6 +59,7 @@ void guard(const std::uint8_t* data, std::size_t size) {
     FUZZ_CHECK(reading->settling_left >= core::Millis{0} && reading->lost >= 0);
     FUZZ_CHECK(reading->history.known());
     FUZZ_CHECK((reading->mark_state == core::MarkState::present) == (reading->mark.settings.nodes > 0));
+    if (reading->master) check_group(*reading, ages);
   }
 }
 
