@@ -81,6 +81,9 @@ redlock_finder_test(sim half-a-settling --count 2000 --expect-two-holders FAULT 
 redlock_finder_test(sim no-guard --count 500 --expect-two-holders FAULT --unguarded)
 redlock_finder_test(sim_tables clock-older-than-row --count 5000 --expect S2 FAULT --early-clock)
 redlock_finder_test(sim_tables cleanup-of-a-granted-row --count 5000 --expect S FAULT --blind-cleanup)
+redlock_finder_test(sim partial-syncs-uncounted --replicas --from 4 --stride 32 --count 200 --expect S1 FAULT --only-full-syncs)
+# A known limit of the protocol: after CONFIG RESETSTAT, new links restore the recorded count before any client looks.
+redlock_finder_test(sim link-count-restored --replicas --from 2 --stride 32 --count 200 --expect S1 FAULT --restored-count)
 # A known limit of the protocol: fencing tokens lose their order if nodes forget them and the nodes' clocks are too far
 # apart.
 redlock_finder_test(sim clocks-too-far-apart --count 10000 --expect S5 FAULT --apart-percent 150)
