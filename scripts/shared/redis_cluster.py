@@ -19,7 +19,7 @@ from pathlib import Path
 from .polling import LIMIT, poll
 from .ports import free_port
 from .processes import Failed
-from .redis_server import HOST as HOST, RedisServer  # noqa: F401
+from .redis_server import HOST as HOST, RedisServer, cluster_options  # noqa: F401
 from .resp import RedisError
 
 SLOTS = 16384
@@ -89,12 +89,12 @@ class Server(RedisServer):
             (self.directory / "dump.rdb").unlink(missing_ok=True)  # a replica stores its first copy there
         self._has_saved = False
         lines = [f"bind {self.host}", f"port {self.port}", f'dir "{self.directory}"', 'save ""', "repl-diskless-sync-delay 0"]
-        lines += ["cluster-enabled yes", f"cluster-port {self.bus_port}", "cluster-allow-replica-migration no"]
+        lines += [f"cluster-port {self.bus_port}", "cluster-allow-replica-migration no"]
         if (self.announced_port, self.announced_bus_port) != (self.port, self.bus_port):
             lines += [f"cluster-announce-ip {self.host}", f"cluster-announce-port {self.announced_port}"]
             lines += [f"cluster-announce-bus-port {self.announced_bus_port}"]
         (self.directory / "redis.conf").write_text("\n".join(lines + self.settings) + "\n", encoding="utf-8")
-        return [self._program, str(self.directory / "redis.conf"), *map(str, self.options)]
+        return [self._program, str(self.directory / "redis.conf"), *cluster_options(self._program), *map(str, self.options)]
 
     def wait_up(self) -> None:
         super().wait_up()

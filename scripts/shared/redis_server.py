@@ -1,5 +1,6 @@
 """A real Redis server on a free loopback port."""
 
+import functools
 import signal
 import socket
 from collections.abc import Callable, Sequence
@@ -11,6 +12,15 @@ from .processes import Process, need
 from .resp import RedisError, encode, parse_info, read_reply, status_or_raise
 
 HOST = "127.0.0.1"
+INSTALL = "install it: apt-get install redis-server"
+
+
+@functools.cache
+def cluster_options(program: str = "redis-server") -> tuple[str, ...]:
+    """Returns the options for a cluster member without TLS. Redis 8.12 needs one that older servers and Valkey reject."""
+    setting = "cluster-bus-port-protected-mode"
+    is_known = setting.encode() in Path(need(program, INSTALL)).read_bytes()
+    return ("--cluster-enabled", "yes", *((f"--{setting}", "no") if is_known else ()))
 
 
 class RedisServer(Process):
@@ -23,7 +33,7 @@ class RedisServer(Process):
         super().__init__([], self.directory / f"{self.port}.log")
 
     def server_line(self) -> list[str]:
-        program = need("redis-server", "install it: apt-get install redis-server")
+        program = need("redis-server", INSTALL)
         arguments = [program, "--port", self.port, "--bind", self.host, "--save", "", "--dir", self.directory, *self.options]
         return list(map(str, arguments))
 

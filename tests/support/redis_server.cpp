@@ -52,10 +52,19 @@ constexpr std::chrono::milliseconds kPoll{5};
   _exit(127);
 }
 
+// Redis 8.12 starts a cluster member without TLS only with this setting, which other servers reject.
+std::string for_open_cluster_bus() {
+  const std::string name = "cluster-bus-port-protected-mode";
+  const std::string search = "grep -l " + name + " \"$(command -v redis-server)\"";
+  const std::unique_ptr<FILE, int (*)(FILE*)> out(popen(search.c_str(), "r"), &pclose);
+  return out && std::fgetc(out.get()) != EOF ? "\n" + name + " no" : "";
+}
+
 // An older server does not start if it does not know a setting. So this function removes
 // enable-protected-configs and, before Redis 6.2, permissions for channels. It replaces the permission for
 // ACL DRYRUN by one for ACL GETUSER. See docs/operate/acl.md.
 std::string for_this_server(const std::string& line) {
+  if (line == "cluster-enabled yes") return line + for_open_cluster_bus();
   if (!server_is_before(7, 0)) return line;
   if (line.starts_with("enable-protected-configs")) return {};
   if (!line.starts_with("user ")) return line;

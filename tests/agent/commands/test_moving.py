@@ -12,6 +12,7 @@ import support  # noqa: E402
 from agent_client import HASH_TAKE, RELEASE, AgentTest, Client, take  # noqa: E402
 from client_process import PYTHON_CLIENT  # noqa: E402
 from client_process import Client as Library  # noqa: E402
+from shared.redis_server import cluster_options  # noqa: E402
 
 
 class MovingTest(AgentTest):
@@ -129,7 +130,7 @@ class MovingTest(AgentTest):
         self.assertEqual(file.read_text(encoding="utf-8"), "100")
 
     def test_cluster_is_refused_at_startup(self) -> None:
-        member = support.Node(self.directory, "--cluster-enabled", "yes", "--cluster-port", str(support.free_port()))
+        member = support.Node(self.directory, *cluster_options(), "--cluster-port", str(support.free_port()))
         self.addCleanup(member.kill)
         cluster = f"redis+cluster://127.0.0.1:{member.port}"
         for url in (member.url(), cluster, f"{cluster}/locks"):

@@ -8,6 +8,8 @@ import socket
 import threading
 from dataclasses import dataclass, field
 
+from shared.redis_server import cluster_options
+
 CACHE = ("--maxmemory", "100mb", "--maxmemory-policy", "volatile-lru")
 AWS_BLOCKED = ("bgrewriteaof", "bgsave", "config", "debug", "migrate", "replicaof", "save", "slaveof", "shutdown", "sync")
 
@@ -76,7 +78,7 @@ REDIS_ENTERPRISE = Service(
 )
 UPSTASH = Service(options=("--maxmemory", "64mb"), shown=BASIC + r"|maxmemory\w*")
 
-SHARDED = (*CACHE, "--cluster-enabled", "yes")
+SHARDED = (*CACHE, *cluster_options())
 # Redis Cloud with clustering, and Azure Managed Redis with the Enterprise policy: a proxy hides the shards.
 ENTERPRISE_PROXY = dataclasses.replace(
     REDIS_ENTERPRISE, options=SHARDED, fixed={"redis_mode": "standalone", "cluster_enabled": "0"}
