@@ -19,6 +19,7 @@ class Chaos:
         self.proxy_program = programs["chaos_proxy"]
         self.directory = self.events = None
         self.problems = []
+        self.figures = []  # lines that scenarios add to the verdict
         self.faults = 0
         self.grants = None  # returns how many locks the series has granted so far
         self.random = random.Random(self.seed)
@@ -34,7 +35,7 @@ class Chaos:
     def begin_series(self, directory: Path):
         self.directory = directory
         self.events = Events(directory / "events" / "harness.jsonl")
-        self.problems, self.faults = [], 0
+        self.problems, self.figures, self.faults = [], [], 0
 
     def use_nodes(self, nodes):
         self.nodes = self.workers.nodes = nodes

@@ -28,8 +28,9 @@ from .poller import Poller
 from .nodes.processes import Processes
 from .programs import find_old, find_programs
 from .resp import RedisError
+from .runner import Runner
 from .sentinels import Sentinels
-from .series import ALL, EVERY_SCENARIO, Runner, chosen
+from .series import ALL, EVERY_SCENARIO, chosen
 from .terminal import Terminal
 from .table import print_table
 from .watcher import PREFIX, Watcher, sweep

@@ -57,7 +57,7 @@ async def bring_up(root):
 async def make_ready(root, deployment, urls):
     built = sorted((root / "build").glob("*/src/cli/redlock"), key=lambda p: p.stat().st_mtime)
     if built:
-        await output([built[-1], "--nodes", urls, "init", "--yes"])
+        await output([built[-1], "--nodes", urls, "init", "--force", "--yes"])
     print(f"export REDLOCK_NODES={urls}")
     if deployment.house:
         print(f"# An engine of their own, in a network of their own; to work there:\n"

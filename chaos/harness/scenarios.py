@@ -1,7 +1,7 @@
 """The scenarios of a run, each with a name. A fault (faults*.py) defines what happens to a node. A scenario decides on
 how many nodes, for how long, and what follows. After each scenario, all nodes can vote again."""
 from .faults import once
-from .faults.failover import failover, failover_stale
+from .faults.failover import failover, failover_stale, master_retired
 from .faults.memory import (eviction, flushall, kill_restart_empty, kill_restart_kept, kill_restart_old, memory_full,
                             script_flush, take_snapshot)
 from .faults.network import (delay, half_open, jitter, loss, partition, replies_lost, requests_lost, reset, throttle,
@@ -153,9 +153,9 @@ plain("half-open", "two nodes lose their connections, and the clients are not to
 
 
 async def back_in_place(c, node):
-    """Makes the node's original server the master again, and the other one its spare replica."""
-    await once(failover(c, [node]))
-    await node.detach()
+    """Makes the node's original server the master again. Unlike after FAILOVER, it then needs no replica."""
+    await once(master_retired(c, [node]))
+    await node.restart_spare()
 
 
 @scenario("failover-stale", "a stale replica is promoted in place of a master that was killed; later, back")
@@ -164,15 +164,12 @@ async def failover_forced(c):
     async with failover_stale(c, [node]):
         await c.sleep(0.5 * c.settings.ttl_s)
     await c.ready()
-    node.replica.forget()
-    node.replica.configure()
-    await node.replica.start()
-    await node.replica.wait_up()
+    await node.restart_spare()
     await node.attach()
     await back_in_place(c, node)
 
 
-@scenario("failover", "master and replica change places by FAILOVER, there and back")
+@scenario("failover", "master and replica change places by FAILOVER; later, back")
 async def failover_there_and_back(c):
     (node,) = c.pick(1)
     await node.attach()

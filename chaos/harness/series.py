@@ -1,19 +1,14 @@
 """A chaos run consists of series. Each defines which faults hit which deployment and clients, and the expected result.
 Some series are controls: their clients are unsafe on purpose, so chaos_judge must find violations. If it finds none
 there, it would find none in the other series either."""
-import asyncio
-import json
 from dataclasses import dataclass, field, replace
 
 from .agents import AGENT_SCENARIOS
-from .child import Broken, output, spawn
-from .cluster.gaps import check_gaps
 from .cluster.scenarios import CLUSTER_SCENARIOS
-from .cluster.slots import NODE_TIMEOUT_S, ONLY_TAG, start_slots, stop_slots
+from .cluster.slots import NODE_TIMEOUT_S, ONLY_TAG
 from .cluster.unseen_replica import UNSEEN_REPLICA_SCENARIOS
-from .cohorts import COHORT_SCENARIOS, HOT_LOCK, check_cohorts
-from .nodes.database_node import DatabaseNode
-from .faults.database import DATABASE_SCENARIOS, OF_A_FILE, OF_A_SERVER
+from .cohorts import COHORT_SCENARIOS, HOT_LOCK
+from .faults.database import DATABASE_SCENARIOS, OF_A_FILE, OF_A_SERVER, ON_A_PAIR
 from .names import NAME_SCENARIOS
 from .operations.campaign import CAMPAIGN_SCENARIOS
 from .operations.mistakes import MISTAKE_SCENARIOS
@@ -27,16 +22,16 @@ from .operations.rollout import ROLLOUT_SCENARIOS
 from .operations.rotation import ROTATION_SCENARIOS
 from .operations.scenarios import ISOLATION_SCENARIOS
 from .operations.upkeep import UPKEEP_SCENARIOS
-from .flood import FLOOD_PAUSE_S, FLOODED, MANY_READERS, THROTTLE, check_load, wait_until_delivered
-from .overload import OVERLOADED, PAUSE_S, check_overload
+from .flood import FLOODED, MANY_READERS
+from .overload import OVERLOADED
 from .sentinels import SENTINEL_SCENARIOS
-from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS
+from .scenarios import SCENARIOS
 from .settings import Settings
-from .side_by_side import checks, complaints, judged, read_history, table
-from .sites.addressed import AddressedNode
+from .sites.changing_replicas import CHANGING_REPLICA_SCENARIOS
+from .sites.costs import COST_SCENARIOS, WITHOUT_REPLICAS
 from .sites.early_address import EARLY_ADDRESS_SCENARIOS
 from .sites.former_master import FORMER_MASTER_SCENARIOS
-from .sites.node import GRACE_S, Layout, ReplicatedNode
+from .sites.node import GRACE_S, Layout
 from .sites.restarted_agents import RESTARTED_AGENT_SCENARIOS
 from .sites.scenarios import SITE_SCENARIOS
 from .sites.stale_sentinels import STALE_SENTINEL_SCENARIOS
@@ -46,7 +41,8 @@ EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_S
                   **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS, **REPLACEMENT_SCENARIOS,
                   **COHORT_SCENARIOS, **LEASE_SCENARIOS, **APPLICATION_SCENARIOS, **UPKEEP_SCENARIOS,
                   **FORMER_MASTER_SCENARIOS, **STALE_SENTINEL_SCENARIOS, **RESTARTED_AGENT_SCENARIOS, **UNSEEN_REPLICA_SCENARIOS,
-                  **EARLY_ADDRESS_SCENARIOS, **EMPTIED_SCENARIOS, **STANDBY_SCENARIOS}
+                  **EARLY_ADDRESS_SCENARIOS, **EMPTIED_SCENARIOS, **STANDBY_SCENARIOS, **CHANGING_REPLICA_SCENARIOS,
+                  **COST_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
@@ -71,9 +67,8 @@ UNDER_HOLDERS = {"max_ttl_s": 30.0, "grace_s": 12.0, "cluster_timeout_s": 15, "t
                  "worker_options": ["--long-percent", "0", "--hold-max", "300ms", "--wait-max", "10s"]}
 # Half of the requests are for free locks, so each worker shows whether it can get one.
 UPKEEP = {"workers": [(3, 50)] * 4, "worker_options": ["--long-percent", "0", "--hold-max", "300ms", "--wait-max", "2s"]}
-# The manual's replica settings. The control lets clients trust the master's own count of its replicas.
-WITH_PROOF = Layout(1, 2, max_lag_s=10, by_address=True)
-WITHOUT_PROOF = replace(WITH_PROOF, replica_proof=False)
+BEHIND_ADDRESS, SINGLE_SERVER = Layout(2, by_address=True), Layout(0, spares=1, by_address=True)
+ON_TWO_SITES = {"grace_s": GRACE_S, "workers": [(3, 0)] * 4, "worker_options": HOLDING}
 # The default grace. The locks are so few that the successor's clients nearly always hold them.
 ACROSS_A_HANG = {"max_ttl_s": 4.0, "grace_s": 12.0, "locks": ("stock-1", "stock-2"), "workers": [(3, 0)] * 4,
                  "worker_options": UPKEEP["worker_options"]}
@@ -105,7 +100,7 @@ LOST_LOCKS = {
     "standby": ("a lagging PostgreSQL standby is promoted",
                 {"scenarios": list(STANDBY_SCENARIOS), "rounds": 3, "database": "postgresql", "near": True, **losing_locks(8)}),
     "sentinel": ("the agents restart during a Sentinel failover",
-                 {"scenarios": list(RESTARTED_AGENT_SCENARIOS), "layout": Layout(1, 2, max_lag_s=10, down_after_s=5),
+                 {"scenarios": list(RESTARTED_AGENT_SCENARIOS), "layout": Layout(2, down_after_s=5),
                   "grace_s": 12.0, **losing_locks(12)}),
 }
 
@@ -125,7 +120,7 @@ class Series:
     slots: int = 0           # the nodes are so many slots of a Redis Cluster
     shards: int = 3          # of that cluster, unless it needs more for the slots
     cluster_timeout_s: int = NODE_TIMEOUT_S
-    needs_replica: bool = False  # each master has one replica, and min-replicas-to-write 1
+    needs_replica: bool = False  # each master has one replica
     gapless: bool = False    # the first worker must get its free locks all the time
     layout: Layout | None = None  # the only node has replicas, and usually Sentinels
     only_processes: bool = False  # the downtime of the nodes must be exact
@@ -143,15 +138,19 @@ class Series:
     max_ttl_s: float = Settings.max_ttl_s
     grace_s: float = Settings.grace_s
     ttls: tuple = (1,)       # the client processes take turns with these multiples of the usual ttl
-    # For each client process: its number of threads, and how often a thread uses its own lock, in percent. Empty: the
-    # values of settings.py.
+    # For each client process: its threads, and how often one uses its own lock, in percent. Empty: as in settings.py.
     workers: list = field(default_factory=list)
     locks: tuple = ()        # the names that the workers share; empty: those of settings.py
     cohorts: list = field(default_factory=list)  # options that let workers pass leases, which the series must then prove
-    # The index of the worker that competes with the cohorts.
-    single_waiter: int | None = None
+    single_waiter: int | None = None  # the index of the worker that competes with the cohorts
     overload: str = ""  # what the clients must do under overload: progress or collapse
     load: str = ""  # many locks or holders: flood or readers
+
+
+def unproven(name: str, title: str, scenario: str, layout: Layout, **options: object) -> Series:
+    """Returns the control of a scenario in which only the replica proof prevents an overlap."""
+    return Series(f"unproven-{name}", f"replica_proof=off: {title}", "overlaps", [scenario],
+                  layout=replace(layout, replica_proof=False), **options)
 
 
 LOAD_FAULTS = ["all-empty", "restart-empty-two", "partition-client", "client-killed"]
@@ -180,29 +179,36 @@ ALL = [
            LOAD_FAULTS, load="readers", **MANY_READERS),
     Series("sentinel", "guarded and fenced, every node a master behind Sentinels", "clean", list(SENTINEL_SCENARIOS),
            sentinels=True),
-    Series("sites", "a master with three replicas on two sites, and min-replicas-to-write 2", "clean", list(SITE_SCENARIOS),
-           layout=Layout(min_replicas=2), grace_s=GRACE_S, workers=[(3, 0)] * 4, worker_options=HOLDING),
-    Series("sites-unsafe", "a master with three replicas on two sites, and min-replicas-to-write 1", "overlaps", ["sites-even"],
-           layout=Layout(min_replicas=1), grace_s=GRACE_S, workers=[(3, 0)] * 4, worker_options=HOLDING),
+    Series("sites", "a master with three replicas on two sites", "clean", list(SITE_SCENARIOS), layout=Layout(3), **ON_TWO_SITES),
+    unproven("sites", "each of two sites has a master", "sites-even", Layout(3), **ON_TWO_SITES),
     Series("hung-master", "a master with two replicas hangs, is replaced, and resumes", "clean", ["hung-cut", "hung-uncut"],
-           layout=WITH_PROOF, **ACROSS_A_HANG),
+           layout=BEHIND_ADDRESS, **ACROSS_A_HANG),
     Series("hung-master-agent", "a master behind two agents hangs, is replaced, and resumes", "clean", ["hung-cut"],
-           layout=WITH_PROOF, **ACROSS_A_HANG, **ONE_AGENT_EACH),
-    Series("unproven-cut", "replica_proof=off: a replaced master resumes, cut off from its replicas", "overlaps", ["hung-cut"],
-           layout=WITHOUT_PROOF, **ACROSS_A_HANG),
-    Series("unproven-uncut", "replica_proof=off: a replaced master resumes without any partition", "overlaps", ["hung-uncut"],
-           layout=WITHOUT_PROOF, **ACROSS_A_HANG),
-    Series("unproven-agent", "replica_proof=off: a replaced master resumes behind two agents", "overlaps", ["hung-cut"],
-           layout=WITHOUT_PROOF, **ACROSS_A_HANG, **ONE_AGENT_EACH),
+           layout=BEHIND_ADDRESS, **ACROSS_A_HANG, **ONE_AGENT_EACH),
+    unproven("cut", "a replaced master resumes, cut off from its replicas", "hung-cut", BEHIND_ADDRESS, **ACROSS_A_HANG),
+    unproven("uncut", "a replaced master resumes without any partition", "hung-uncut", BEHIND_ADDRESS, **ACROSS_A_HANG),
+    unproven("agent", "a replaced master resumes behind two agents", "hung-cut", BEHIND_ADDRESS, **ACROSS_A_HANG, **ONE_AGENT_EACH),
+    Series("returning-replica", "a replica returns to a former master", "clean", ["old-snapshot", "alternating-replica"],
+           layout=BEHIND_ADDRESS, **ACROSS_A_HANG),
+    unproven("snapshot", "a replica returns from an old snapshot", "old-snapshot", BEHIND_ADDRESS, **ACROSS_A_HANG),
+    unproven("alternating", "a replica follows two masters in turn", "alternating-replica", BEHIND_ADDRESS, **ACROSS_A_HANG),
+    Series("sync-loop", "one of two replicas never completes its synchronization", "clean", ["sync-loop", "sync-loop-blind"],
+           layout=BEHIND_ADDRESS, max_ttl_s=4.0, grace_s=12.0, **UPKEEP),
+    Series("temporary-replica", "a single server is replaced through a temporary replica, twice", "clean", ["temporary-replica"],
+           rounds=2, layout=SINGLE_SERVER, **ACROSS_A_HANG),
+    unproven("temporary", "a single server is replaced, and keeps running", "temporary-replica", SINGLE_SERVER, **ACROSS_A_HANG),
+    *(Series(f"costs-{count}", f"what maintenance costs behind Sentinel, with {count} replicas", "clean",
+             list(COST_SCENARIOS) if count else WITHOUT_REPLICAS, layout=Layout(count, spares=1, down_after_s=5),
+             **UNDER_HOLDERS | {"workers": [(1, 100), (4, 0)]}) for count in range(4)),
     *(Series(f"agents-{name}", f"locks of agents: {title}", "clean", **options) for name, (title, options) in LOST_LOCKS.items()),
     *(Series(f"plain-agents-{name}", f"locks of agents without the guard: {title}", "overlaps", guard=False, **options)
       for name, (title, options) in LOST_LOCKS.items()),
     Series("agents-address", "locks of agents: a replica is promoted after the address has moved to it", "clean",
-           list(EARLY_ADDRESS_SCENARIOS), layout=WITH_PROOF, grace_s=12.0, **losing_locks(12)),
+           list(EARLY_ADDRESS_SCENARIOS), layout=BEHIND_ADDRESS, grace_s=12.0, **losing_locks(12)),
     Series("agents-cluster", "locks of agents: a slot fails over to a replica that is disconnected or has restarted", "clean",
            list(UNSEEN_REPLICA_SCENARIOS), slots=1, grace_s=12.0, **losing_locks(12)),
     Series("sentinel-minority", "one Sentinel of three is stale, and others are down", "clean", list(STALE_SENTINEL_SCENARIOS),
-           layout=Layout(1, 2, max_lag_s=6, down_after_s=5), max_ttl_s=6.0, grace_s=GRACE_S, ttls=(3,), **UPKEEP),
+           layout=Layout(2, down_after_s=5), max_ttl_s=6.0, grace_s=GRACE_S, ttls=(3,), **UPKEEP),
     Series("names", "guarded and fenced, with a name server that hangs, fails and changes its answers", "clean",
            list(NAME_SCENARIOS), names=True),
     # With this max_ttl, clients verify a node several times while it settles, as they do with the default.
@@ -246,28 +252,31 @@ ALL = [
     Series("leases-failover", "leases survive CLUSTER FAILOVER of the only slot", "clean", ["held-cluster-failover"],
            slots=1, **UNDER_HOLDERS),
     Series("leases-one-shard", "leases survive CLUSTER FAILOVER in a cluster of one shard", "clean", ["held-cluster-failover"],
-           slots=1, shards=1, needs_replica=True, **UNDER_HOLDERS),
+           slots=1, shards=1, **UNDER_HOLDERS),
     Series("leases-crash", "leases on one slot end safely when its master crashes", "clean", ["held-cluster-crash"],
            slots=1, **UNDER_HOLDERS),
     Series("leases-crash-five", "leases on five slots survive the crash of a master", "clean", ["held-cluster-crash"],
            slots=5, **UNDER_HOLDERS),
     *(Series(f"leases-{name}", f"leases on a Sentinel node with {name.replace('-', ' ')} survive a planned failover and {what}",
-             "clean", ["held-planned-failover", other], layout=Layout(1, count, max_lag_s=10, down_after_s=30), **UNDER_HOLDERS)
+             "clean", ["held-planned-failover", other], layout=Layout(count, sync_delay_s=0, down_after_s=30), **UNDER_HOLDERS)
       for name, count, what, other in (("one-replica", 1, "a restart", "held-master-restart"),
                                        ("two-replicas", 2, "a crash", "held-master-crash"))),
     Series("leases-hostname", "leases survive a planned failover of a master that the Sentinels know by hostname", "clean",
-           ["held-planned-failover"], layout=Layout(1, 1, max_lag_s=10, down_after_s=30, by_name=True), **UNDER_HOLDERS),
-    Series("leases-promotion", "leases survive a promotion behind an address, while the former master answers NOREPLICAS",
-           "clean", ["master-abandoned"], layout=WITH_PROOF, **UNDER_HOLDERS | UPKEEP),
+           ["held-planned-failover"], layout=Layout(1, down_after_s=30, by_name=True), **UNDER_HOLDERS),
+    *(Series(f"leases-{name}", f"leases survive a promotion behind an address, while the former master {what}", "clean",
+             ["master-abandoned"], layout=replace(BEHIND_ADDRESS, min_replicas=minimum), **UNDER_HOLDERS | UPKEEP)
+      for name, what, minimum in (("promotion", "accepts writes", 0), ("noreplicas", "answers NOREPLICAS", 1))),
     Series("leases-standby", "leases survive the promotion of a PostgreSQL standby", "clean", ["held-standby"],
            database="postgresql", **UNDER_HOLDERS),
     Series("upkeep", "one node: a planned failover behind its address, and a clock that is set back", "clean",
            ["master-demoted", "clock-corrected"], nodes=1, needs_replica=True, only_processes=True, **UNDER_HOLDERS | UPKEEP),
     Series("upkeep-sentinel", "one Sentinel of three is stale", "clean", ["sentinel-stale"],
-           layout=Layout(1, 1, max_lag_s=6, down_after_s=10), max_ttl_s=6.0, grace_s=GRACE_S, ttls=(3,), **UPKEEP),
+           layout=Layout(1, down_after_s=10), max_ttl_s=6.0, grace_s=GRACE_S, ttls=(3,), **UPKEEP),
     *(Series(kind, f"a table in {name}: crashes, promotion, restored backup, changed durability, cut connections", "clean",
              OF_A_SERVER, database=kind, near=True, worker_options=HOLDING)
       for kind, name in (("postgresql", "PostgreSQL"), ("mariadb", "MariaDB"), ("mysql", "MySQL"))),
+    Series("postgresql-rival", "two hosts of one URL are writable", "clean", ["database-rival"], rounds=2, **ON_A_PAIR),
+    Series("hidden-rival", "no client reaches both writable hosts", "overlaps", ["database-rival-hidden"], rounds=3, **ON_A_PAIR),
     Series("sqlite", "an SQLite file: clients are killed and stopped, a backup is restored", "clean", OF_A_FILE,
            database="sqlite", near=True, worker_options=HOLDING),
     Series("cluster", "one slot of a Redis Cluster: failovers and resharding", "clean", slots=1, worker_options=HOLDING,
@@ -304,165 +313,3 @@ ALL = [
 
 def chosen(ids):
     return [s for s in ALL if s.id in ids] if ids else ALL
-
-
-class Runner:
-    def __init__(self, c, programs, terminal, out, databases=None, place=None):
-        self.c, self.programs, self.terminal, self.out = c, programs, terminal, out
-        self.place = place  # the directory for the files of servers
-        self.databases = databases or {}  # series -> its database, which has not started yet
-
-    async def run(self, series, only, until_us):
-        """Runs one series. Returns its verdict, with the problems that the harness found."""
-        c, directory = self.c, self.out / "series" / series.id
-        directory.mkdir(parents=True)
-        c.begin_series(directory)
-        c.grants = lambda: self.terminal.count(directory)
-        c.reseed(series.id, "workers")
-        c.settings.max_ttl_s, c.settings.grace_s = series.max_ttl_s, series.grace_s
-        nodes = c.nodes
-        c.use_nodes(nodes[:series.nodes])
-        if series.database:
-            c.use_nodes([await DatabaseNode.start(self.databases[series.id], self.programs, c.settings)])
-        if series.slots:
-            c.use_nodes(await start_slots(series.slots, series.shards, not series.guard, series.cluster_timeout_s, c.settings,
-                                          self.place))
-        if series.layout and series.layout.by_address:
-            c.use_nodes([await AddressedNode(series.layout, c.settings, self.place, c.proxy_program).start()])
-        elif series.layout:
-            c.use_nodes([await ReplicatedNode(series.layout, c.settings, self.place).start()])
-        used = c.nodes
-        await self.fresh(series)
-        c.poller.begin(c.events, series.guard, c.nodes)
-        await c.workers.begin(series, directory, c.events)
-        try:
-            await c.ready()
-            await self.wait_grants(directory)
-            await self.pause(series, c.settings.before_s)
-            await self.scenarios(series, only, until_us, directory)
-        finally:
-            c.use_nodes(nodes)
-            ended = await c.workers.finish()
-            for fault in ended:
-                c.problem(fault)
-        if series.load == "flood":
-            await wait_until_delivered(used, len(series.workers))
-        await asyncio.sleep(c.settings.max_ttl_s * (2 if series.agents else 1.1))  # an agent's keys may expire late
-        await self.look_for_keys(used)
-        await c.workers.end_agents()
-        await c.poller.stop()
-        if series.database or series.layout:
-            await used[0].end()
-        if series.slots:
-            stop_slots(used)
-        await c.sentinels.stop()
-        c.events.close()
-        verdict = await self.judge(series, directory)
-        if series.cohorts:
-            waiter = None if series.single_waiter is None else f"w{series.single_waiter + 1}"
-            verdict |= check_cohorts(directory, verdict, waiter)
-        elif series.load:
-            verdict |= check_load(directory, verdict, series.load)
-        elif series.old:
-            history = read_history(directory)
-            checked = checks(history, verdict) if series.alike else judged(verdict)
-            verdict["missed"] = [f"{check.title}: {check.seen}" for check in checked if not check.holds]
-            verdict["table"] = table(history, checked) + complaints(directory)
-        if series.overload:
-            verdict |= check_overload(directory, verdict, series.overload == "collapse")
-        if "--redeliver-percent" in series.worker_options:
-            verdict["missed"] = [] if verdict["fails"].get("lost") else ["no second adopter was refused"]
-        if series.gapless:
-            verdict |= check_gaps(directory)
-        return verdict
-
-    async def pause(self, series: Series, usual_s: float) -> None:
-        """Lets the workers run without a fault. Healing a fault also ends the throttle of a flood."""
-        if series.load == "flood":
-            for node in self.c.nodes:
-                await node.tell(THROTTLE)
-            usual_s = FLOOD_PAUSE_S
-        await asyncio.sleep(PAUSE_S if series.overload else usual_s)
-
-    def names(self, series, only):
-        if only:
-            return [n for n in series.scenarios if n in only]
-        every = self.c.settings.long or series.id not in ("guarded", "cohorts")
-        return [n for n in series.scenarios if every or n not in LONG_ONLY]
-
-    async def wait_grants(self, directory):
-        for _ in range(300):
-            self.c.workers.look()
-            if self.terminal.count(directory):
-                return
-            await asyncio.sleep(0.1)
-        said = self.c.workers.running[0].said()
-        raise Broken(f"the workers got no lock within 30 s though nothing is wrong yet; the first one said: {said}")
-
-    async def scenarios(self, series, only, until_us, directory):
-        c = self.c
-        names = self.names(series, only)
-        turn = 0
-        if series.old:
-            until_us = c.now_us() + round(c.settings.old_s * 1e6)
-        while turn < series.rounds or (until_us and c.now_us() < until_us and names):
-            c.reseed("order", turn)
-            for name in c.random.sample(names, len(names)):
-                if until_us and turn >= series.rounds and c.now_us() >= until_us:
-                    break
-                title, body = {**EVERY_SCENARIO, **CONTROLS}[name]
-                c.reseed(name, turn)
-                before = len(c.problems)
-                self.terminal.begin(series, name, directory)
-                c.events.write("scenario", scenario=name, title=title, what="begin")
-                await body(c)
-                await c.ready()
-                c.events.write("scenario", scenario=name, title=title, what="end")
-                await self.pause(series, c.settings.after_s)
-                c.workers.look()
-                self.terminal.end(c.problems[before:])
-            turn += 1
-            # This series has an unsafe client on purpose. It can end as soon as chaos_judge has found two holders at
-            # once.
-            if series.expect == "overlaps" and (await self.judge(series, directory, "--so-far"))["overlaps"]:
-                return
-
-    async def fresh(self, series):
-        """Resets every node to a new one. In a guarded deployment, marks the nodes ready, as an operator would."""
-        c = self.c
-        c.true_clocks()
-        for node in c.nodes:
-            await node.make_new()
-            delay = (0, 0) if series.near else (c.settings.usual_delay_us, c.settings.usual_jitter_us)
-            await node.tell(f"usual {delay[0]} {delay[1]}")
-            if series.needs_replica:
-                await node.require_replica()
-        c.workers.other_urls = ""
-        if series.sentinels:
-            await c.sentinels.start(c.nodes)
-            c.workers.other_urls = c.sentinels.urls(c.nodes)
-        if series.guard:
-            await output([self.programs["redlock"], "--nodes", c.workers.urls(0), "--max-ttl",
-                          f"{round(c.settings.max_ttl_s * 1000)}ms", "--deployment", "chaos", "init", "--force", "--yes"])
-
-    async def look_for_keys(self, nodes):
-        """Checks that no lock is left after all workers have finished and a ttl has passed."""
-        left = []
-        for node in nodes:
-            left += [f"{key} on {node.label}" for key in await node.keys()]
-        self.c.events.write("keys", left=left)
-
-    async def judge(self, series, directory, *options):
-        process = await spawn([self.programs["chaos_judge"], directory, "--expect", series.expect, *options],
-                              stdout=asyncio.subprocess.PIPE, stderr=asyncio.subprocess.PIPE)
-        _, said = await process.communicate()
-        try:
-            verdict = json.loads((directory / "verdict.json").read_text(encoding="utf-8"))
-        except (OSError, ValueError):
-            last = said.decode(errors="replace").strip().splitlines()[-1:] or ["nothing"]
-            raise Broken(f"chaos_judge gave no verdict of {series.id}; it said: {last[0]}") from None
-        # chaos_judge can only report that the proof of a fault is missing. This program also knows why the fault took
-        # no effect. So if it has noted problems itself, they replace those of chaos_judge.
-        verdict["problems"] = self.c.problems or verdict.get("problems", [])
-        verdict["harness_faults"] = self.c.faults
-        return verdict

@@ -12,6 +12,7 @@ sweep_scenarios() { # SEED
   local scenario status=0 from=(--from $(($1 * 1000000))) programs=build/dev/tests/model
   for scenario in '' --{several,ring,lists,agents,libraries,resumes,durable,cluster,one-shard,replicas,isolation,development} \
     --{deletions,restarts,cohorts,adoptions,slow,contention,turns,overload,flood,routine,upkeep} '--'{routine,cluster}' --agents' \
+    '--replicas --'{agents,one-shard} \
     '--restarts --'{ttls,agents,cluster,lists,several}; do
     # shellcheck disable=SC2086  # up to two options
     scripts/sweep --minutes 1 "${from[@]}" $scenario "$programs/sim_run" && continue
@@ -89,11 +90,11 @@ part_chaos-failovers() {
   needs dev chaos_programs
   for series in cluster cluster-one-shard; do in_processes either "$seed" "$series" redis-next; done
   in_processes either 1 plain-cluster redis-next
-  for series in sites upkeep hung-master{,-agent} agents-{sentinel,address,cluster} \
-    leases-{restart,standby,reshard,failover,one-shard,crash,crash-five,promotion}; do
+  for series in sites upkeep hung-master{,-agent} {returning,temporary}-replica sync-loop costs-{0,1,2,3} agents-{sentinel,address,cluster} \
+    leases-{restart,standby,reshard,failover,one-shard,crash,crash-five,promotion,noreplicas}; do
     in_processes either "$seed" "$series"
   done
-  for series in sites-unsafe unproven-agent plain-agents-sentinel; do in_processes either 1 "$series"; done
+  for series in unproven-{sites,agent,alternating,temporary} plain-agents-sentinel; do in_processes either 1 "$series"; done
   for series in upkeep-sentinel sentinel-minority leases-{one-replica,two-replicas,hostname}; do in_processes quiet "$seed" "$series"; done
   in_processes alone "$seed" cluster-five
 }
@@ -104,8 +105,8 @@ part_databases() {
   # The oldest and the newest MySQL; the chaos run uses 8.4.
   for server in mariadb-11 mysql-8.0 mysql-9; do server_tests mariadb "$server"; done
   needs dev chaos_programs
-  for series in restarts-database agents-standby postgresql mariadb sqlite; do in_processes either "$seed" "$series"; done
-  for series in plain-database plain-agents-standby; do in_processes either 1 "$series"; done
+  for series in restarts-database agents-standby postgresql{,-rival} mariadb sqlite; do in_processes either "$seed" "$series"; done
+  for series in plain-database plain-agents-standby hidden-rival; do in_processes either 1 "$series"; done
   if command -v micromamba >/dev/null; then in_processes either "$seed" mysql; else step other chaos-mysql say 'SKIPPED: it needs micromamba'; fi
 }
 part_old-and-new-full() { comparison old-and-new-full --seed "$seed"; }

@@ -9,7 +9,8 @@ MAX_GAP_US = 1_000_000
 
 
 def events(path: Path, kind: str) -> list[dict[str, Any]]:
-    lines = path.read_text(encoding="utf-8").split("\n")[:-1]
+    """Parses no other lines, because the relays of network.py stand still meanwhile."""
+    lines = (line for line in path.read_text(encoding="utf-8").split("\n")[:-1] if f'"{kind}"' in line)
     return [event for event in map(json.loads, lines) if event["e"] == kind]
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from shared.processes import Failed
-from shared.redis_cluster import HOST, Cluster, Server, wait_until
+from shared.redis_cluster import HOST, Cluster, Server
 
 from ..child import Broken
 from ..resp import Redis, RedisError
@@ -62,11 +62,6 @@ class Slot:
 
     async def make_new(self) -> None:
         """Does nothing: each series has a new cluster."""
-
-    async def require_replica(self) -> None:
-        for connection in self._lines.values():
-            await connection.call("CONFIG", "SET", "min-replicas-to-write", 1)
-        await blocking(wait_until, lambda: self.master.call("DEL", self.key("chaos:probe")) == 0, "the master accepts writes")
 
     async def tell(self, command: str) -> None:
         """Does nothing: the network has the usual delay from the start."""

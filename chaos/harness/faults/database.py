@@ -35,6 +35,33 @@ async def database_promoted(c: Any, f: Any, down_s: float = 0) -> AsyncIterator[
     await node.move(replica)
 
 
+@fault("database_rival", "a standby is promoted while the primary keeps running, and half of the clients reach only the standby")
+async def database_rival(c: Any, f: Any, hidden: bool = False) -> AsyncIterator[None]:
+    """With `hidden`, the other half reaches only the former primary, so that no client can see both."""
+    (node,) = f.nodes
+    former, successor = node.database, await node.database.replica()
+    listeners = range(c.settings.listeners)
+    for listener in listeners[::2] if hidden else ():
+        await node.spare.tell("refuse", listener)
+    await node.spare.tell(f"move 127.0.0.1:{successor.port}")
+    await c.sleep(3)  # clients connect to the standby
+    await successor.promote()
+    for listener in listeners[1::2]:
+        await node.proxy.tell("refuse", listener)
+        await node.proxy.tell("reset", listener)
+    node.switch(successor)
+    before = await node.versions()
+    try:
+        yield
+        writable = [await server.sql("SHOW transaction_read_only") for server in (former, successor)] == ["off", "off"]
+        granted = await node.versions() > before
+        f.prove(writable and granted, f"both are writable: {writable}, the successor granted locks: {granted}")
+    finally:
+        await former.end()
+        for proxy in (node.proxy, node.spare):
+            await proxy.tell("heal")
+
+
 @fault("database_restored", "the tables are replaced by a backup of a while ago")
 async def database_restored(c: Any, f: Any) -> AsyncIterator[None]:
     (node,) = f.nodes
@@ -77,6 +104,14 @@ def crash_without_durability(title: str, ttls: float) -> tuple[str, Any]:
     return title, body
 
 
+def two_primaries(title: str, hidden: bool) -> tuple[str, Any]:
+    async def body(c: Any) -> None:
+        async with database_rival(c, c.nodes, hidden=hidden):
+            await asyncio.sleep(c.settings.grace_s + 4 * c.settings.max_ttl_s)  # well beyond the quarantine
+
+    return title, body
+
+
 DATABASE_SCENARIOS = {
     "database-killed": lasting("the server is killed and comes back at once", database_killed, 0),
     "database-promoted": lasting("a replica that lags takes the place of the server", database_promoted, 0.5),
@@ -89,3 +124,16 @@ DATABASE_SCENARIOS = {
 }
 OF_A_FILE = ["database-restored", "client-killed", "client-stopped"]
 OF_A_SERVER = [*DATABASE_SCENARIOS, "client-killed", "client-stopped"]
+# These need a URL with two hosts.
+DATABASE_SCENARIOS |= {
+    "database-rival": two_primaries("both hosts of the URL are writable", hidden=False),
+    "database-rival-hidden": two_primaries("both hosts are writable, and each client reaches only one", hidden=True),
+}
+# The grace leaves a client time to ask the other host. The locks are so few that they are nearly always held.
+ON_A_PAIR = {
+    "database": "postgresql-pair",
+    "near": True,
+    "grace_s": 6.0,
+    "locks": ("stock-1", "stock-2"),
+    "workers": [(3, 0)] * 4,
+}

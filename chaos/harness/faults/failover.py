@@ -46,6 +46,19 @@ async def failover(c, f):
     yield
 
 
+@fault("master_retired", "the master is stopped for good, its only replica is promoted, and the address moves")
+async def master_retired(c: Any, f: Any) -> AsyncIterator[None]:
+    (node,) = f.nodes
+    await node.put_probe(f.id)
+    await node.wait_replicated(f.id)
+    await node.master.kill()
+    await node.replica.redis.call("REPLICAOF", "NO", "ONE")
+    await node.move()
+    facts = await node.master.redis.info("replication")
+    f.prove(facts["role"] == "master", f"{node.master.name} is a {facts['role']} with {facts['connected_slaves']} replicas")
+    yield
+
+
 @fault("failover_keeping_connections", "FAILOVER; the address follows later and only for new connections, as with DNS")
 async def failover_keeping_connections(c: Any, f: Any, lag_s: float) -> AsyncIterator[None]:
     (node,) = f.nodes

@@ -22,12 +22,9 @@ class DatabaseNode:
         self.state: tuple[str, str] | None = None
         self._redlock = [programs["redlock"], "--max-ttl", f"{round(settings.max_ttl_s * 1000)}ms", "--deployment", "chaos"]
 
-    @classmethod
-    async def start(cls, database: Database, programs: dict[str, Any], settings: Any) -> "DatabaseNode":
-        node = cls(database, programs, settings)
-        await database.create()
-        await node.proxy.start()
-        return node
+    async def create(self) -> None:
+        await self.database.create()
+        await self.proxy.start()
 
     async def end(self) -> None:
         await self.proxy.end()

@@ -165,7 +165,7 @@ async def find_database(kind: str, directory: Path, root: Path) -> Database:
     """Returns a database that has not started yet. A server that is first on PATH is preferred to Debian's."""
     if kind == "sqlite":
         return SQLite(directory)
-    if kind == "postgresql":
+    if kind in ("postgresql", "postgresql-pair"):
         # With mmap, a killed server leaves nothing in /dev/shm.
         server = databases.PostgreSQL(directory, "--wal_writer_delay=10s", "--dynamic_shared_memory_type=mmap")
         server.authentication = "trust"  # clients reconnect all the time

@@ -5,6 +5,7 @@ import asyncio
 from ..child import Broken
 from ..proxy import Proxy
 from ..resp import Redis, RedisError
+from .replication import RECORD, lacks_replicas
 
 PROBE = "chaos:probe"  # a key of the harness: shows whether a server has lost its data
 
@@ -48,7 +49,6 @@ class Node:
         """Resets the node to an unused state, whatever earlier tests did to it."""
         self.cut = False
         for server in self.servers:
-            await server.redis.call("CONFIG", "SET", "min-replicas-to-write", 0)
             await server.redis.call("REPLICAOF", "NO", "ONE")
             await server.redis.call("FLUSHALL")
         self.master, self.replica = self.servers
@@ -64,7 +64,7 @@ class Node:
             return "down", "master"
         watch = self._watch.setdefault(server.name, Redis(server.host, server.port))
         try:
-            info, marks = await watch.pipeline(["INFO", "everything"], ["MGET", "redlock:guard", "redlock:settling"],
+            info, marks = await watch.pipeline(["INFO", "everything"], ["MGET", "redlock:guard", "redlock:settling", RECORD],
                                                timeout=2)
         except OSError:
             return "down", "master"
@@ -74,10 +74,10 @@ class Node:
         role = "master" if facts.get("role") == "master" else "replica"
         if self.cut:
             return "cut", role
-        mark, settling = marks
+        mark, settling, record = marks
         marked = mark is not None and facts["run_id"][:32] in mark and facts["master_replid"][:32] in mark
         evicts = facts["maxmemory"] != "0" and facts["maxmemory_policy"] != "noeviction"
-        if guard and (not marked or settling is not None or evicts):
+        if guard and (not marked or settling is not None or evicts or lacks_replicas(facts, record)):
             return "settling", role
         return "up", role
 
@@ -117,12 +117,17 @@ class Node:
         await self.attach()
         await self.put_probe("attached")
         await self.wait_replicated("attached")
-        for server in self.servers:
-            await server.redis.call("CONFIG", "SET", "min-replicas-to-write", 1)
 
     async def detach(self):
         await self.replica.redis.call("REPLICAOF", "NO", "ONE")
         await self.replica.redis.call("FLUSHALL")
+
+    async def restart_spare(self) -> None:
+        """Starts the server that has been killed again, empty and without a master."""
+        self.replica.forget()
+        self.replica.configure()
+        await self.replica.start()
+        await self.replica.wait_up()
 
     async def hand_over(self):
         """Runs a coordinated FAILOVER to the replica, and then lets the node's address lead to it."""

@@ -58,6 +58,7 @@ CORRECT = Config()
 class Result:
     code: int
     out: str
+    err: str
     summary: str
 
 
@@ -70,7 +71,7 @@ async def redlock(c: Any, *args: str, config: Config = CORRECT) -> Result:
         await end(process)
         raise Broken(f"{command} did not exit within {COMMAND_TIMEOUT_S} s") from None
     reason = f": {' '.join((err or out).decode().split())[-400:]}" if process.returncode else ""
-    return Result(process.returncode, out.decode(), f"{command} exited with {process.returncode}{reason}")
+    return Result(process.returncode, out.decode(), err.decode(), f"{command} exited with {process.returncode}{reason}")
 
 
 class Claims:

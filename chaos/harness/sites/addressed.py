@@ -49,9 +49,6 @@ class AddressedNode(ReplicatedNode):
     async def look(self, guard: bool) -> tuple[str, str]:
         return ("stopped", "master") if self.master is self.hung else await super().look(guard)
 
-    def replicas(self) -> list[SiteServer]:
-        return [server for server in self.group if server is not self.master]
-
     async def promote(self, successor: SiteServer) -> None:
         """Makes the other replicas follow it. Neither the former master nor the address learns of that."""
         others = [server for server in self.replicas() if server is not successor]
@@ -65,3 +62,9 @@ class AddressedNode(ReplicatedNode):
 
     async def lead_to_master(self, proxy: Proxy) -> None:
         await proxy.tell(f"move {HOST}:{self.master.port}")
+
+    async def move_clients(self, *proxies: Proxy) -> None:
+        """Also closes their connections."""
+        for proxy in proxies:
+            await self.lead_to_master(proxy)
+            await proxy.tell("reset")

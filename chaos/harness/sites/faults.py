@@ -18,11 +18,6 @@ async def accepts_writes(server: SiteServer) -> bool:
     return bool(await server.redis.pipeline(["SET", PROBE, server.name]) == ["OK"])
 
 
-async def refuses_without_replicas(server: SiteServer) -> bool:
-    (reply,) = await server.redis.pipeline(["SET", PROBE, server.name])
-    return str(reply).startswith("NOREPLICAS")
-
-
 async def run_id(server: SiteServer) -> str:
     return str((await server.redis.info("server"))["run_id"])
 
@@ -71,12 +66,12 @@ async def master_restart(c: Any, f: Any) -> AsyncIterator[None]:
     await node.wait_healthy()
 
 
-@fault("master_crash", "a master is killed, the Sentinels replace it after a second, and it returns as a replica")
-async def master_crash(c: Any, f: Any) -> AsyncIterator[None]:
+@fault("master_crash", "a master is killed, the Sentinels replace it, and it returns as a replica")
+async def master_crash(c: Any, f: Any, down_after_s: int = CRASH_DOWN_AFTER_S) -> AsyncIterator[None]:
     (node,) = f.nodes
     old, old_id, began_us = node.master, await run_id(node.master), c.now_us()
     old.kill()
-    await set_down_after(node, CRASH_DOWN_AFTER_S)
+    await set_down_after(node, down_after_s)
     await wait_successor(c, f, old_id, began_us)
     await set_down_after(node, node.layout.down_after_s)
     yield

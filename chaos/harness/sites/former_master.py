@@ -1,7 +1,7 @@
 """A replica is promoted, and nobody tells the former master, which some clients still reach.
 
-A master that resumes after a hang takes the acknowledgements in its socket buffers for new ones, and accepts writes. If it is cut
-off from its replicas, that lasts for min-replicas-max-lag. Otherwise it only serves the requests that were waiting."""
+It keeps accepting writes. If it resumes after a hang, it also takes the acknowledgements in its socket buffers for new ones, and so
+reports replicas without any lag."""
 
 import asyncio
 import functools
@@ -21,15 +21,14 @@ from ..operations.leases import Body, with_ttl
 from ..operations.line_client import LineClient, line_client
 from ..operations.upkeep import RECOVERY_S, expect_grants
 from ..resp import Redis
-from .addressed import LATE_LISTENER, AddressedNode
-from .faults import accepts_writes, refuses_without_replicas
+from .addressed import LATE_LISTENER
+from .faults import accepts_writes
 from .node import SiteServer
 
 HELD_LOCK = "held"  # no worker uses it, so it is free on the former master
 ACKNOWLEDGEMENTS_S = 2.5  # replicas send one each second
 ARRIVAL_S = 0.3  # for a request to reach the server's socket; less than the node timeout
-# In one of ten cases, Redis recounts its good replicas before it reads any request. Such a hang tests too little.
-MAX_HANGS = 5
+RESUMED_S = 12  # longer than any proof lasts
 
 
 @fault("master_hangs", "SIGSTOP: a master with replicas hangs, while their acknowledgements pile up in its sockets")
@@ -48,7 +47,7 @@ async def master_hangs(c: Any, f: Any) -> AsyncIterator[None]:
         node.hung = None
 
 
-@fault("promotion", "a replica is promoted and the other one follows it; the former master is not told")
+@fault("promotion", "a replica is promoted and the others follow it; the former master is not told")
 async def promotion(c: Any, f: Any) -> AsyncIterator[None]:
     (node,) = f.nodes
     await node.promote(c.random.choice(node.replicas()))
@@ -57,15 +56,18 @@ async def promotion(c: Any, f: Any) -> AsyncIterator[None]:
     yield
 
 
-@fault("former_master_stays", "a former master answers NOREPLICAS and keeps its connections, while the address moves on")
+@fault("former_master_stays", "a former master keeps its role and its connections, while the address moves on")
 async def former_master_stays(c: Any, f: Any, former: SiteServer) -> AsyncIterator[None]:
     (node,) = f.nodes
     clients = sum((await node.late.tell("counters"))["connections"])
     await node.lead_to_master(node.early)
     await node.lead_to_master(node.late)
     yield
-    refuses = await refuses_without_replicas(former)
-    f.prove(refuses and clients > 0, f"{former.name} had {clients} late connections; NOREPLICAS at the end: {refuses}")
+    writes = await accepts_writes(former)
+    f.prove(
+        writes == (node.layout.min_replicas == 0) and clients > 0,
+        f"{former.name} had {clients} late connections, and {'accepts' if writes else 'refuses'} writes at the end",
+    )
     node.network.heal()
     await node.attach(former)
     await node.wait_healthy()
@@ -93,8 +95,8 @@ async def try_as_new_client(c: Any) -> None:
             await client.gets(HELD_LOCK)
 
 
-async def hang_once(c: Any, node: AddressedNode, is_cut: bool) -> bool:
-    """Returns whether the former master accepted a write that was waiting when it resumed."""
+async def hang(c: Any, is_cut: bool) -> None:
+    (node,) = c.nodes
     former, ttl = node.master, duration(c.settings.max_ttl_s)
     async with idle_clients(c) as idle, AsyncExitStack() as stack:
         probe = Redis(HOST, former.port)
@@ -112,20 +114,17 @@ async def hang_once(c: Any, node: AddressedNode, is_cut: bool) -> bool:
             write = probe.pipeline(["SET", PROBE, former.name])
             waiting = asyncio.gather(write, *(client.gets(HELD_LOCK) for client in idle), try_as_new_client(c))
             await asyncio.sleep(ARRIVAL_S)
-        until_us = c.now_us() + ((node.layout.max_lag_s if is_cut else 0) + 2) * 10**6
-        accepted = (await waiting)[0] == ["OK"]
-        if is_cut and not await poll_async(lambda: accepts_writes(former), node.layout.max_lag_s / 2):
-            c.problem(f"{former.name} accepted no writes after it had resumed")
+        until_us = c.now_us() + (RESUMED_S if is_cut else 2) * 10**6
+        if (await waiting)[0] != ["OK"]:
+            c.problem(f"{former.name} refused the write that was waiting when it resumed")
         while c.now_us() < until_us:
             await asyncio.gather(*(client.gets(HELD_LOCK) for client in idle), try_as_new_client(c), asyncio.sleep(0.5))
-        await poll_async(lambda: refuses_without_replicas(former), node.layout.max_lag_s)
 
         async with former_master_stays(c, [node], former=former):
             await expect_grants(c, "after the address had moved")
             await stack.aclose()
             for client in idle:
                 await expect_released_lock(c, client)
-    return bool(accepted)
 
 
 async def expect_released_lock(c: Any, client: LineClient) -> None:
@@ -135,14 +134,6 @@ async def expect_released_lock(c: Any, client: LineClient) -> None:
             c.problem(f"the idle client did not get the released lock within {RECOVERY_S} s")
             return
         await asyncio.sleep(0.2)
-
-
-async def hang(c: Any, is_cut: bool) -> None:
-    (node,) = c.nodes
-    for _ in range(MAX_HANGS):
-        if await hang_once(c, node, is_cut) or is_cut:
-            return
-    c.problem(f"in {MAX_HANGS} hangs, no former master accepted a waiting write")
 
 
 async def abandon(c: Any) -> None:

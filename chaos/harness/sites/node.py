@@ -13,23 +13,27 @@ from shared.redis_server import RedisServer
 
 from ..child import Broken
 from ..cluster.network import Network, user_of
-from ..resp import Redis
+from ..nodes.replication import RECORD, followers, lacks_replicas
+from ..resp import Redis, RedisError
 
 REPLICAS, SENTINELS = 3, 3
 MASTER_NAME = "locks"
-GRACE_S = 8.0  # the manual's minimum, which covers the usual lag of a layout
+GRACE_S = 8.0  # the manual's minimum
 TIMEOUT_S = 90  # for Sentinels, which may need several elections
 
 
 @dataclass(frozen=True)
 class Layout:
-    min_replicas: int
+    """By default, the servers have Redis's default settings, except that they save no snapshots by themselves."""
+
     replicas: int = REPLICAS
-    max_lag_s: int = 3
+    spares: int = 0  # servers that only a scenario starts
+    min_replicas: int = 0  # min-replicas-to-write
+    sync_delay_s: int = 5  # repl-diskless-sync-delay; the manual's Sentinel configuration has 0
     down_after_s: int = 3
     by_name: bool = False  # the Sentinels monitor the first master by its hostname
     by_address: bool = False  # there are no Sentinels, and clients know one address (addressed.py)
-    replica_proof: bool = True  # only a node with an address can turn it off
+    replica_proof: bool = True
 
 
 class SiteServer(Server):
@@ -39,11 +43,19 @@ class SiteServer(Server):
         super().__init__("redis-server", directory, [], "")
         self._is_sentinel = is_sentinel
         self.role: list[str] = []  # the settings that make it a replica
+        self.snapshot = b""  # for the next start
         self.redis = Redis(HOST, self.port)
+
+    async def take_snapshot(self) -> bytes:
+        await self.redis.call("SAVE")
+        return (self.directory / "dump.rdb").read_bytes()
 
     def server_line(self) -> list[str]:
         self.directory.mkdir(parents=True, exist_ok=True)
         (self.directory / "dump.rdb").unlink(missing_ok=True)  # a replica stores its first copy there
+        if self.snapshot:
+            (self.directory / "dump.rdb").write_bytes(self.snapshot)
+        self.snapshot = b""
         announce = "sentinel announce" if self._is_sentinel else "replica-announce"
         lines = [f"bind {HOST}", f"port {self.port}", f'dir "{self.directory}"', *self.settings, *self.role]
         lines += [f"{announce}-ip {HOST}", f"{announce}-port {self.announced_port}"]
@@ -68,20 +80,18 @@ class ReplicatedNode:
     def __init__(self, layout: Layout, settings: Any, place: Path) -> None:
         directory = Path(tempfile.mkdtemp(prefix="sites-", dir=place))
         self.layout = layout
-        self.group = [SiteServer(directory / f"server-{i + 1}", False) for i in range(layout.replicas + 1)]
+        servers = [SiteServer(directory / f"server-{i + 1}", False) for i in range(1 + layout.replicas + layout.spares)]
+        self.group, self.spares = servers[: layout.replicas + 1], servers[layout.replicas + 1 :]
         self.sentinels = [SiteServer(directory / f"sentinel-{i + 1}", True) for i in range(SENTINELS)]
-        self.network = Network([*self.group, *self.sentinels], settings.listeners, settings.usual_delay_us / 1e6)
+        self.network = Network([*servers, *self.sentinels], settings.listeners, settings.usual_delay_us / 1e6)
         self.master = self.group[0]
         self.state = None
 
     async def start(self) -> "ReplicatedNode":
         address = f"{'localhost' if self.layout.by_name else HOST} {self.master.announced_port}"
-        for server in self.group:
-            server.settings += ['save ""', "repl-diskless-sync-delay 0"]
-            server.settings += [
-                f"min-replicas-to-write {self.layout.min_replicas}",
-                f"min-replicas-max-lag {self.layout.max_lag_s}",
-            ]
+        for server in (*self.group, *self.spares):
+            server.settings += ['save ""', f"min-replicas-to-write {self.layout.min_replicas}"]
+            server.settings += [f"repl-diskless-sync-delay {self.layout.sync_delay_s}"]
         for sentinel in self.sentinels:
             if self.layout.by_name:
                 sentinel.settings += ["sentinel resolve-hostnames yes", "sentinel announce-hostnames yes"]
@@ -90,14 +100,28 @@ class ReplicatedNode:
                 f"sentinel down-after-milliseconds {MASTER_NAME} {self.layout.down_after_s * 1000}",
                 f"sentinel failover-timeout {MASTER_NAME} 5000",
             ]
-        for server in (*self.group, *self.sentinels):
+        for server in (*self.group, *self.spares, *self.sentinels):
             await self.network.route(server.name, server.announced_port, server.port)
+        for server in (*self.group, *self.sentinels):
             await self.start_server(server)
         await self.wait_healthy()
         return self
 
+    def replicas(self) -> list[SiteServer]:
+        return [server for server in self.group if server is not self.master]
+
+    async def add_replica(self) -> SiteServer:
+        self.group.append(server := self.spares.pop())
+        await self.start_server(server)
+        return server
+
+    def remove(self, server: SiteServer) -> None:
+        server.kill()
+        self.group.remove(server)
+        self.spares.append(server)
+
     async def start_server(self, server: SiteServer) -> None:
-        """Starts it without data. A server other than the master becomes its replica."""
+        """Starts it without data, unless it has a snapshot. A server other than the master becomes its replica."""
         is_replica = server in self.group and server is not self.master
         server.role = [f"replicaof {HOST} {self.master.announced_port}"] if is_replica else []
         server.start()
@@ -105,7 +129,7 @@ class ReplicatedNode:
 
     async def end(self) -> None:
         self.network.close()
-        for server in (*self.sentinels, *self.group):
+        for server in (*self.sentinels, *self.group, *self.spares):
             server.redis.close()
             server.kill()
 
@@ -126,16 +150,21 @@ class ReplicatedNode:
                 return False
             for sentinel in self.sentinels:
                 facts = await sentinel.watched()
-                known = int(facts["num-slaves"]), int(facts["num-other-sentinels"])
-                if facts["flags"] != "master" or known != (self.layout.replicas, SENTINELS - 1):
+                knows_replicas = int(facts["num-slaves"]) >= len(self.replicas())  # it may also take a backup for one
+                if facts["flags"] != "master" or not knows_replicas or int(facts["num-other-sentinels"]) != SENTINELS - 1:
                     return False
-            return bool((await self.master.redis.info("replication")).get("min_slaves_good_slaves") == str(self.layout.replicas))
+            return await self.is_followed_by_all()
         except OSError:  # a Sentinel disconnects the clients of a server that it reconfigures
             return False
 
+    async def is_followed_by_all(self) -> bool:
+        links = [(await server.redis.info("replication")).get("master_link_status") for server in self.replicas()]
+        return set(links) <= {"up"} and followers(await self.master.redis.info("replication")) == len(links)
+
     def url(self, listener: int) -> str:
         user, hosts = user_of(listener), ",".join(sentinel.address for sentinel in self.sentinels)
-        return f"redis+sentinel://{user}:any@{hosts}/{MASTER_NAME}?sentinel_user={user}&sentinel_password=any"
+        proof = "" if self.layout.replica_proof else "&replica_proof=off"
+        return f"redis+sentinel://{user}:any@{hosts}/{MASTER_NAME}?sentinel_user={user}&sentinel_password=any{proof}"
 
     async def keys(self) -> list[str]:
         return list(await self.master.redis.call("KEYS", "lock:*"))
@@ -149,9 +178,9 @@ class ReplicatedNode:
     async def look(self, guard: bool) -> tuple[str, str]:
         try:
             facts = await self.master.redis.info("replication")
-            mark, settling = await self.master.redis.call("MGET", "redlock:guard", "redlock:settling")
-        except OSError:
+            mark, settling, record = await self.master.redis.call("MGET", "redlock:guard", "redlock:settling", RECORD)
+        except (OSError, RedisError):  # such as LOADING
             return "down", "master"
-        if int(facts.get("min_slaves_good_slaves", 0)) < self.layout.min_replicas:
+        if lacks_replicas(facts, record) or followers(facts) < self.layout.min_replicas:
             return "cut", "master"
         return "settling" if guard and (settling or facts["master_replid"][:32] not in (mark or "")) else "up", "master"

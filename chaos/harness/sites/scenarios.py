@@ -36,7 +36,7 @@ async def site_split(c: Any, f: Any, east_replicas: int) -> AsyncIterator[None]:
         for site, master, followers in (("east", old, east_replicas), ("west", node.master, REPLICAS - 1 - east_replicas)):
             role, writes = (await master.redis.info("replication"))["role"], await accepts_writes(master)
             f.prove(
-                role == "master" and writes == (followers >= node.layout.min_replicas),
+                role == "master" and writes,
                 f"{master.name} in the {site} is a {role} with {followers} of the replicas, "
                 f"and {'accepts' if writes else 'refuses'} writes",
             )
@@ -58,7 +58,7 @@ async def split(c: Any, east_replicas: int) -> None:
         # By then the workers in the west have found their master, and it has finished settling if it can.
         await asyncio.sleep(SENTINEL_POLL_S + c.settings.grace_s + c.settings.max_ttl_s)
         await c.sleep(3 * c.settings.fault_s)
-        if max(east_replicas, REPLICAS - 1 - east_replicas) >= node.layout.min_replicas:
+        if 2 * max(east_replicas, REPLICAS - 1 - east_replicas) >= REPLICAS:
             await expect_grants(c, "on the site that has enough replicas")
     await c.ready()
     await expect_grants(c, "after the sites were reconnected")

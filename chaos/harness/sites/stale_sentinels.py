@@ -15,7 +15,7 @@ from ..operations.faults import CONTENDING, MARK
 from ..operations.leases import Body
 from ..operations.progress import undisturbed
 from ..operations.upkeep import expect_grants
-from .faults import refuses_without_replicas, restart_sentinel
+from .faults import accepts_writes, restart_sentinel
 from .node import MASTER_NAME, TIMEOUT_S, ReplicatedNode, SiteServer
 from .scenarios import SENTINEL_POLL_S
 
@@ -79,8 +79,8 @@ async def sentinel_misses_failover(c: Any, f: Any) -> AsyncIterator[None]:
         if not await poll_async(has_failed_over, TIMEOUT_S, interval=0.2):
             raise Broken(f"the other Sentinels promoted no replica within {TIMEOUT_S} s")
         yield
-        is_named, refuses = await names(first, former), await refuses_without_replicas(former)
-        f.prove(is_named and refuses, f"{first.name} names {former.name} at the end: {is_named}; NOREPLICAS there: {refuses}")
+        is_named, writes = await names(first, former), await accepts_writes(former)
+        f.prove(is_named and writes, f"{first.name} names {former.name} at the end: {is_named}; that accepts writes: {writes}")
     finally:
         node.network.heal()
     await node.wait_healthy()
