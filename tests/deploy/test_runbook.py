@@ -72,6 +72,7 @@ class Runbook(unittest.TestCase):
         self.configure(nodes[4:])
         run("init --reconfigure --yes")
         self.use(nodes[4:])
+        run("init --reconfigure --old-is-off --yes")
 
         for line in (*manual.inline(RUNBOOK, "redlock "), *manual.inline(RUNBOOK, "--")):
             words = set(re.findall(r"(?<=^redlock )\w+|(?<!\S)-[\w-]+", line))

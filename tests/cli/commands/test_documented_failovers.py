@@ -8,9 +8,8 @@ from typing import Any
 from documented_servers import DocumentedSentinelTest, password_of, runbook_step
 from support import main
 
-from shared.redis_cluster import wait_until
+from shared import manual
 from shared.redis_server import HOST
-from shared.resp import RedisError
 
 SLACK = 5  # seconds by which the measured pause may differ
 
@@ -19,11 +18,12 @@ class Failovers(DocumentedSentinelTest):
     def forecast(self) -> Any:
         return {cost["event"]: cost for cost in self.diagnosis()["maintenance"]}["failover"]
 
-    def wait_writable(self) -> None:
-        wait_until(lambda: self.master.call("DEL", "nothing") == 0, "the master accepts writes")
+    def assert_refused(self, reason: str, *arguments: str) -> None:
+        result = self.redlock(*arguments)
+        self.assertNotEqual(result.returncode, 0)
+        self.assert_mentions(result.stderr, reason)
 
     def assert_pause(self, forecast: Any) -> None:
-        self.wait_writable()
         began = time.monotonic()
         self.assert_succeeds(self.start("run", "--wait", "2m", "free", "--", "true"))
         self.assertAlmostEqual(time.monotonic() - began, forecast["pause_ms"] / 1000, delta=SLACK)
@@ -48,7 +48,7 @@ class Failovers(DocumentedSentinelTest):
         self.expect(self.redlock("run", "--try", "held", "--", "true"), 75)
         self.assert_succeeds(holder)
 
-    def test_a_paused_master_accepts_no_write_during_a_planned_failover(self) -> None:
+    def test_a_paused_master_grants_no_lock_during_a_planned_failover(self) -> None:
         (words,) = runbook_step("Restart the servers behind Sentinel", 2, "redis-cli")
         ours = {
             "redis-cli": "redis-cli --user admin",
@@ -60,10 +60,19 @@ class Failovers(DocumentedSentinelTest):
             self.assertIn(placeholder, line)
             line = line.replace(placeholder, value)
         subprocess.run(line, shell=True, check=True, capture_output=True, env=self.env(REDISCLI_AUTH=password_of("admin")))
-        with self.assertRaisesRegex(RedisError, "NOREPLICAS|READONLY"):
-            self.master.call("SET", "late", 1)
+        late = self.redlock("--nodes", self.master.url("locker@"), "run", "--wait", "6s", "late", "--", "true")
+        self.assertNotEqual(late.returncode, 0)
         self.follow_failover()
         self.master.wait_for_replicas(*self.replicas)
+
+    def test_valkeys_coordinated_failover_works(self) -> None:
+        if int(self.master.facts("INFO", "server").get("valkey_version", "0").split(".")[0]) < 9:
+            self.skipTest("a coordinated failover needs Valkey 9")
+        (command,) = manual.inline("docs/operate/sentinel.md", "SENTINEL FAILOVER")
+        self.sentinels[0].call(*command.split())
+        self.follow_failover()
+        self.master.wait_for_replicas(*self.replicas)
+        self.assert_nothing_was_denied()
 
     def test_a_crash_keeps_a_lease_and_costs_what_doctor_forecasts(self) -> None:
         forecast = self.forecast()
@@ -86,11 +95,12 @@ class Failovers(DocumentedSentinelTest):
         self.assert_mentions(forecast["what"], "replica", "former master")
         self.master.kill()
         former = self.follow_failover()
-        self.assert_mentions(self.expect(self.redlock("run", "--wait", "10s", "free", "--", "true"), 69).stderr, "NOREPLICAS")
+        self.assert_refused("0 of 2 replicas", "run", "--wait", "10s", "free", "--", "true")
         former.boot()
+        self.master.wait_for_replicas(former)
         self.assert_pause(forecast)
 
-    def test_only_a_replica_with_its_old_file_revives_the_former_master(self) -> None:
+    def test_a_replica_with_its_old_file_does_not_revive_the_former_master(self) -> None:
         # The Sentinels lose the master as in a partition, while one client still reaches it.
         self.master.call("ACL", "DELUSER", "sentinel")
         former = self.follow_failover()
@@ -101,13 +111,13 @@ class Failovers(DocumentedSentinelTest):
 
         replica.restart()
         self.master.wait_for_replicas(replica)
-        self.assert_mentions(self.expect(self.redlock(*second), 69).stderr, "NOREPLICAS")
+        self.assert_refused("0 of 2 replicas", *second)
 
         replica.kill()
         replica.reset_file()
         replica.boot()
         former.wait_for_replicas(replica)
-        self.expect(self.redlock(*second), 0)
+        self.assert_refused("settling", *second)
         self.assertIsNone(holder.poll())
 
 

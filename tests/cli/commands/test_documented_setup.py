@@ -3,11 +3,18 @@
 import json
 from pathlib import Path
 
-from documented_servers import SERVER, DocumentedSentinelTest, DocumentedServersTest, documented_user, password_of, runbook_step
+from documented_servers import (
+    SERVER,
+    ConfiguredServer,
+    DocumentedSentinelTest,
+    DocumentedServersTest,
+    documented_user,
+    password_of,
+    runbook_step,
+)
 from support import MessageTest, main
 
 from shared import manual
-from shared.redis_cluster import wait_until
 
 NODE = manual.blocks("docs/operate/redis.md")[0].code
 
@@ -24,8 +31,10 @@ class BehindSentinel(DocumentedSentinelTest):
         self.expect(self.redlock("status"), 0)
         report = self.diagnosis()
         self.assertEqual([found["id"] for found in report["findings"] if not found["id"].startswith("version-")], ["few-nodes"])
-        self.assertEqual([cost["event"] for cost in report["maintenance"]], ["restart", "failover"])
-        self.assertNotIn("replica", json.dumps(report["maintenance"]))
+        self.assertEqual([cost["event"] for cost in report["maintenance"]], ["restart", "replica restart", "failover"])
+        restart, replica_restart, failover = report["maintenance"]
+        self.assertNotIn("replica", json.dumps([restart, failover]))
+        self.assert_mentions(replica_restart["what"], "no pause")
 
     def check_finding_and_breaking_locks(self) -> None:
         for name, selection in (("stuck", ["stuck"]), ("task_1", ["--match", "task_*"])):
@@ -89,32 +98,42 @@ class MoveTheOnlyNode(DocumentedServersTest):
     def lock(self) -> str:
         return self.expect(self.redlock("run", "--ttl", "2s", "--wait", "20s", "job", "--", "true"), 0).stderr
 
-    def test_the_new_server_grants_locks_also_after_its_restart(self) -> None:
-        def step(number: int, beginning: str) -> list[list[str]]:
-            return runbook_step("Move the only node", number, beginning)
-
+    def start_pair(self) -> tuple[ConfiguredServer, ConfiguredServer]:
         users = map(documented_user, ("locker", "doctor", "admin", "replica"))
         login = "masteruser replica", f"masterauth {password_of('replica')}"
         configuration = NODE + "\n".join([*users, *login, ""])
         old, new = self.server(configuration), self.server(configuration)
         self.use(old.url("locker@"))
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
 
-        new.call(step(2, "REPLICAOF")[0][0], old.host, old.port)
+        new.call(runbook_step("Move the only node", 2, "REPLICAOF")[0][0], old.host, old.port)
         old.wait_for_replicas(new)
-        for server in (old, new):
-            server.call(*step(2, "CONFIG")[0])
-        self.assertEqual(self.lock(), "")
-        old.call(*step(3, "FAILOVER")[0])
-        wait_until(lambda: old.facts("INFO", "replication").get("master_link_status") == "up", "the roles have changed")
-        for server in (old, new):
-            server.call(*step(3, "CONFIG")[0])
+        self.lock()
+        self.assertIn("redlock:replicas", old.call("KEYS", "redlock:*"))
+        return old, new
+
+    def test_the_new_server_grants_locks_also_after_its_restart(self) -> None:
+        def step(number: int, beginning: str) -> list[list[str]]:
+            return runbook_step("Move the only node", number, beginning)
+
+        old, new = self.start_pair()
+        with self.assertRaises(OSError):  # it closes the connection without a reply
+            old.call(*step(3, "SHUTDOWN")[0])
+        new.call(*step(4, "REPLICAOF")[0])
         self.use(new.url("locker@"))
-        for command in step(5, "CONFIG"):
-            new.call(*command)
-        old.kill()
         self.lock()
         new.restart()
+        self.lock()
+
+    def test_a_master_is_refused_until_its_missing_replica_is_removed_from_the_count(self) -> None:
+        master, replica = self.start_pair()
+        replica.kill()
+        master.wait_for_replicas()
+        (command,) = runbook_step("Add or remove a replica", 2, "redlock")
+        refusal = self.redlock("run", "--try", "--ttl", "2s", "job", "--", "true")
+        self.assertNotEqual(refusal.returncode, 0)
+        self.assert_mentions(refusal.stderr, "0 of 1 replicas", " ".join(command))
+        self.expect(self.redlock(*command[1:], "--yes"), 0)
         self.lock()
 
 

@@ -134,8 +134,8 @@ doctor=$(passwords doctor)
 # SCAN ignores key permissions. `locker` may use it here, since these nodes store no other application's keys.
 cat >"$run_dir/users.acl" <<END
 user default off ~* +@all
-user locker on$locker resetkeys ~lock:* ~redlock:* resetchannels &redlock:line:* -@all +set +get +mget +del +psetex +strlen +getrange +setrange +pttl +pexpire +time +eval +evalsha +type +info +wait +client|id +client|setname +client|kill +publish +hello +subscribe +scan
-user doctor on$doctor resetkeys ~lock:* ~redlock:* resetchannels -@all +get +mget +pttl +type +time +info +scan +config|get +acl|whoami +acl|dryrun
+user locker on$locker resetkeys ~lock:* ~redlock:* resetchannels &redlock:line:* -@all +set +get +mget +del +psetex +strlen +getrange +setrange +pttl +pexpire +time +eval +evalsha +type +info +wait +client|id +client|setname +client|kill +client|list +publish +hello +subscribe +scan
+user doctor on$doctor resetkeys ~lock:* ~redlock:* resetchannels -@all +get +mget +pttl +type +time +info +scan +client|list +config|get +acl|whoami +acl|dryrun
 END
 
 require_manifest

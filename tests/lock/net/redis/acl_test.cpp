@@ -96,7 +96,7 @@ TEST(Acl, TheRuleInTheManualSufficesAndGrantsNothingSuperfluous) {
   options.min_node_timeout = 1000ms;
   options.connect_timeout = 20s;
   auto other = options;
-  const auto ready = admin::init(options);
+  const auto ready = admin::init(options, {.force = true});
   ASSERT_TRUE(ready && ready->done);
   // A new server has none of the client's scripts in its cache. The rule must permit the client to send them.
   {
@@ -191,7 +191,9 @@ TEST(Acl, TheRuleInTheManualSufficesAndGrantsNothingSuperfluous) {
   for (const auto& command : commands) {
     if (command == "client|kill") {
       EXPECT_TRUE(locker.may({"CLIENT", "KILL", "ID", "999999"}));
-    } else if (command == "wait") {  // clients send it only to masters with replicas
+    } else if (command == "client|list") {  // clients send this and the next only to masters with replicas
+      EXPECT_TRUE(locker.may({"CLIENT", "LIST", "TYPE", "replica"}));
+    } else if (command == "wait") {
       EXPECT_TRUE(locker.may({"WAIT", "0", "1"}));
     } else if (!command.ends_with("range") || !server_is_before(7, 0)) {
       EXPECT_TRUE(was_called(called, command)) << command << " is not needed";
@@ -259,8 +261,8 @@ TEST(Acl, TheDoctorsRuleSufficesAndAllowsNoChange) {
 
   std::string called;
   for (int i = 0; i < 3; ++i) called += servers[i].command({"INFO", "commandstats"});
-  for (const auto& command : granted(rule))
-    EXPECT_TRUE(was_called(called, command)) << command << " is not needed";
+  for (const auto& command : granted(rule))  // only masters with replicas get CLIENT LIST
+    EXPECT_TRUE(was_called(called, command) || command == "client|list") << command << " is not needed";
   User doctor(servers[0], "doctor", "choose-another");
   EXPECT_TRUE(doctor.may({"ACL", "WHOAMI"}));
   for (const auto& words : std::vector<std::vector<std::string>>{{"ACL", "SETUSER", "doctor", "+@all"},
