@@ -17,6 +17,7 @@
 #include "redlock/detached.h"
 #include "redlock/error.h"
 #include "redlock/export.h"
+#include "redlock/lease_result.h"
 #include "redlock/result.h"
 #include "redlock/token.h"
 

@@ -8,10 +8,8 @@
 //   ... work; stop when lease->lost() fires ...
 //   lease->release();  // waits for the nodes, unlike the destructor
 //
-// Always store the result of an acquisition. A temporary releases its lock at the end of the expression:
-//
-//   if (auto lease = manager->try_acquire("report")) run_report();  // runs under the lock
-//   if (manager->try_acquire("report")) run_report();               // WRONG: runs without it
+// Always store the result of an acquisition. A temporary releases its lock at the end of the expression, so
+// testing one does not compile (lease_result.h).
 //
 // Algorithm: Redlock (https://redis.io/docs/latest/develop/use/patterns/distributed-locks/), with the changes
 // that docs/internals/protocol.md lists.

@@ -23,7 +23,8 @@ PROGRAM = """#include <redlock/redlock.h>
 int main(int, char** argv) {
   auto locks = redlock::LockManager::create({.nodes = {argv[1]}, .max_ttl = std::chrono::seconds(2)}).value();
   auto lease = locks.acquire_all({"a", "b"}, {.ttl = std::chrono::seconds(2), .fencing = true});
-  return lease && !locks.try_acquire("a", {.ttl = std::chrono::seconds(2)}) && lease->extend() ? 0 : 1;
+  const auto second = locks.try_acquire("a", {.ttl = std::chrono::seconds(2)});
+  return lease && !second && lease->extend() ? 0 : 1;
 }
 """
 

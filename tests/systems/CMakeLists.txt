@@ -14,6 +14,7 @@ redlock_python_test(windows_syntax GROUP main LABELS computes SECONDS 30 FILE te
 redlock_python_test(windows_package GROUP windows FILE test_windows_package.py ${program})
 redlock_python_test(host_project GROUP packages FILE test_host_project.py)
 redlock_python_test(asio_lambda GROUP packages LABELS computes FILE test_asio_lambda.py)
+redlock_python_test(temporary_results GROUP packages LABELS computes FILE test_temporary_results.py)
 redlock_python_test(macos_options GROUP packages LABELS computes FILE test_macos_options.py)
 redlock_python_test(package_managers GROUP managers LABELS computes SECONDS 400 FILE test_managers.py ${program})
 redlock_python_test(dotnet_contracts GROUP contracts FILE ../dotnet/test_dotnet.py ARGUMENTS Contracts ${program})

@@ -11,7 +11,8 @@ namespace {
 bool excludes(redlock::LockManager& locks, const char* where) {
   const auto lease = locks.acquire("consumer", {.wait = std::chrono::seconds(10)});
   if (!lease) std::cerr << lease.error().message() << '\n';
-  if (!lease || locks.try_acquire("consumer")) return false;
+  const auto second = locks.try_acquire("consumer");
+  if (!lease || second) return false;
   std::cout << "locked on " << where << " nodes\n";
   return true;
 }

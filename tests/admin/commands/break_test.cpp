@@ -8,6 +8,7 @@
 #include "redlock/admin.h"
 #include "redlock/lock_manager.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 #include "tests/support/substrings.h"
 
 namespace redlock::test {
@@ -190,7 +191,7 @@ TEST_F(BreakTest, AFailedBreakDoesNotFreeTheHoldersNodes) {  // S1
   for (const int i : {0, 1, 4}) servers()[i].command({"CONFIG", "SET", "min-replicas-to-write", "1"});
   EXPECT_FALSE(break_it({}));
   for (const int i : {0, 1, 4}) servers()[i].command({"CONFIG", "SET", "min-replicas-to-write", "0"});
-  EXPECT_FALSE(manager().try_acquire("a"));
+  EXPECT_FALSE(granted(manager().try_acquire("a")));
 }
 
 TEST_F(BreakTest, StoppedWhileWaitingItLeavesOnlyKeysThatExpire) {

@@ -11,6 +11,7 @@
 #include "redlock/guard_admin.h"
 #include "redlock/lock_manager.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 #include "tests/support/mentions.h"
 #include "tests/support/relay.h"
 #include "tests/support/substrings.h"
@@ -48,6 +49,12 @@ class InitTest : public ::testing::Test {
     if (!made) throw std::runtime_error(made.error().message());
     return std::move(*made);
   }
+  static admin::Init force(const ClientOptions& from = options()) { return init({.force = true}, from); }
+  static ClientOptions brief() {
+    ClientOptions from = options();
+    from.max_ttl = 1s;
+    return from;
+  }
   static int marked() {
     int count = 0;
     for (int i = 0; i < 3; ++i)
@@ -72,15 +79,15 @@ class InitTest : public ::testing::Test {
   // Returns whether a client can get a lock at once, that is, without waiting for nodes to settle.
   static bool lockable(const ClientOptions& from = options()) {
     auto manager = LockManager::create(from);
-    return manager && manager->try_acquire("a", {.ttl = 5s}).has_value();
+    return manager && granted(manager->try_acquire("a", {.ttl = 5s}));
   }
 
  private:
   static inline std::unique_ptr<RedisServers> servers_;
 };
 
-TEST_F(InitTest, MarksNewNodesReadyAtOnce) {
-  const auto result = init();
+TEST_F(InitTest, ForceMarksNewNodesReadyAtOnce) {
+  const auto result = force();
   EXPECT_TRUE(result.done);
   for (const auto& node : result.nodes) {
     EXPECT_EQ(node.found, GuardState::unmarked);
@@ -94,16 +101,20 @@ TEST_F(InitTest, MarksNewNodesReadyAtOnce) {
 TEST_F(InitTest, WithoutInitTheFirstClientMakesTheNodesSettle) {
   auto manager = LockManager::create(options());
   ASSERT_TRUE(manager) << manager.error().message();
-  EXPECT_FALSE(manager->try_acquire("a", {.ttl = 5s}));
+  EXPECT_FALSE(granted(manager->try_acquire("a", {.ttl = 5s})));
   EXPECT_TRUE(eventually([] { return settling() == 3; }));
 }
 
-TEST_F(InitTest, RefusesMarkedNodes) {
-  ASSERT_TRUE(init().done);
-  servers()[0].command({"DEL", "redlock:guard"});
-  const auto result = init();
-  expect_refused(result, 1, GuardState::ready, 2, "already initialized");
-  EXPECT_EQ(result.nodes[0].outcome, InitOutcome::untouched);
+TEST_F(InitTest, OutwaitsTheLeasesThatEmptiedNodesHaveForgotten) {
+  const auto began = std::chrono::steady_clock::now();
+  const auto result = init({}, brief());
+  EXPECT_GT(std::chrono::steady_clock::now() - began, brief().max_ttl);
+  EXPECT_TRUE(result.done);
+  EXPECT_TRUE(admin::status(brief())->ready);
+  EXPECT_EQ(settling(), 0);
+  const auto again = init({.progress = [](auto) { ADD_FAILURE() << "ready nodes need no wait"; }}, brief());
+  EXPECT_TRUE(again.done);
+  EXPECT_FALSE(again.written);
 }
 
 TEST_F(InitTest, RefusesANodeThatDoesNotAnswer) {
@@ -134,7 +145,7 @@ TEST_F(InitTest, RefusesOneServerUnderTwoAddresses) {
 TEST_F(InitTest, RefusesNodesOfAnotherDeploymentEvenByForce) {
   auto theirs = options();
   theirs.guard.deployment = "theirs";
-  ASSERT_TRUE(init({}, theirs).done);
+  ASSERT_TRUE(force(theirs).done);
   const auto refused = init();
   expect_refused(refused, 0, GuardState::mismatched, 3, "deployment theirs");
   EXPECT_TRUE(mentions(refused.nodes[0].text, {"deployment default"}));
@@ -151,10 +162,9 @@ TEST_F(InitTest, ForceEndsSettling) {
     // The call ends once a majority has answered, so the client must stay until it has marked the last node.
     auto manager = LockManager::create(options());
     ASSERT_TRUE(manager) << manager.error().message();
-    ASSERT_FALSE(manager->try_acquire("a", {.ttl = 5s}));
+    ASSERT_FALSE(granted(manager->try_acquire("a", {.ttl = 5s})));
     ASSERT_TRUE(eventually([] { return settling() == 3; }));
   }
-  expect_refused(init(), 0, GuardState::settling, 3, "settling for another");
   const auto result = init({.force = true});
   EXPECT_TRUE(result.done);
   EXPECT_EQ(settling(), 0);
@@ -162,7 +172,7 @@ TEST_F(InitTest, ForceEndsSettling) {
 }
 
 TEST_F(InitTest, ForceNodeLeavesTheOtherNodesAlone) {
-  ASSERT_TRUE(init().done);
+  ASSERT_TRUE(force().done);
   const auto before = servers()[0].command({"GET", "redlock:guard"});
   servers()[2].kill();
   servers()[2].start();  // the server starts without data
@@ -185,7 +195,7 @@ TEST_F(InitTest, ForceNodeLeavesTheOtherNodesAlone) {
 }
 
 TEST_F(InitTest, ReconfigureSettlesForTheLongerMaxTtlAndRefusesOldClients) {
-  ASSERT_TRUE(init().done);  // max_ttl 30 s
+  ASSERT_TRUE(force().done);  // max_ttl 30 s
   auto changed = options();
   changed.max_ttl = 5s;
   const auto result = admin::reconfigure(changed).value();
@@ -209,7 +219,7 @@ TEST_F(InitTest, ReconfigureSettlesForTheLongerMaxTtlAndRefusesOldClients) {
 
 // Otherwise a client with the old settings that was idle meanwhile could use the nodes that still have them.
 TEST_F(InitTest, AReconfigurationThatFailsHalfWayLeavesNodesThatServeNobody) {
-  ASSERT_TRUE(init().done);
+  ASSERT_TRUE(force().done);
   servers()[2].command({"ACL", "SETUSER", "looker", "on", ">pw", "~*", "+@all", "-eval"});
   auto changed = options();
   changed.guard.deployment = "v2";
@@ -240,7 +250,7 @@ TEST_F(InitTest, SeveralInitsAtOnceAreHarmless) {
   for (int i = 0; i < 4; ++i) {
     const pid_t child = fork();
     if (child == 0) {
-      const auto result = init();
+      const auto result = init({}, brief());
       const auto failed = [](const auto& node) { return node.outcome == InitOutcome::failed; };
       _exit(std::any_of(result.nodes.begin(), result.nodes.end(), failed) ? 2 : result.done ? 0 : 1);
     }
@@ -255,7 +265,7 @@ TEST_F(InitTest, SeveralInitsAtOnceAreHarmless) {
     EXPECT_LE(WEXITSTATUS(status), 1) << "some node failed";
     done += WEXITSTATUS(status) == 0 ? 1 : 0;
   }
-  EXPECT_GE(done, 1);
+  EXPECT_EQ(done, 4);
   EXPECT_EQ(marked(), 3);
   EXPECT_EQ(settling(), 0);
 }
@@ -263,7 +273,7 @@ TEST_F(InitTest, SeveralInitsAtOnceAreHarmless) {
 // On one of the nodes, the user may read but not write.
 TEST_F(InitTest, APartialFailureIsReportedPerNode) {
   servers()[1].command({"ACL", "SETUSER", "looker", "on", ">pw", "~*", "+@all", "-eval"});
-  auto limited = options();
+  auto limited = brief();
   limited.nodes[1].insert(std::string("redis://").size(), "looker:pw@");
   const auto result = init({}, limited);
   EXPECT_FALSE(result.done);
@@ -271,10 +281,9 @@ TEST_F(InitTest, APartialFailureIsReportedPerNode) {
   EXPECT_EQ(result.nodes[0].outcome, InitOutcome::marked);
   EXPECT_EQ(result.nodes[1].outcome, InitOutcome::failed);
   EXPECT_EQ(result.nodes[1].cause, Cause::permission);
-  EXPECT_THAT(result.nodes[1].text, HasSubstr("--force-node " + result.nodes[1].node));
+  EXPECT_THAT(result.nodes[1].text, HasSubstr("'redlock init'"));
   EXPECT_EQ(marked(), 2);
-  // The message recommends `--force-node`, so this option must work.
-  EXPECT_TRUE(init({.force_nodes = {result.nodes[1].node}}).done);
+  EXPECT_TRUE(init({}, brief()).done);
   EXPECT_EQ(marked(), 3);
 }
 
@@ -285,7 +294,7 @@ TEST_F(InitTest, ABrokenConnectionIsReportedTruly) {
   for (std::size_t bytes = 4096; bytes < 16384 && broke_after_the_check < 3; bytes += 256) {
     for (int i = 0; i < 3; ++i) servers()[i].command({"FLUSHALL"});
     Relay relay(servers()[2].port(), {.cut_after = [bytes](int) { return bytes; }});
-    auto broken = options();
+    auto broken = brief();
     broken.nodes[2] = "redis://127.0.0.1:" + std::to_string(relay.port());
     const auto result = init({}, broken);
     const auto& node = result.nodes[2];

@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "redlock/admin.h"
-#include "redlock/lock_manager.h"
 #include "redlock/testing.h"
 #include "tests/databases/contract/backend.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 #include "tests/support/substrings.h"
 
 namespace redlock::test {
@@ -125,7 +125,7 @@ CONTRACT(NamesAreAnyBytes) {
   for (const std::string& lock : {std::string("\0 '\"\\\xff\n%_{x}", 12), std::string(1024, '\xfe')}) {
     auto held = locks.try_acquire(lock);
     ASSERT_TRUE(held) << held.error().message();
-    EXPECT_FALSE(site.manager().try_acquire(lock));
+    EXPECT_FALSE(granted(site.manager().try_acquire(lock)));
   }
   auto lower = locks.try_acquire("order");
   EXPECT_TRUE(site.manager().try_acquire("ORDER")) << "upper and lower case differ";
@@ -139,7 +139,7 @@ CONTRACT(TheWatchdogKeepsALongJobsLock) {
   ASSERT_TRUE(held) << held.error().message();
   const auto until = Clock::now() + 5s;
   while (Clock::now() < until && !held->lost().stop_requested())
-    EXPECT_FALSE(others.acquire(name(), {.wait = 200ms}) && held->valid_for() > 0ms);
+    EXPECT_FALSE(granted(others.acquire(name(), {.wait = 200ms})) && held->valid_for() > 0ms);
   EXPECT_FALSE(held->lost().stop_requested());
 }
 
@@ -214,12 +214,12 @@ CONTRACT(ReadersShareTheLockAndWritersDoNot) {
   ASSERT_TRUE(one) << one.error().message();
   auto two = others.acquire_shared(name());
   ASSERT_TRUE(two) << two.error().message();
-  EXPECT_FALSE(others.try_acquire(name()));
+  EXPECT_FALSE(granted(others.try_acquire(name())));
   one->release();
   two->release();
   auto alone = others.acquire(name(), {.wait = 60s});
   ASSERT_TRUE(alone) << alone.error().message();
-  EXPECT_FALSE(locks.acquire_shared(name(), {.wait = 0ms}));
+  EXPECT_FALSE(granted(locks.acquire_shared(name(), {.wait = 0ms})));
 }
 
 CONTRACT(AsManyClientsAsPermits) {
@@ -228,7 +228,7 @@ CONTRACT(AsManyClientsAsPermits) {
   auto one = managers[0].acquire_permit(name(), 2);
   auto two = managers[1].acquire_permit(name(), 2);
   ASSERT_TRUE(one && two);
-  EXPECT_FALSE(managers[2].acquire_permit(name(), 2, {.wait = 0ms}));
+  EXPECT_FALSE(granted(managers[2].acquire_permit(name(), 2, {.wait = 0ms})));
   one->release();
   EXPECT_TRUE(managers[2].acquire_permit(name(), 2, {.wait = 60s}));
 }
@@ -238,13 +238,13 @@ CONTRACT(SeveralLocksAreTakenTogether) {
   auto others = site.manager();
   auto held = others.acquire(name("b"));
   ASSERT_TRUE(held) << held.error().message();
-  EXPECT_FALSE(locks.acquire_all({name("a"), name("b")}, {.wait = 0ms}));
-  EXPECT_TRUE(eventually([&] { return others.try_acquire(name("a")).has_value(); })) << "nothing stays";
+  EXPECT_FALSE(granted(locks.acquire_all({name("a"), name("b")}, {.wait = 0ms})));
+  EXPECT_TRUE(eventually([&] { return granted(others.try_acquire(name("a"))); })) << "nothing stays";
   held->release();
   auto both = locks.acquire_all({name("a"), name("b")}, {.wait = 60s});
   ASSERT_TRUE(both) << both.error().message();
-  EXPECT_FALSE(others.try_acquire(name("a")));
-  EXPECT_FALSE(others.try_acquire(name("b")));
+  EXPECT_FALSE(granted(others.try_acquire(name("a"))));
+  EXPECT_FALSE(granted(others.try_acquire(name("b"))));
 }
 
 CONTRACT(AnotherProcessCanTakeTheLeaseOver) {
@@ -256,7 +256,7 @@ CONTRACT(AnotherProcessCanTakeTheLeaseOver) {
     detached = held->detach();
   }
   auto second = site.manager();
-  EXPECT_FALSE(second.try_acquire(name()));
+  EXPECT_FALSE(granted(second.try_acquire(name())));
   auto adopted = second.adopt(*detached);
   ASSERT_TRUE(adopted) << adopted.error().message();
   EXPECT_EQ(adopted->token(), detached->token);
@@ -289,7 +289,7 @@ TEST_P(Contract, ALostLockStaysTakenUntilItsHolderIsTold) {
   bool was_free = true;
   std::latch told(1);
   const std::stop_callback on_loss(held->lost(), [&] {
-    was_free = rival.acquire(name(), {.wait = 200ms}).has_value();
+    was_free = granted(rival.acquire(name(), {.wait = 200ms}));
     told.count_down();
   });
   told.wait();

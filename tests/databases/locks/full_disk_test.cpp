@@ -10,6 +10,7 @@
 #include "tests/databases/locks/lock_server.h"
 #include "tests/databases/sqlite_directory.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 #include "tests/support/program.h"
 
 namespace redlock::test {
@@ -67,7 +68,7 @@ TEST_P(FullDisk, NewNamesAreRefusedWithTheReasonAndOtherLocksGoOn) {
   ASSERT_TRUE(refused);
   ASSERT_EQ(refused->nodes.size(), 1U);
   EXPECT_EQ(refused->nodes.front().cause, Cause::misconfigured) << refused->message();
-  EXPECT_TRUE(held->valid_for() == 0ms || !rivals.try_acquire("held", {.ttl = kTtl}));
+  EXPECT_TRUE(held->valid_for() == 0ms || !granted(rivals.try_acquire("held", {.ttl = kTtl})));
   held->release();
   EXPECT_TRUE(rivals.acquire("held", {.ttl = kTtl, .wait = 60s})) << "its row is there already";
 

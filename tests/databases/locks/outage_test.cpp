@@ -10,6 +10,7 @@
 #include "tests/databases/locks/lock_server.h"
 #include "tests/databases/locks/server_clock.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 #include "tests/support/relay.h"
 #include "tests/support/substrings.h"
 
@@ -114,7 +115,7 @@ TEST_P(Outage, ConnectionMayBreakAtAnyByte) {
     auto locks = lock_manager(options);
     auto held = locks.acquire("cut", {.ttl = kLong, .wait = 60s});
     ASSERT_TRUE(held) << bytes << ": " << held.error().message();
-    EXPECT_FALSE(direct.try_acquire("cut", {.ttl = kMaxTtl})) << bytes;
+    EXPECT_FALSE(granted(direct.try_acquire("cut", {.ttl = kMaxTtl}))) << bytes;
     held->release();
     const auto next = direct.acquire("cut", {.ttl = kLong, .wait = 60s});
     ASSERT_TRUE(next) << bytes << ": " << next.error().message();
@@ -154,7 +155,7 @@ TEST_P(Outage, UserWhoMayNotMakeTablesLearnsWhatToDo) {
   auto owner = lock_manager(lock_options(in_tills(server().url()), kMaxTtl));
   wait_until_settled(owner);
   (void)server().run(orders().let_clerk_in);
-  EXPECT_TRUE(eventually([&] { return clerk.try_acquire("till", {.ttl = kMaxTtl}).has_value(); }))
+  EXPECT_TRUE(eventually([&] { return granted(clerk.try_acquire("till", {.ttl = kMaxTtl})); }))
       << "the client needs no restart";
 }
 

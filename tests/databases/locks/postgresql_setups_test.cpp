@@ -12,6 +12,7 @@
 #include "tests/support/databases/pgbouncer.h"
 #include "tests/support/databases/postgres.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 #include "tests/support/mentions.h"
 #include "tests/support/program.h"
 #include "tests/support/relay.h"
@@ -39,7 +40,7 @@ TEST(PostgresqlManaged, PromotionIsNoticedWithoutTheFunctionsForWal) {
       "pg_current_wal_insert_lsn(),"
       " pg_control_checkpoint(), pg_control_system() FROM PUBLIC");
   EXPECT_EQ(try_with(client_at(primary.port(), "?lock=session", "app")), "granted");
-  ASSERT_TRUE(admin::init(client_at(primary.port(), {}, "app"))->done);
+  ASSERT_TRUE(admin::init(client_at(primary.port(), {}, "app"), {.force = true})->done);
   EXPECT_EQ(try_with(client_at(primary.port(), {}, "app")), "granted");
 
   const Postgres replica(Postgres::ReplicaOf{primary, {"fsync=on"}});
@@ -66,7 +67,7 @@ TEST(PostgresqlStandby, GrantsNoSessionLockAndTheAdviceFits) {
 TEST(PostgresqlStandby, OfSeveralHostsThePrimaryIsUsedAlsoAfterASwitchover) {
   const Postgres primary({"fsync=on"});
   auto options = lock_options(client_at(primary.port()).nodes.front(), 2s);
-  ASSERT_TRUE(admin::init(options)->done);
+  ASSERT_TRUE(admin::init(options, {.force = true})->done);
   const Postgres replica(Postgres::ReplicaOf{primary, {"fsync=on"}});
   options.nodes = {"postgresql://tester@" + host_at(free_port()) + ',' + host_at(replica.port()) + ',' +
                    host_at(primary.port()) + "/postgres?target_session_attrs=read-write"};
@@ -86,12 +87,12 @@ TEST(PostgresqlStandby, OfSeveralHostsThePrimaryIsUsedAlsoAfterASwitchover) {
 TEST(PostgresqlStandby, BehindOneNameIsLeftForThePrimary) {
   const Postgres primary({"fsync=on"});
   auto options = lock_options(client_at(primary.port()).nodes.front(), 2s);
-  ASSERT_TRUE(admin::init(options)->done);
+  ASSERT_TRUE(admin::init(options, {.force = true})->done);
   const Postgres replica(Postgres::ReplicaOf{primary, {"fsync=on"}});
   Relay name(replica.port(), {});
   options.nodes = client_at(name.port()).nodes;
   auto locks = lock_manager(options);
-  ASSERT_FALSE(locks.try_acquire("job", {.ttl = 2s}));
+  ASSERT_FALSE(granted(locks.try_acquire("job", {.ttl = 2s})));
   name.lead_to(primary.port());
   const auto next = locks.acquire("job", {.ttl = 2s, .wait = 15s});
   EXPECT_TRUE(next) << next.error().message();
@@ -99,11 +100,11 @@ TEST(PostgresqlStandby, BehindOneNameIsLeftForThePrimary) {
 
 TEST(PostgresqlTable, ThatACrashWouldEmptyIsRefused) {
   const Postgres server;
-  ASSERT_TRUE(admin::init(client_at(server.port()))->done);
+  ASSERT_TRUE(admin::init(client_at(server.port()), {.force = true})->done);
   auto locks = lock_manager(client_at(server.port()));
   ASSERT_TRUE(locks.try_acquire("job"));
   (void)server.run("ALTER TABLE redlock_locks SET UNLOGGED");
-  EXPECT_FALSE(locks.try_acquire("job"));
+  EXPECT_FALSE(granted(locks.try_acquire("job")));
   EXPECT_THAT(try_with(client_at(server.port())), HasSubstr("SET LOGGED"));
 }
 
@@ -111,7 +112,7 @@ TEST(PostgresqlTable, IsFoundInItsSchemaAlsoBehindAPooler) {
   const Postgres server;
   const Pgbouncer pooler(server);
   (void)server.run("CREATE SCHEMA shop");
-  ASSERT_TRUE(admin::init(client_at(server.port(), "?currentSchema=shop"))->done);
+  ASSERT_TRUE(admin::init(client_at(server.port(), "?currentSchema=shop"), {.force = true})->done);
   EXPECT_TRUE(
       eventually([&] { return try_with(client_at(pooler.port(), "?search_path=shop")) == "granted"; }));
   EXPECT_EQ(server.run("SELECT schemaname FROM pg_tables WHERE tablename = 'redlock_locks'"), "shop\n");

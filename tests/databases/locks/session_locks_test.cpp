@@ -16,6 +16,7 @@
 #include "tests/support/databases/pgbouncer.h"
 #include "tests/support/databases/postgres.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 #include "tests/support/program.h"
 #include "tests/support/substrings.h"
 
@@ -160,7 +161,7 @@ TEST_P(SessionLocks, LeaseIsLostAtOnceWhenItsConnectionEnds) {
 TEST_P(SessionLocks, KilledHolderIsFollowedAtOnce) {
   const auto program = holder("killed", "300s");
   auto locks = manager();
-  ASSERT_FALSE(locks.try_acquire("killed"));
+  ASSERT_FALSE(granted(locks.try_acquire("killed")));
   program->signal(SIGKILL);
   const auto next = locks.acquire("killed", {.wait = 60s});
   EXPECT_TRUE(next) << next.error().message();
@@ -182,7 +183,7 @@ TEST_P(SessionLocks, CommandOfAKilledHolderHasTheLockUntilItHasEnded) {
 TEST_P(SessionLocks, HolderThatHangsLosesTheLockAfterItsTtl) {
   const auto program = holder("hangs", "2s");
   auto locks = manager();
-  ASSERT_FALSE(locks.try_acquire("hangs"));
+  ASSERT_FALSE(granted(locks.try_acquire("hangs")));
   program->signal(SIGSTOP);
   const auto next = locks.acquire("hangs", {.wait = 60s});
   EXPECT_TRUE(next) << next.error().message();
@@ -216,7 +217,7 @@ TEST_P(SessionLocks, CallThatGivesUpLeavesTheServersQueue) {
   auto held = locks.acquire("left", {.ttl = kLong});
   ASSERT_TRUE(held) << held.error().message();
   auto others = manager();
-  EXPECT_FALSE(others.acquire("left", {.wait = 300ms}));
+  EXPECT_FALSE(granted(others.acquire("left", {.wait = 300ms})));
   EXPECT_TRUE(eventually([] { return database().waiting() == "0\n"; }));
   held->release();
   EXPECT_TRUE(others.try_acquire("left"));

@@ -15,6 +15,7 @@
 #include "tests/databases/locks/lock_server.h"
 #include "tests/databases/sqlite_directory.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 #include "tests/support/program.h"
 #include "tests/support/substrings.h"
 
@@ -62,7 +63,7 @@ class SqlitePaths : public ::testing::Test {
 
 TEST_F(SqlitePaths, SymbolicLinkHasTheLocksOfItsFile) {
   std::filesystem::create_symlink(file_.filename(), other_);
-  ASSERT_TRUE(admin::init(at(other_))->done) << "the file does not exist yet";
+  ASSERT_TRUE(admin::init(at(other_), {.force = true})->done) << "the file does not exist yet";
   auto locks = lock_manager(at(other_));
   auto held = locks.try_acquire("job");
   ASSERT_TRUE(held) << held.error().message();
@@ -71,11 +72,11 @@ TEST_F(SqlitePaths, SymbolicLinkHasTheLocksOfItsFile) {
 
   std::filesystem::remove(other_);
   std::filesystem::create_symlink("third.db", other_);
-  EXPECT_FALSE(locks.try_acquire("next")) << "new clients find another file";
+  EXPECT_FALSE(granted(locks.try_acquire("next"))) << "new clients find another file";
 }
 
 TEST_F(SqlitePaths, HardLinksAreRefused) {
-  ASSERT_TRUE(admin::init(at(file_))->done);
+  ASSERT_TRUE(admin::init(at(file_), {.force = true})->done);
   std::filesystem::create_hard_link(file_, other_);
   for (const auto& path : {file_, other_}) EXPECT_THAT(refusal_at(path), HasSubstr("hard links"));
   EXPECT_THAT(admin::doctor(at(file_))->at(0).what, HasSubstr("hard links"));
@@ -86,7 +87,7 @@ TEST_F(SqlitePaths, HardLinksAreRefused) {
 TEST_F(SqlitePaths, FileThatIsMountedAloneIsRefused) {
   if (Program({"/usr/bin/unshare", "--mount", "true"}).wait() != 0)
     GTEST_SKIP() << "needs the right to mount";
-  ASSERT_TRUE(admin::init(at(file_))->done);
+  ASSERT_TRUE(admin::init(at(file_), {.force = true})->done);
   std::ofstream(other_).close();
   Program run({"/usr/bin/unshare", "--mount", "sh", "-c",
                R"(mount --bind "$1" "$2" && "$0" --nodes "sqlite:$2" run --try job -- true)", REDLOCK_PROGRAM,
@@ -104,7 +105,7 @@ TEST_F(SqlitePaths, LookingChangesNoFile) {
     look_with_each_command();
     EXPECT_EQ(files(), before) << sql;
   }
-  ASSERT_TRUE(admin::init(at(file_))->done);
+  ASSERT_TRUE(admin::init(at(file_), {.force = true})->done);
   const auto before = files();
   look_with_each_command();
   EXPECT_EQ(files(), before);
@@ -113,7 +114,7 @@ TEST_F(SqlitePaths, LookingChangesNoFile) {
 TEST_F(SqlitePaths, LookingAsAnotherUserLeavesNoFile) {
   if (::geteuid() != 0) GTEST_SKIP() << "needs root, to be another user";
   ASSERT_EQ(::chmod(place_.c_str(), 01777), 0);
-  ASSERT_TRUE(admin::init(at(file_))->done);
+  ASSERT_TRUE(admin::init(at(file_), {.force = true})->done);
   const auto before = files();
   ASSERT_EQ(::seteuid(65534), 0);
   const auto status = admin::status(at(file_));
@@ -135,7 +136,7 @@ TEST_F(SqlitePaths, BackupThatSqliteRestoresMakesTheNodeSettle) {
     sqlite3_close(source);
     sqlite3_close(target);
   };
-  ASSERT_TRUE(admin::init(at(file_))->done);
+  ASSERT_TRUE(admin::init(at(file_), {.force = true})->done);
   copy(file_, other_);
   auto holders = lock_manager(at(file_));
   auto rivals = lock_manager(at(file_));
@@ -143,13 +144,13 @@ TEST_F(SqlitePaths, BackupThatSqliteRestoresMakesTheNodeSettle) {
   const auto held = holders.try_acquire("job", {.ttl = 30s, .watchdog = false});
   ASSERT_TRUE(held) << held.error().message();
   copy(other_, file_);
-  EXPECT_FALSE(rivals.try_acquire("job")) << "on a connection from before";
+  EXPECT_FALSE(granted(rivals.try_acquire("job"))) << "on a connection from before";
   copy(other_, file_);
   EXPECT_NE(refusal_at(file_), "granted");
 }
 
 TEST_F(SqlitePaths, WorkOfAnotherProgramEndsNoLock) {
-  ASSERT_TRUE(admin::init(at(file_))->done);
+  ASSERT_TRUE(admin::init(at(file_), {.force = true})->done);
   auto locks = lock_manager(at(file_));
   auto held = locks.try_acquire("job");
   ASSERT_TRUE(held) << held.error().message();

@@ -16,6 +16,7 @@
 #include "redlock/guard_admin.h"
 #include "redlock/redlock.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 #include "tests/support/own_loop.h"
 
 namespace redlock::test {
@@ -38,7 +39,7 @@ class CohortTest : public FiveMasters {
     FiveMasters::SetUp();
     leaves_keys();
     defaults.nodes = servers().urls();
-    ASSERT_TRUE(admin::init(defaults).value().done);
+    ASSERT_TRUE(admin::init(defaults, {.force = true}).value().done);
     defaults.observer = grants;
   }
   // Runs `section` kLeases times, on kCallers threads. Returns how often the nodes granted the lock.
@@ -124,7 +125,7 @@ TEST_F(CohortTest, AFormerHolderCannotAdoptWithTheTokenThatItHasRead) {  // S14
     auto lease = locks.acquire("hot").value();
     const Token token = lease.token();
     EXPECT_EQ(lease.release(), Released::released);
-    EXPECT_FALSE(locks.adopt("hot", token));
+    EXPECT_FALSE(granted(locks.adopt("hot", token)));
   };
   EXPECT_EQ(compete(defaults, adopt_afterwards), kLeases);
 }

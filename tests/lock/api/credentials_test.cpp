@@ -15,6 +15,7 @@
 #include "redlock/admin.h"
 #include "tests/support/fake_server.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 #include "tests/support/mentions.h"
 #include "tests/support/substrings.h"
 
@@ -136,7 +137,7 @@ TEST_F(ProvidedCredentials, ThatAreRefusedWithOrWithoutAReplyLeaveTheOldLoginWor
   for (const char* fact : {"new credentials", "WRONGPASS"}) {
     ++shared_->generation;
     ASSERT_TRUE(eventually([&] { return logged(fact); })) << fact;
-    EXPECT_FALSE(manager->try_acquire("held"));
+    EXPECT_FALSE(granted(manager->try_acquire("held")));
     EXPECT_TRUE(manager->try_acquire("free"));
   }
   EXPECT_FALSE(logged("connection lost") || logged("protocol error"));
@@ -150,7 +151,7 @@ TEST_F(ProvidedCredentials, AreRenewedWhenTheServerHasForgottenThem) {
   auto made = options(as_it_is);
   made.nodes = {server.url()};
   auto manager = LockManager::create(made);
-  EXPECT_FALSE(manager->try_acquire("job"));
+  EXPECT_FALSE(granted(manager->try_acquire("job")));
   EXPECT_TRUE(eventually([&] { return server.count("AUTH") >= 2; }));
   EXPECT_EQ(server.accepted(), 1);
 }

@@ -9,6 +9,7 @@
 #include "redlock/lock_manager.h"
 #include "redlock/mutex.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 #include "tests/support/timed.h"
 
 namespace redlock::test {
@@ -43,7 +44,7 @@ TEST_F(DeadlinesTimed, TriesBlameTheNodesAndThenFailAtOnceUntilTheseAnswer) {
     for (int i = 0; i < 10; ++i) EXPECT_NE(try_lock().error().code, ErrorCode::contended);
     const auto took = Clock::now() - began;
     resume();
-    EXPECT_TRUE(eventually([&] { return try_lock().has_value(); }));
+    EXPECT_TRUE(eventually([&] { return granted(try_lock()); }));
     return took < 3s;
   }));
 }

@@ -18,6 +18,7 @@
 #include "redlock/lock_manager.h"
 #include "redlock/mutex.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 #include "tests/support/thrown_by.h"
 #include "tests/support/timed.h"
 
@@ -269,7 +270,7 @@ TEST_F(LentLoopTest, AThreadIsNotCancelledInsideACall) {
   ASSERT_TRUE(held) << held.error().message();
   std::atomic<bool> granted{false};
   std::thread waits([&] {
-    granted = locks.acquire("a").has_value();
+    granted = test::granted(locks.acquire("a"));
     ::pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, nullptr);
   });
   ::pthread_cancel(waits.native_handle());

@@ -7,6 +7,7 @@
 
 #include "redlock/lock_manager.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 #include "tests/support/substrings.h"
 #include "tests/support/timed.h"
 
@@ -77,7 +78,7 @@ TEST_F(LockManagerFaultsTest, WithoutAMajorityTheErrorNamesEachNode) {
 TEST_F(LockManagerFaultsTest, NodesThatStartLaterAreUsed) {
   for (int i = 0; i < 5; ++i) servers()[i].kill();
   auto locks = manager();
-  EXPECT_FALSE(locks.try_acquire("a"));
+  EXPECT_FALSE(granted(locks.try_acquire("a")));
   for (int i = 0; i < 5; ++i) servers()[i].start();
   auto lease = locks.acquire("a", {.wait = 60s});
   ASSERT_TRUE(lease) << lease.error().message();

@@ -15,8 +15,8 @@
 #include "redlock/lock_manager.h"
 #include "redlock/mutex.h"
 #include "redlock/observer.h"
+#include "tests/lock/api/latch.h"
 #include "tests/support/five_masters.h"
-#include "tests/support/latch.h"
 #include "tests/support/timed.h"
 
 namespace redlock::test {

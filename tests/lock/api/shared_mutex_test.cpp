@@ -12,6 +12,7 @@
 
 #include "redlock/semaphore.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 #include "tests/support/mentions.h"
 #include "tests/support/substrings.h"
 
@@ -101,7 +102,7 @@ TEST_F(SharedLocks, ThreadsOfOneProcessTakeTurnsToo) {
       if (servers()[i].command({"GET", "redlock:line:lock:a"}).size() <= 107) return false;
     return true;
   }));
-  EXPECT_FALSE(locks.acquire_shared("a", {.wait = 0s})) << "a writer waits";
+  EXPECT_FALSE(granted(locks.acquire_shared("a", {.wait = 0s}))) << "a writer waits";
   auto second = std::async(std::launch::async, [&] { return locks.acquire_shared("a", {.wait = 60s}); });
   first->release();
   auto writing = writer.get();
@@ -165,7 +166,7 @@ TEST_F(SharedLocks, ADetachedShareIsAdoptedExtendedAndReleased) {
   auto adopted = two.adopt(reading->detach());
   ASSERT_TRUE(adopted) << adopted.error().message();
   EXPECT_TRUE(adopted->extend());
-  EXPECT_FALSE(two.try_acquire("a"));
+  EXPECT_FALSE(granted(two.try_acquire("a")));
   EXPECT_EQ(adopted->release(), Released::released);
   EXPECT_GT(also->valid_for(), 0ms);
   EXPECT_TRUE(also->extend()) << "its share is still there";
@@ -221,7 +222,7 @@ TEST_F(SharedLocks, ASemaphoreCountsWhatItHolds) {
   EXPECT_EQ(here.held(), 1U);
   EXPECT_FALSE(fewer.try_acquire()) << "one is held, and it knows of one only";
   EXPECT_TRUE(eventually([&] { return there.try_acquire(); }));
-  EXPECT_FALSE(two.try_acquire("a")) << "the whole lock needs all permits";
+  EXPECT_FALSE(granted(two.try_acquire("a"))) << "the whole lock needs all permits";
   here.release();
   here.release();
   EXPECT_EQ(here.held(), 0U);

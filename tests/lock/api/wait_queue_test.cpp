@@ -21,6 +21,7 @@
 #include "redlock/guard_admin.h"
 #include "redlock/lock_manager.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 
 namespace redlock::test {
 namespace {
@@ -239,7 +240,7 @@ TEST_F(WaitQueueTest, AWaiterThatDiesOrHangsDoesNotKeepTheLock) {
 TEST_F(WaitQueueTest, WithTheGuardSettlingNodesHandNothingOver) {
   auto guarded = options();
   guarded.guard.enabled = true;
-  const auto ready = admin::init(guarded);
+  const auto ready = admin::init(guarded, {.force = true});
   ASSERT_TRUE(ready && ready->done);
   {
     auto one = manager(guarded), two = manager(guarded);
@@ -268,7 +269,7 @@ TEST_F(WaitQueueTest, WithTheGuardSettlingNodesHandNothingOver) {
 TEST_F(WaitQueueTest, WithTheGuardTokensGrowFromHolderToHolder) {
   auto guarded = options();
   guarded.guard.enabled = true;
-  const auto ready = admin::init(guarded);
+  const auto ready = admin::init(guarded, {.force = true});
   ASSERT_TRUE(ready && ready->done);
   {
     auto one = manager(guarded), two = manager(guarded), three = manager(guarded);
@@ -310,7 +311,7 @@ TEST_F(WaitQueueTest, WaitersLeaveAForgottenKeyToItsHolder) {
     others.emplace_back([&, i] {
       auto locks = manager();
       std::this_thread::sleep_for(i * 130ms);
-      while (!over) EXPECT_FALSE(locks.acquire("a", {.wait = 400ms}));
+      while (!over) EXPECT_FALSE(granted(locks.acquire("a", {.wait = 400ms})));
     });
   for (const int node : {4, 3, 2}) {
     servers()[node].command({"DEL", "lock:a"});

@@ -37,7 +37,7 @@ PROGRAMS = {
     ),
     "testing.h": MAIN.format(
         includes="#include <redlock/testing.h>",
-        body='redlock::testing::World world; auto locks = world.manager(); return !locks.try_acquire("a");',
+        body='redlock::testing::World world; auto m = world.manager(); auto a = m.try_acquire("a"); return !a;',
     ),
     "prometheus.h": MAIN.format(
         includes="#include <redlock/prometheus.h>\n#include <prometheus/registry.h>",

@@ -45,7 +45,8 @@ bool in_child(const std::function<bool()>& work) {
 
 bool child_exits(const ClientOptions& options) {
   auto manager = LockManager::create(options).value();
-  return manager.acquire("parent", {.wait = 20s}) && in_child([] { return true; });
+  const auto lease = manager.acquire("parent", {.wait = 20s});
+  return lease && in_child([] { return true; });
 }
 
 // A server that makes its manager, and forks a worker soon after. Each run is a new process, in which the C

@@ -6,6 +6,7 @@
 #include <future>
 
 #include "tests/support/five_masters.h"
+#include "tests/support/granted.h"
 
 #if REDLOCK_BOOST_ASIO
 #include <boost/asio/experimental/awaitable_operators.hpp>
@@ -302,7 +303,7 @@ TEST_F(AsioTest, EveryKindOfLockWorksWithFutures) {
   io_->run();
   EXPECT_TRUE(manager_->acquire_shared("a", {.wait = 20s}));
   EXPECT_TRUE(manager_->acquire_permit("b", 2, {.wait = 20s}));
-  for (const char* name : {"a", "b", "c", "d"}) EXPECT_FALSE(manager_->try_acquire(name)) << name;
+  for (const char* name : {"a", "b", "c", "d"}) EXPECT_FALSE(granted(manager_->try_acquire(name))) << name;
   auto released = locks().async_release(all.get().value(), asio::use_future);
   io_->restart();
   io_->run();

@@ -5,6 +5,7 @@
 
 #include "redlock/guard_admin.h"
 #include "redlock/redlock.h"
+#include "tests/support/granted.h"
 #include "tests/support/redis_server.h"
 
 namespace redlock::test {
@@ -27,7 +28,7 @@ TEST(FirstContact, ADevelopmentClientWorksThroughFlushesAndARestart) {
   server.kill();
   server.start();
   EXPECT_TRUE(manager.acquire("job", {.wait = 10s}));
-  EXPECT_FALSE(manager.try_acquire("job", {.ttl = 31s}));
+  EXPECT_FALSE(granted(manager.try_acquire("job", {.ttl = 31s})));
 }
 
 TEST(FirstContact, AMutexWaitsForTheFirstQuarantineUnlessItIsImpatient) {
@@ -43,7 +44,7 @@ TEST(FirstContact, AMutexWaitsForTheFirstQuarantineUnlessItIsImpatient) {
 TEST(FirstContact, AMutexAlsoWaitsForTheQuarantineAfterARestart) {
   RedisServer server(volatile_server());
   const ClientOptions options{.nodes = {server.url()}, .max_ttl = 12s};
-  ASSERT_TRUE(admin::init(options)->done);
+  ASSERT_TRUE(admin::init(options, {.force = true})->done);
   const auto manager = LockManager::create(options).value();
   Mutex mutex(manager, "a");
   { const std::lock_guard before(mutex); }
@@ -74,7 +75,7 @@ TEST(FirstContact, AThreadThatWaitsForItselfIsReported) {
   };
   auto manager = LockManager::create({.nodes = {server.url() + "?dev=true"}, .log = log}).value();
   const auto first = manager.acquire("job", {.max_hold = 20s});
-  EXPECT_FALSE(manager.acquire("job", {.stop = reported.get_token()}));
+  EXPECT_FALSE(granted(manager.acquire("job", {.stop = reported.get_token()})));
 }
 
 }  // namespace

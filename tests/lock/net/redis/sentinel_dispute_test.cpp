@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <string>
 #include <vector>
@@ -9,6 +10,7 @@
 #include "redlock/lock_manager.h"
 #include "tests/lock/net/redis/replicated_master.h"
 #include "tests/lock/net/redis/scripted_sentinels.h"
+#include "tests/support/granted.h"
 #include "tests/support/mentions.h"
 
 namespace redlock::test::sentinels {
@@ -37,6 +39,23 @@ TEST(SentinelDispute, TheServerWithOurMarkAndAReplicaWinsATie) {
   EXPECT_EQ(unrelated.key_count(), 0);
 }
 
+TEST(SentinelDispute, AFormerMasterThatAcceptsWritesIsLeftForTheWinnerOfATie) {
+  const ReplicatedMaster node;
+  const RedisServer second(stock_server());
+  follow(second, node.master);
+  std::atomic<std::uint16_t> master = node.master.port();
+  FakeServer stale(always(address(master)));
+  FakeServer right([&](int, const Arguments&) { return Act{.bytes = address(master)}; });
+  auto locks = LockManager::create(listing({stale.port(), right.port(), free_port()})).value();
+  const auto lease = locks.acquire("job", {.wait = 30s});
+  ASSERT_TRUE(lease) << lease.error();
+
+  node.replica.command({"REPLICAOF", "NO", "ONE"});
+  follow(second, node.replica);
+  master = node.replica.port();
+  EXPECT_TRUE(eventually([&] { return node.replica.command({"EXISTS", "redlock:settling"}) == "1"; }));
+}
+
 TEST(SentinelDispute, AClientWithoutTheGuardDecidesNoTie) {
   const ReplicatedMaster node;
   FakeServer right(always(address(node.master.port())));
@@ -44,7 +63,7 @@ TEST(SentinelDispute, AClientWithoutTheGuardDecidesNoTie) {
   ClientOptions options = listing({stale.port(), right.port(), free_port()});
   options.guard.enabled = false;
   auto locks = LockManager::create(options).value();
-  EXPECT_FALSE(locks.try_acquire("job"));
+  EXPECT_FALSE(granted(locks.try_acquire("job")));
 }
 
 TEST(SentinelDispute, TwoSpellingsOfOneServerAreAMajority) {
@@ -54,7 +73,7 @@ TEST(SentinelDispute, TwoSpellingsOfOneServerAreAMajority) {
   ClientOptions options = listing({by_name.port(), by_address.port(), free_port()});
   options.credentials =
       CredentialsProvider([](const CredentialsRequest&) { return Credentials{.password = "secret"}; });
-  ASSERT_TRUE(admin::init(options).value().done);
+  ASSERT_TRUE(admin::init(options, {.force = true}).value().done);
   auto locks = LockManager::create(options).value();
   const auto lease = locks.try_acquire("job");
   EXPECT_TRUE(lease) << lease.error();
@@ -85,7 +104,7 @@ TEST(SentinelDispute, TheSecondOfTwoIsAwaitedForAFirstMark) {
   FakeServer first(always(address(master.port())));
   FakeServer second(after(100ms, address(master.port())));
   auto locks = LockManager::create(listing({first.port(), second.port()})).value();
-  EXPECT_FALSE(locks.try_acquire("job"));
+  EXPECT_FALSE(granted(locks.try_acquire("job")));
   EXPECT_GE(second.accepted(), 2);
   EXPECT_TRUE(eventually([&] { return master.command({"EXISTS", "redlock:guard"}) == "1"; }));
 }
@@ -97,12 +116,12 @@ TEST(SentinelDispute, InitAwaitsDistantSentinels) {
   FakeServer third(after(1100ms, address(master.port())));
   ClientOptions options = listing({first.port(), second.port(), third.port()});
   options.connect_timeout = 4s;
-  EXPECT_TRUE(admin::init(options)->done);
+  EXPECT_TRUE(admin::init(options, {.force = true})->done);
 }
 
 TEST(SentinelDispute, StatusDoesNotAwaitTheSecondOfTwoForAMarkedServer) {
   const RedisServer master(volatile_server());
-  ASSERT_TRUE(admin::init({.nodes = {master.url()}})->done);
+  ASSERT_TRUE(admin::init({.nodes = {master.url()}}, {.force = true})->done);
   FakeServer first(always(address(master.port())));
   FakeServer silent(always(""));
   ClientOptions options = listing({first.port(), silent.port()});

@@ -94,8 +94,10 @@ void blocking() {
   const auto lease = manager->try_acquire("a");
   expect(!lease && lease.error().code == redlock::ErrorCode::no_quorum, "without nodes there is no lock");
   expect(!lease && !lease.error().message().empty(), "an error says so");
-  expect(!manager->adopt("a", redlock::Token{1, 2}, {.wait = 0ms}), "nor one to adopt");
-  expect(!manager->adopt(redlock::Detached{"a", redlock::Token{1, 2}, 0ms, 7}), "nor with a fencing token");
+  const auto adopted = manager->adopt("a", redlock::Token{1, 2}, {.wait = 0ms});
+  expect(!adopted, "nor one to adopt");
+  const auto fenced = manager->adopt(redlock::Detached{"a", redlock::Token{1, 2}, 0ms, 7});
+  expect(!fenced, "nor with a fencing token");
   expect(!redlock::Lease().fencing_token(), "an empty lease has no fencing token");
   // value() throws tl::bad_expected_access if the call for the lock failed. The exception contains the error.
   try {
