@@ -3,8 +3,8 @@ using QuorumLock.Internal;
 
 namespace QuorumLock;
 
-/// <summary>A lock that is held, and extended until it is disposed. A handle that is garbage-collected releases its lock too,
-/// so keep it in a <c>using</c> variable.</summary>
+/// <summary>A lock that is held, and extended until it is disposed, so keep it in a <c>using</c> variable. A handle that is
+/// garbage-collected instead logs an error, and its lock stays held until the provider is disposed.</summary>
 public sealed class QuorumLockHandle : IDistributedSynchronizationHandle
 {
     private Lease? lease;
@@ -15,8 +15,8 @@ public sealed class QuorumLockHandle : IDistributedSynchronizationHandle
         this.FencingToken = lease.FencingToken;
     }
 
-    /// <summary>Releases a forgotten lock, after telling any work that still has its token.</summary>
-    ~QuorumLockHandle() => this.lease?.Abandon();
+    /// <summary>Only reports a forgotten lock. The collector may run right after the handle's last use, while the work goes on.</summary>
+    ~QuorumLockHandle() => this.lease?.ReportLeak();
 
     /// <summary>Is cancelled if the lock is lost, before anyone else can have it. Disposal does not cancel it. Its callbacks
     /// run in turn on a dedicated thread, so one that blocks can delay a linked token. Their exceptions are ignored.</summary>

@@ -114,11 +114,14 @@ public abstract class Contract(Func<QuorumLockProvider> create) : IDisposable
     }
 
     [Fact]
-    public async Task AForgottenHandleSignalsItsLossAndIsReleased()
+    public async Task AForgottenHandleKeepsItsLockUntilTheProviderIsDisposed()
     {
         var lost = this.Forget();
         GC.Collect();
         GC.WaitForPendingFinalizers();
+        Assert.Null(await this.second.TryAcquireAsync(this.name, 5 * Brief));
+        Assert.False(lost.IsCancellationRequested);
+        this.first.Dispose();
         await using var next = await this.second.AcquireAsync(this.name, TimeSpan.FromSeconds(5));
         Assert.True(lost.IsCancellationRequested);
     }

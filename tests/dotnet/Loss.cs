@@ -117,16 +117,28 @@ public sealed class Loss : IDisposable
     }
 
     [Fact]
-    public async Task AForgottenProviderLogsItsCollectedHandleAndLeavesNoThreads()
+    public async Task AForgottenProviderLogsItsCollectedHandleAndKeepsTheLock()
     {
-        static int Threads() => Directory.GetDirectories("/proc/self/task").Length;
-        var before = Threads();
-        var tokens = Enumerable.Range(0, 40).Select(this.Forget).ToList();
+        var lost = this.Forget(0, disposesHandle: false);
         GC.Collect();
         GC.WaitForPendingFinalizers();
         await this.lines.UntilAsync("garbage-collected");
+        Assert.Null(await this.rival.TryAcquireAsync(this.name + 0, Ttl / 3));
+        Assert.False(lost.IsCancellationRequested);
+    }
+
+    [Fact]
+    public void AForgottenProviderWithoutLocksLeavesNoThreads()
+    {
+        static int Threads() => Directory.GetDirectories("/proc/self/task").Length;
+        var before = Threads();
+        for (var number = 0; number < 40; number++)
+        {
+            this.Forget(number, disposesHandle: true);
+        }
+        GC.Collect();
+        GC.WaitForPendingFinalizers();
         Assert.True(SpinWait.SpinUntil(() => Threads() < before + 20, 10 * Ttl));
-        Assert.All(tokens, token => Assert.True(token.IsCancellationRequested));
     }
 
     [Fact]
@@ -143,8 +155,12 @@ public sealed class Loss : IDisposable
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private CancellationToken Forget(int number) =>
-        new QuorumLockProvider(new() { Nodes = { RealNodes.Urls } }, this.lines).AcquireLock(this.name + number).HandleLostToken;
+    private CancellationToken Forget(int number, bool disposesHandle)
+    {
+        var held = new QuorumLockProvider(new() { Nodes = { RealNodes.Urls } }, this.lines).AcquireLock(this.name + number);
+        using var disposed = disposesHandle ? held : null;
+        return held.HandleLostToken;
+    }
 
     private void Compute()
     {

@@ -27,7 +27,7 @@ public sealed class Metrics : IDisposable
             }
         };
 
-        // Handles that other tests have forgotten are lost too, but with other causes.
+        // Handles of other tests are lost too when their providers are disposed, but with other causes.
         this.listener.SetMeasurementEventCallback<long>((_, count, tags, _) =>
             Interlocked.Add(ref this.losses, tags.ToArray().Contains(new("cause", "Expired")) ? count : 0));
         this.listener.Start();

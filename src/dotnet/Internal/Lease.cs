@@ -6,13 +6,12 @@ namespace QuorumLock.Internal;
 internal enum LossCause
 {
     Expired,
-    Collected,
     Closed,
     Shutdown, // the holder is told to stop, but keeps its lock
 }
 
 /// <summary>A call for a lock, and then its lease. Its backend refers to this object, but not to the handle, so that a forgotten
-/// handle can be collected. No code of the application runs on the thread that answers the call or reports a loss.</summary>
+/// handle can be reported. No code of the application runs on the thread that answers the call or reports a loss.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The tokens outlive the lease, and their sources have no timer.")]
 internal abstract class Lease(LockRequest request, Log log)
 {
@@ -168,10 +167,12 @@ internal abstract class Lease(LockRequest request, Log log)
         return LossSignals.IsInCallback && this.isLost ? Task.CompletedTask : freed;
     }
 
-    public void Abandon()
+    public void ReportLeak()
     {
-        LossSignals.LoseAll([this], LossCause.Collected);
-        _ = this.ReleaseAsync();
+        if (!this.isLost)
+        {
+            log.Leak(request);
+        }
     }
 
     public abstract void Cancel();
@@ -181,9 +182,15 @@ internal abstract class Lease(LockRequest request, Log log)
 
     private void LoseIfAboutToEnd()
     {
-        if (!this.isLost && this.Validity <= this.Margin)
+        if (this.isLost || this.Validity > this.Margin)
         {
-            this.Lose(LossCause.Expired);
+            return;
+        }
+        this.Lose(LossCause.Expired);
+
+        // A lease without validity is no longer extended. If it was lost early, its holder may still rely on its keys.
+        if (this.Validity > TimeSpan.Zero)
+        {
             Volatile.Write(ref this.endsAt, Stopwatch.GetTimestamp() + (long)(this.Margin.TotalSeconds * Stopwatch.Frequency));
         }
     }

@@ -38,13 +38,25 @@ internal sealed partial class Log(ILogger? logger)
         {
             LockEnded(logger, request.Label, cause switch
             {
-                LossCause.Collected => "was lost, because its handle was garbage-collected; keep it in a `using` variable",
                 LossCause.Closed => "was lost, because its provider was disposed",
                 LossCause.Shutdown => "is still in use at shutdown; it is kept until its handle is disposed or the process ends",
                 _ when request.Limits.MaxHold > 0 => "was lost, because it reached its maxHold or could not be extended",
                 _ => "was lost, because its lease could not be extended or was gone from the servers",
             });
         }
+    });
+
+    /// <summary>The lock now blocks others for good, so this must show even without a logger.</summary>
+    public void Leak(LockRequest request) => this.Post(() =>
+    {
+        var line = $"The handle of the lock '{request.Label}' was garbage-collected without being disposed, so the lock stays " +
+            "held until its provider is disposed or the process exits; keep the handle in a `using` variable";
+        if (logger is null)
+        {
+            Console.Error.WriteLine($"QuorumLock: {line}");
+            return;
+        }
+        Line(logger, LogLevel.Error, line, null);
     });
 
     /// <summary>Writes the pending lines on this thread, as before the logger is disposed.</summary>
