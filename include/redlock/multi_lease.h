@@ -8,7 +8,8 @@
 // gives up the others while it waits. So other clients can use them.
 //
 // Destroying a MultiLease releases all locks. It can be moved but not copied. If one lock is lost, the whole
-// lease is lost, and the client releases the others. For threads and fork, the rules of lease.h apply.
+// lease is lost. The others are no longer extended, but stay held until they expire or you release the lease.
+// For threads and fork, the rules of lease.h apply.
 #pragma once
 
 #include <chrono>

@@ -139,13 +139,16 @@ void Model::end_lease(Held& lease) {
   std::erase(held_, lease.shared_from_this());
 }
 
-// Ends a lost lease. Its holder is informed before another client can get the lock.
+// Ends a lost lease. Its holder is informed before another client can get the lock. If the holder was
+// promised more time, the keys stay until they expire or it releases them.
 void Model::lose(Held& lease, Lock& lock) {
   const HeldPtr alive = lease.shared_from_this();  // the holder's callback may destroy the Lease
   end_lease(lease);
+  const bool is_early = lease.valid_until > now_ && !managers_[lease.manager].closed;
+  lease.keeps_keys = is_early;
   lease.valid_until = std::min(lease.valid_until, now_);
   tell_holder(lease, lock);
-  remove_keys(lease);
+  if (!is_early) remove_keys(lease);
   serve();
 }
 
@@ -179,6 +182,11 @@ Released Model::release(SimulatedLease& granted, bool at_once, Micros timeout) {
   Lock lock = enter();
   auto& lease = static_cast<Held&>(granted);
   if (at_once) lease.keep_until = now_;
+  if (std::exchange(lease.keeps_keys, false)) {
+    remove_keys(lease);
+    serve();
+    await_callbacks(lock);
+  }
   if (!lease.live) return Released::already_gone;
   end_lease(lease);
   const bool had_keys = has_all_keys(lease);

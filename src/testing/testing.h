@@ -69,7 +69,8 @@ struct Held : SimulatedLease, std::enable_shared_from_this<Held> {
   std::optional<Error> error;
 
   // ---- the lease
-  bool live = false;  // until it is released, detached or lost
+  bool live = false;        // until it is released, detached or lost
+  bool keeps_keys = false;  // it was lost before its end, and is not released yet
   core::Share share = core::Share::whole;
   Micros valid_until{0};
   Micros extend_at{0};

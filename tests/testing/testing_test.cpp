@@ -41,7 +41,7 @@ std::string use_all(Manager& locks) {
   const auto first = fenced->fencing_token();
   auto carried = locks.adopt(fenced->detach());
   if (!carried || carried->fencing_token() != first) return "a fencing token was not adopted";
-  if (locks.adopt("f", carried->token())) return "adopted twice";
+  if (const auto twice = locks.adopt("f", carried->token())) return "adopted twice";
   carried = locks.adopt(carried->detach());
   if (!carried) return "not adopted after another detach";
   carried->release();
@@ -289,6 +289,8 @@ TEST(TestingManager, SeveralLocksAreTakenTogetherAndLostTogether) {
   world.advance(4s);
   EXPECT_TRUE(both.lost().stop_requested());
   EXPECT_EQ(both.valid_for(), 0ms);
+  EXPECT_EQ(world.owner("a"), both.tokens().at(0)) << "its holder was promised 10 s";
+  EXPECT_EQ(both.release(), Released::already_gone);
   EXPECT_FALSE(world.owner("a"));
 }
 

@@ -57,11 +57,7 @@ class Adoption : public testing::Test {
     return std::ranges::count(host.sent, key, &Sent::key);
   }
 
-  int warnings = 0;
-  FakeHost host{1, 10000, {}, core::kNobody, [this](ClientConfig& config) {
-                  config.log = nullptr;
-                  config.report_outage = [this](auto) { ++warnings; };
-                }};
+  FakeHost host{1, 10000, {}, core::kNobody, [](ClientConfig& config) { config.log = nullptr; }};
   Caller first{host};
   Caller second{host};
   std::map<std::string, Token> keys{{kLease, kToken}};
@@ -123,6 +119,19 @@ TEST_F(Adoption, TheLeaseEndsWithItsAdoptionLock) {
   run(9900ms);
   EXPECT_EQ(first.heartbeats, 0);
   EXPECT_EQ(first.losses, 1);
+  first.release();
+  run();
+  EXPECT_FALSE(keys.contains(kLease));
+}
+
+TEST_F(Adoption, AnEarlyLossOfTheAdoptionLockFreesNothing) {  // S4
+  adopt(first);
+  keys[kLock] = kOther;
+  run(4s);
+  EXPECT_EQ(first.losses, 1);
+  EXPECT_TRUE(keys.contains(kLease));
+  first.release();
+  run();
   EXPECT_FALSE(keys.contains(kLease));
 }
 
@@ -352,30 +361,19 @@ TEST_P(LateAdoptedDetach, AnEarlierLossLeavesNoValidity) {
   EXPECT_EQ(fate->detach(1s), 0ms);
 }
 
-TEST_F(Adoption, OnlyAMissingKeyPermissionSelectsTheFallbackLock) {
-  const std::string fallback = std::string("redlock:fence:") + kLock;
+TEST_F(Adoption, OnlyAMissingKeyPermissionIsBlamedOnTheAdoptionLock) {
   failing = kLock;
   for (const auto& [cause, text] : {std::pair(Cause::permission, "NOPERM to run the 'set' command"),
                                     std::pair(Cause::authentication, "cannot read the key file"),
                                     std::pair(Cause::permission, "NOPERM to access a key")}) {
-    EXPECT_EQ(requests_for(fallback) + warnings, 0);
     failure.cause = cause;
     failure_text = text;
     adopt(first);
+    EXPECT_EQ(first.error.value().code, ErrorCode::denied);
+    EXPECT_EQ(first.error->detail.ends_with("add ~redlock:adoption:* to the user's permissions"),
+              failure_text.ends_with("a key"));
   }
-  EXPECT_TRUE(first.lease && keys.contains(fallback));
-  adopt(second);
-  run(250ms);
-  EXPECT_EQ(second.error.value().code, ErrorCode::lost);
-  EXPECT_EQ(warnings, 1);
-}
-
-TEST_F(Adoption, TheFallbackLockIsTriedOnlyOnce) {
-  failing = "redlock:";
-  failure.cause = Cause::permission;
-  failure_text = "NOPERM to access a key";
-  adopt(first);
-  EXPECT_EQ(first.error.value().code, ErrorCode::denied);
+  EXPECT_TRUE(keys.contains(kLease));
 }
 
 TEST_F(Adoption, AMinorityThatDeniesAccessIsNoWayAroundTheAdopter) {

@@ -79,9 +79,12 @@ TEST_P(LateDetachTest, TheEndOfTheClientRemovesNoKeys) {
 
 TEST_P(LateDetachTest, AnEarlierLossLeavesNoValidity) {
   answer(kHeld);
-  EXPECT_GT(host.sent.size(), sent);
   EXPECT_EQ(losses, 1);
   EXPECT_EQ(keys->detach(1s), 0ms);
+  host.client->detach(call);
+  host.client->close();
+  host.finish_iteration();
+  EXPECT_EQ(host.sent.size(), sent) << "another process may adopt the keys that are left";
 }
 
 TEST(DetachedKeys, ALeaseWithoutValidityKeepsNone) {

@@ -106,7 +106,7 @@ TEST_F(ClientMultiTest, WhileItWaitsForOneLockTheOthersAreFree) {  // L6
   EXPECT_TRUE(other.lease) << "a was given back";
 }
 
-TEST_F(ClientMultiTest, IfOneLockIsLostTheLeaseIsLostAndTheOthersAreReleased) {  // S9
+TEST_F(ClientMultiTest, IfOneLockIsLostTheLeaseIsLostAndTheOthersStayUntilItIsReleased) {  // S4, S9
   MultiCaller both(host);
   both.acquire({"a", "b"}, {.watchdog = false});
   host.finish_iteration();
@@ -119,6 +119,10 @@ TEST_F(ClientMultiTest, IfOneLockIsLostTheLeaseIsLostAndTheOthersAreReleased) { 
   ASSERT_TRUE(both.lost);
   EXPECT_EQ(both.lost->code, ErrorCode::lost);
   EXPECT_TRUE(both.lost->detail.starts_with("'a'")) << both.lost->detail;
+  settle();
+  EXPECT_TRUE(host.sent.empty());
+  host.client->release(both.call, nullptr);
+  host.finish_iteration();
   EXPECT_EQ(sent_of_kind([](const Sent& one) { return one.key == "lock:b" && one.hand_over(); }), 3);
   settle();
   EXPECT_TRUE(host.client->quiet());

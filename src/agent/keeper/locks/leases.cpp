@@ -91,7 +91,7 @@ std::uint64_t Leases::acquire(std::uint64_t client, Request request, const Acqui
       if (leases_.contains(*token)) leases_.at(*token).valid_until = valid_until;
     };
     events.lost = [this, token](const Error& why) {
-      if (leases_.contains(*token)) lost_(drop(*token), *token, why.message());
+      if (leases_.contains(*token)) lose(*token, why.message());
     };
   }
   core::LockRequest wanted{request.names.front(), options, request.sharing};

@@ -18,10 +18,8 @@ constexpr core::Millis kDetachDelay{250};
 constexpr int kDetachRoundTrips = 4;
 
 // All versions must compute the same name. It may appear in logs, so it must not reveal the token.
-// The fallback is among the keys that the manual has always listed.
-LockName adoption_lock_of(Token token, bool is_fallback) {
-  return *LockName::make((is_fallback ? "fence:redlock:adoption:" : "adoption:") +
-                         std::to_string(token.high * 0x9E3779B97F4A7C15U + token.low));
+LockName adoption_lock_of(Token token) {
+  return *LockName::make("adoption:" + std::to_string(token.high * 0x9E3779B97F4A7C15U + token.low));
 }
 
 // Redis names the key or "keys" in its error, but not if the user lacks a command.
@@ -66,7 +64,7 @@ expected<CallId, Error> Adoptions::adopt(const core::LockRequest& request, Acqui
 
 expected<void, Error> Adoptions::ask_for_lock(CallId id, core::Millis wait) {
   Adoption& adoption = *find(id);
-  core::LockRequest request{adoption_lock_of(adoption.request->adopted->token, adoption.uses_fallback)};
+  core::LockRequest request{adoption_lock_of(adoption.request->adopted->token)};
   AcquireOptions& options = request.options;
   options.ttl = core::ttl_of(adoption.request->options);
   options.watchdog = adoption.request->options.watchdog;
@@ -107,19 +105,14 @@ void Adoptions::on_lock(CallId id, expected<Granted, Error> result) {
 
 void Adoptions::on_lock_refused(CallId id, Error why) {
   Adoption& adoption = *find(id);
-  const auto ask_again = [&](core::Millis wait) {
-    if (auto asked = ask_for_lock(id, wait); !asked) fail(id, std::move(asked.error()));
-  };
-  if (lacks_key_permission(why) && !std::exchange(adoption.uses_fallback, true)) {
-    sessions_.log().missing_adoption_permission();
-    return ask_again(core::Millis{0});
-  }
-
+  if (lacks_key_permission(why))
+    why.detail = "adopting a lease needs an adoption lock; add ~redlock:adoption:* to the user's permissions";
   if (why.code != ErrorCode::contended) return fail(id, std::move(why));
   if (std::exchange(adoption.has_waited, true))
     return fail(id, core::error(ErrorCode::lost, "another caller has already adopted this lease"));
   const auto round_trip = std::chrono::ceil<core::Millis>(core::elapsed(adoption.began, scheduler_.now()));
-  ask_again(kDetachDelay + kDetachRoundTrips * round_trip);
+  if (auto asked = ask_for_lock(id, kDetachDelay + kDetachRoundTrips * round_trip); !asked)
+    fail(id, std::move(asked.error()));
 }
 
 // An adoption that fails leaves the lease to the next one, so its keys must stay until the grant.
@@ -141,6 +134,7 @@ void Adoptions::conclude(CallId id) {
   if (!update_end(adoption) || !core::lasts_long_enough(adoption.grant.valid_until, least, now))
     return fail(id, core::error(ErrorCode::too_slow));
   allow_removal(adoption.lock, now);
+  sessions_.find(adoption.lease)->value.holder.known_as = id;
   adoption.grant.call = id;
   adoption.grant.is_adopted = true;
   std::exchange(adoption.done, nullptr)(adoption.grant);
@@ -220,7 +214,7 @@ void Adoptions::on_lost(CallId id, Error why) {
   // If the holder has just detached the lease on another thread, detach() follows.
   if (adoption->events.keys && !adoption->events.keys->begin_removal()) return;
   const auto lost = std::move(adoption->events.lost);
-  admission_.give_up(end(id));
+  sessions_.lose(end(id));
   if (lost) lost(std::move(why));
 }
 

@@ -44,8 +44,7 @@ class Adoptions {
     AcquireCallback done;  // empty once the lease is granted
     LeaseEvents events;
     core::Instant began;
-    bool has_waited = false;     // for the adoption lock
-    bool uses_fallback = false;  // the user may not access redlock:adoption:*
+    bool has_waited = false;  // for the adoption lock
     // The adoption lock and the lease. Each id is that of a call at first, and then that of a session.
     CallId lock;
     CallId lease;

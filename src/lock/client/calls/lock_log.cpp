@@ -68,15 +68,6 @@ void LockLog::self_deadlock(std::string_view name) {
   if (config_.report_outage) config_.report_outage(line);
 }
 
-void LockLog::missing_adoption_permission() {
-  if (std::exchange(has_reported_permission_, true)) return;
-  const std::string line =
-      "the user may not access the keys redlock:adoption:*, so a client that may access them could "
-      "adopt the same lease at the same time; add ~redlock:adoption:* to the user's permissions";
-  if (enabled()) return config_.log(LogLevel::warning, line);
-  if (config_.report_outage) config_.report_outage(line);
-}
-
 void LockLog::overload(core::Instant now) {
   if (!enabled() || config_.log_level > LogLevel::warning || !core::passed(next_overload_, now)) return;
   next_overload_ = now + kRepeat;

@@ -41,7 +41,6 @@ class LockLog {
   void overload(core::Instant now);
   // Call this when a thread waits without limit for a lock that it seems to hold itself. Logs only once.
   void self_deadlock(std::string_view name);
-  void missing_adoption_permission();
   // Call this when any lock is granted. It ends the current outage, if there is one.
   void granted() { outage_.reset(); }
 
@@ -61,7 +60,6 @@ class LockLog {
   std::optional<core::Instant> silent_until_;  // do not log another danger before this time
   core::Instant next_overload_;                // the same for an overload
   bool has_reported_deadlock_ = false;
-  bool has_reported_permission_ = false;
 };
 
 }  // namespace redlock::client

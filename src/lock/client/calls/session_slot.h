@@ -16,6 +16,7 @@
 #include "lock/core/base/time.h"
 #include "lock/core/guard/guard_facts.h"
 #include "lock/core/session.h"
+#include "lock/core/vote/validity.h"
 
 namespace redlock::client {
 
@@ -36,6 +37,8 @@ struct SessionSlot {
   struct Holder {
     std::uint64_t order = 0;  // of its call, like `part`
     PartId part;
+    // The id under which the holder knows the lease. None for a part, until its call has all its locks.
+    std::optional<CallId> known_as;
     LeaseEvents events;
     ExtendCallback extended;
     ReleaseCallback released;
@@ -71,6 +74,13 @@ struct SessionSlot {
   // (KeyFate).
   [[nodiscard]] bool begin_removal() const {
     return !holder.detached && (!holder.events.keys || holder.events.keys->begin_removal());
+  }
+
+  // Whether the holder of a lost lease may still rely on its keys (lost_keys.h). Not if somebody has deleted
+  // them, as `break --now` does: the extension that noticed it has set them again, but the lock must be free.
+  [[nodiscard]] bool is_still_promised(core::Instant now) const {
+    return holder.known_as && core::remaining(session.valid_until(), now) > core::kSignalMargin &&
+           !session.has_vanished();
   }
 
   // Resets what the next session may not set. Keeps the memory that the texts have allocated.

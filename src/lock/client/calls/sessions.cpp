@@ -48,6 +48,7 @@ Granted Sessions::grant(SessionEntry& entry, core::Instant now) {
   SessionSlot& slot = entry.value;
   slot.holder.order = slot.call->spec.order;
   slot.holder.part = slot.call->spec.part;
+  if (!slot.holder.part.is_set()) slot.holder.known_as = CallId{entry.slot, entry.generation};
   slot.holder.events = std::move(slot.call->events);
   slot.note.granted_at = now.boot;
   if (slot.session.adopted()) notes_.on_extended(slot, now);
@@ -122,6 +123,7 @@ expected<void, Error> Sessions::extend(CallId lease, std::optional<core::Millis>
 
 void Sessions::release(CallId lease, ReleaseCallback done, bool at_once, TokenIs token, ReleaseWait wait) {
   scheduler_.begin_later([this, lease, at_once, token, wait, done = std::move(done)]() mutable {
+    lost_keys_.release(lease);
     if (held(lease) == nullptr) return scheduler_.answer(done, Released::already_gone, Reports());
     Entry& entry = *find(lease);
     entry.value.holder.released = std::move(done);
@@ -137,16 +139,8 @@ void Sessions::close() {
     slots_.each([&](Entry& entry) {
       if (entry.value.holds()) step(entry, {.kind = EventKind::release});
     });
+    lost_keys_.release_all();
   });
-}
-
-const SessionSlot* Sessions::held(CallId lease) {
-  const Entry* entry = find(lease);
-  return entry && entry->value.holds() ? &entry->value : nullptr;
-}
-
-void Sessions::leave_keys(CallId lease) {
-  if (held(lease) != nullptr) find(lease)->value.holder.detached = true;
 }
 
 void Sessions::forget(CallId lease) {
@@ -159,9 +153,10 @@ void Sessions::forget(CallId lease) {
   drop(*entry);
 }
 
-core::Instant Sessions::join(CallId lease, const core::CommonLease& common, std::shared_ptr<KeyFate> keys) {
+core::Instant Sessions::join(CallId lease, CallId all, const core::CommonLease& common,
+                             std::shared_ptr<KeyFate> keys, core::Instant now) {
   Entry& entry = *find(lease);
-  const core::Instant now = scheduler_.now();
+  entry.value.holder.known_as = all;
   entry.value.holder.events.keys = std::move(keys);
   entry.value.session.join(common, now);
   notes_.on_fenced(entry.value, now);
@@ -393,7 +388,7 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
       break;
     case ActionKind::clean:
       if (slot.holder.removes_until && core::passed(*slot.holder.removes_until, now)) break;
-      if (slot.session.phase() != Phase::ended || slot.begin_removal()) remove_keys(entry, action);
+      if (slot.session.phase() != Phase::ended || slot.begin_removal()) remove_keys(entry, action, now);
       break;
     case ActionKind::want_attempt:
     case ActionKind::released:
@@ -436,16 +431,22 @@ void Sessions::report_watchdog(SessionSlot& slot, core::Instant now, bool extend
   slot.holder.events.watchdog(report);
 }
 
-void Sessions::remove_keys(Entry& entry, const core::Action& action) {
+void Sessions::remove_keys(Entry& entry, const core::Action& action, core::Instant now) {
   // If the nodes keep the lock until min_hold is over, they also keep the note about its holder.
   if (action.end == core::Instant{}) {
     notes_.on_ended(entry.value);
   } else {
-    const core::Instant now = scheduler_.now();
     notes_.store(entry.value, now, std::chrono::ceil<core::Millis>(core::remaining(action.end, now)));
   }
   const core::Session& session = entry.value.session;
   const RequestTag acquired{entry.slot, entry.value.tag_generation, session.first_round(), Machine::session};
+  const Releases::Origin origin{acquired, session.raise_round()};
+  const bool released = action.hand_over == core::HandOver::ours_or_free;
+  if (const SessionSlot& slot = entry.value; !released && slot.is_still_promised(now)) {
+    const core::Instant expired = now + core::Micros{core::max_key_lifetime(context_.config.max_ttl)};
+    return lost_keys_.keep(*slot.holder.known_as,
+                           {origin, slot.key, action, slot.holder.removes_until.value_or(expired)});
+  }
   // The nodes never hand the lock to the client `waiter`. Normally that is this client, because the next
   // caller in its local queue asks for the lock anyway. But an adopted lease, a share, or a lease that yields
   // to an earlier call is not in the local queue. Another request of this client may then wait on the nodes.
@@ -455,8 +456,7 @@ void Sessions::remove_keys(Entry& entry, const core::Action& action) {
   const core::Waiter waiter = others_may_wait ? core::kNobody : context_.subscriptions.waiter();
   // Pass on the callback of the user's release() only if the lease was still valid. If
   // it had expired, its keys are removed as after a failed attempt, and release() reports already_gone.
-  const bool released = action.hand_over == core::HandOver::ours_or_free;
-  releases_.start({acquired, session.raise_round()}, entry.value.key, action, waiter,
+  releases_.start(origin, entry.value.key, action, waiter,
                   released ? std::exchange(entry.value.holder.released, nullptr) : nullptr,
                   entry.value.holder.release_wait);
 }

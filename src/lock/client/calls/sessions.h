@@ -12,6 +12,7 @@
 #include <string>
 #include <string_view>
 
+#include "lock/client/by_token/lost_keys.h"
 #include "lock/client/by_token/releases.h"
 #include "lock/client/calls/holder_notes.h"
 #include "lock/client/calls/lock_log.h"
@@ -81,14 +82,27 @@ class Sessions {
                ReleaseWait wait = ReleaseWait::result);
   void close();
   [[nodiscard]] bool is_closed() const { return closed_; }
-  // Makes the lease a part of a common lease of several locks. Returns the end of the lease, which may be
-  // earlier than before because of the common max_hold.
-  core::Instant join(CallId lease, const core::CommonLease& common, std::shared_ptr<KeyFate> keys);
+  // Makes the lease a part of the common lease `all`, which begins at `now`. Returns the end of the lease,
+  // which may be earlier than before because of the common max_hold.
+  core::Instant join(CallId lease, CallId all, const core::CommonLease& common, std::shared_ptr<KeyFate> keys,
+                     core::Instant now);
+  // Ends a lease because another one that belongs to it is lost. Its keys stay, as after any early loss.
+  void lose(CallId lease) {
+    scheduler_.begin_later([this, lease] {
+      if (held(lease) != nullptr) step(*find(lease), {.kind = EventKind::invalidate});
+    });
+  }
 
   // Returns the lease, or null if it is lost, released or was never granted.
-  [[nodiscard]] const SessionSlot* held(CallId lease);
-  // From now on, the keys of this lease stay on the nodes even if it is lost. Call forget() later.
-  void leave_keys(CallId lease);
+  [[nodiscard]] const SessionSlot* held(CallId lease) {
+    const Entry* entry = find(lease);
+    return entry && entry->value.holds() ? &entry->value : nullptr;
+  }
+  // From now on, the keys of this lease stay on the nodes, even if it is or gets lost. Call forget() later.
+  void leave_keys(CallId lease) {
+    if (held(lease) != nullptr) find(lease)->value.holder.detached = true;
+    scheduler_.begin_later([this, lease] { lost_keys_.leave(lease); });
+  }
   // Forgets a lease that is held, but leaves its keys on the nodes, with a note about the holder.
   void forget(CallId lease);
 
@@ -144,7 +158,7 @@ class Sessions {
   void run(Entry& entry, core::Instant now);
   void run(Entry& entry, const core::Action& action, core::Instant now);
   void send_request(Entry& entry, const core::Action& action, core::Instant now);
-  void remove_keys(Entry& entry, const core::Action& action);
+  void remove_keys(Entry& entry, const core::Action& action, core::Instant now);
   void report_watchdog(SessionSlot& slot, core::Instant now, bool extended);
   void drop(Entry& entry);
 
@@ -154,6 +168,7 @@ class Sessions {
   HolderNotes& notes_;
   Listener& listener_;
   LockLog log_;
+  LostKeys lost_keys_{scheduler_, releases_};
 
   Slots<SessionSlot> slots_;
   std::map<Token, std::uint32_t>

@@ -79,7 +79,8 @@ struct WatchdogExtension {
 };
 struct LeaseEvents {
   std::function<void(core::Instant)> extended;  // called when the watchdog extends; gets the new end
-  std::function<void(Error)> lost;              // called at most once
+  // Called at most once. Keys that are still valid stay until the lease is released (by_token/lost_keys.h).
+  std::function<void(Error)> lost;
   // For the user's observer: called for each extension by the watchdog. It must not call the client.
   std::function<void(const WatchdogExtension&)> watchdog{};
   std::shared_ptr<KeyFate> keys{};  // set if another thread may detach the lease while the client ends it

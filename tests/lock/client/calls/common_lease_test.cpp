@@ -115,6 +115,28 @@ TEST_F(CommonLeaseTest, ALockThatIsLostBeforeTheGrantIsAcquiredAgain) {
   EXPECT_TRUE(is_idle());
 }
 
+TEST_F(CommonLeaseTest, AfterALossTheOtherLocksAreNeitherExtendedNorFreed) {  // S4
+  for (const bool closes : {false, true}) {
+    make({});
+    taken = {};
+    Caller& both = get("ab");
+    lose('a');
+    pass(5s);
+    EXPECT_EQ(both.losses, 1);
+    EXPECT_EQ(requests_for('b'), "acquire");
+    closes ? nodes->client->close() : both.release();
+    serve();
+    EXPECT_EQ(requests_for('b'), "acquire remove");
+    EXPECT_TRUE(is_idle());
+  }
+}
+
+TEST_F(CommonLeaseTest, AtMaxHoldAllLocksAreFreed) {
+  get("ab", {.max_hold = 50ms});
+  pass(50ms);
+  EXPECT_EQ(locks_in<RemoveRequest>(), "ab");
+}
+
 TEST_F(CommonLeaseTest, TheLimitsAndTheFencingTokenApplyToEveryLock) {
   Caller& both = get("ab", {.max_hold = 5s, .fencing = true, .min_hold = 2s});
   EXPECT_EQ(millis_until(both.lease.value().valid_until), 5000);
@@ -301,6 +323,7 @@ TEST_F(CommonLeaseTest, ALossRightAfterTheReleaseIsReportedOnlyAsItsResult) {
   serve();
   EXPECT_EQ(both.losses, 0);
   EXPECT_EQ(both.released, Released::already_gone);
+  EXPECT_EQ(locks_in<RemoveRequest>().size(), 2U);
 }
 
 TEST_F(CommonLeaseTest, AReleaseNeedsNoCallback) {

@@ -186,6 +186,16 @@ TEST_F(GuardEvents, NodesAreVerifiedWhileALockWithoutALeaseLasts) {
   EXPECT_EQ(seconds_in_use(), 7);
 }
 
+TEST_F(GuardEvents, NodesAreVerifiedDuringTheMinimumHoldOfSeveralLocks) {
+  join_all();
+  const std::vector names{*LockName::make("a"), *LockName::make("b")};
+  caller.acquire({.name = names[0], .options = {.min_hold = 5s}, .all = names});
+  for (int i = 0; i < 2; ++i) answer_all(kGranted);
+  caller.release();
+  for (int i = 0; i < 2; ++i) answer_all(kGranted);
+  EXPECT_EQ(seconds_in_use(), 4);
+}
+
 TEST_F(GuardEvents, NodesAreVerifiedWhileTheGuestMayHaveALock) {
   join_all();
   hold(caller);
