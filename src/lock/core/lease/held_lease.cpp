@@ -3,11 +3,24 @@
 #include "lock/core/lease/held_lease.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "lock/core/vote/grant.h"
 
 namespace redlock::core {
+namespace {
+
+// Returns the end of the minimum hold. If the keys would expire earlier, the watchdog extends them at once.
+// The release would be too late: after a failover it reaches the new master, while the former one still
+// votes.
+Instant begin_min_hold(const SessionSetup& setup, LeaseTerm& term, Instant now) {
+  const Instant end = now + Micros{setup.min_hold};
+  if (setup.watchdog && !passed(end, term.valid_until)) term.extend_at = now;
+  return end;
+}
+
+}  // namespace
 
 HeldLease::HeldLease(const SessionSetup& setup, Claim claim, const LeaseTerm& term, const Votes& votes,
                      const Extend& extension, Instant now, const LiveVotes& live_votes)
@@ -17,7 +30,7 @@ HeldLease::HeldLease(const SessionSetup& setup, Claim claim, const LeaseTerm& te
       votes_(votes),
       extension_(extension),
       live_votes_(live_votes) {
-  if (setup.min_hold > Millis{0}) keep_until_ = now + Micros{setup.min_hold};
+  if (setup.min_hold > Millis{0}) keep_until_ = begin_min_hold(setup_, term_, now);
 }
 
 void HeldLease::step(const Event& event, Instant now, Actions& out) {
@@ -64,7 +77,7 @@ void HeldLease::join(const CommonLease& common, Instant now) {
   setup_.max_hold = common.max_hold;
   setup_.min_hold = common.min_hold;
   claim_.fencing = common.fencing;
-  keep_until_ = now + Micros{common.min_hold};
+  keep_until_ = begin_min_hold(setup_, term_, now);
   if (common.max_hold) term_.max_until = now + Micros{*common.max_hold};
   term_.limit();
 }
@@ -89,7 +102,7 @@ bool HeldLease::pass_on(const Successor& next, TokenIs token, bool at_once, Inst
   setup_ = next.setup;
   setup_.queue = queue;
   claim_.fencing = cohort_.take_fencing_token(setup_);
-  keep_until_ = now + Micros{setup_.min_hold};
+  keep_until_ = begin_min_hold(setup_, term_, now);
   return true;
 }
 
@@ -152,8 +165,10 @@ void HeldLease::on_wake(Instant now, Actions& out) {
   }
   if (caller_waits() && passed(answer_by_, now)) dismiss_caller(extension_.reason(), out);
   const bool is_due = watches() && passed(term_.extend_at, now);
-  if (state_ == State::holding && (is_due || lacks_keys()))
-    begin_extension(setup_.ttl, State::background, now, out);
+  if (state_ != State::holding || !(is_due || lacks_keys())) return;
+  const Millis hold_left =
+      is_due && must_keep(now) ? std::chrono::ceil<Millis>(remaining(keep_until_, now)) : Millis{0};
+  begin_extension(std::max(setup_.ttl, hold_left), State::background, now, out);
 }
 
 // The caller learns of slow nodes while it can still finish its work. Their replies extend the lease anyway.

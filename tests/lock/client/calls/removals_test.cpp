@@ -18,6 +18,18 @@ TEST_F(KeyRemovals, AKeyThatIsKeptForMinHoldHasTheTimeoutOfMaxTtl) {
   EXPECT_EQ(nodes->sent.back().cap, core::longest_node_timeout(ClientOptions().max_ttl));
 }
 
+TEST_F(KeyRemovals, KeysLastForMinHoldWithoutARelease) {  // S8
+  get("x", {.ttl = 1s, .min_hold = 5s});
+  get("ab", {.ttl = 1s, .min_hold = 5s});
+  get("y", {.ttl = 1s, .watchdog = false, .min_hold = 5s});
+  pass(1ms);
+  for (const char lock : {'x', 'a', 'b'}) {
+    EXPECT_EQ(requests_for(lock), "acquire extend");
+    EXPECT_GE(latest<core::ExtendRequest>(lock).ttl, 4999ms);
+  }
+  EXPECT_EQ(requests_for('y'), "acquire");
+}
+
 TEST_F(KeyRemovals, ARemovalThatHandsNothingOverProposesNothing) {
   make_without_queues();
   cancel(start("x"));
