@@ -266,8 +266,12 @@ std::optional<core::Verification> read_served(const Value* values) {
   const Value* const end = values + kCheckReplies + 2;  // the commands from here on may fail
   for (const Value* value = values + kCheckReplies; value != end; ++value)
     if (!is_error(*value) && value->type != Value::Type::bulk) return std::nullopt;
-  found.voters = read_voters(*end);  // an ACL may forbid this key; locks work all the same
-  if (const Value* const refusal = std::find_if(values, end, is_error); refusal != end) {
+  found.voters = read_voters(*end);
+  // A user that may not read the list would count the votes of any node (S11). A slot has no list, and may
+  // answer with a redirection.
+  const Value* const needed =
+      is_error(*end) && cause_of_error(end->text) == Cause::permission ? end + 1 : end;
+  if (const Value* const refusal = std::find_if(values, needed, is_error); refusal != needed) {
     found.reading.failed = cause_of_error(refusal->text);
     return found;
   }

@@ -183,7 +183,7 @@ TEST(GuardWire, ANodeWithASettlingKeyOfAnyValueSettles) {
 }
 
 TEST(GuardWire, ARefusedCommandIsReportedWithItsCause) {
-  for (std::size_t i = 0; i < kVotersReply; ++i) {
+  for (std::size_t i = 0; i <= kVotersReply; ++i) {
     auto answers = healthy();
     answers[i] = {Value::Type::error, 0, "NOPERM this user has no permissions", {}};
     const auto found = read_verification(answers.data());
@@ -192,12 +192,12 @@ TEST(GuardWire, ARefusedCommandIsReportedWithItsCause) {
   }
 }
 
-TEST(GuardWire, AUserWithoutTheListOfNodesCanUseLocks) {
+TEST(GuardWire, ARedirectionForTheListOfNodesIsNoFailure) {
   auto answers = healthy();
   EXPECT_EQ(read_verification(answers.data())->voters, "");
   answers[kVotersReply] = bulk("voters1 ...");
   EXPECT_EQ(read_verification(answers.data())->voters, "voters1 ...");
-  answers[kVotersReply] = {Value::Type::error, 0, "NOPERM this user has no permissions", {}};
+  answers[kVotersReply] = {Value::Type::error, 0, "ASK 12 10.0.0.2:6379", {}};
   const auto found = read_verification(answers.data());
   ASSERT_TRUE(found);
   EXPECT_EQ(found->reading.failed, Cause::none);

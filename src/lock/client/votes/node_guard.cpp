@@ -288,8 +288,8 @@ std::optional<core::NodeVerdict> NodeGuard::reject_duplicate_vote(core::Node nod
 std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
   if (development_ && cause == Cause::mismatch) return config_.conversion_advice;
   if (cause == Cause::permission)
-    return "the guard requires MGET, TIME and INFO, and the keys redlock:guard, redlock:settling and "
-           "redlock:replicas";
+    return "the guard requires MGET, TIME and INFO, and the keys redlock:guard, redlock:voters, "
+           "redlock:settling and redlock:replicas; add them to the user's permissions";
   if (cause == Cause::settling && evicted_.has(node)) return core::kEvicted.text();
   if (cause == Cause::evicting && at_error_limit_.has(node)) return core::kErrorLimit.text();
   if (cause == Cause::evicting) return "if you cannot change that, " + std::string(core::kGuardOffAdvice);

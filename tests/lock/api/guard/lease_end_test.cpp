@@ -2,12 +2,12 @@
 #include <gtest/gtest.h>
 
 #include <array>
-#include <atomic>
 #include <future>
 #include <thread>
 
 #include "redlock/guard_admin.h"
 #include "redlock/redlock.h"
+#include "tests/support/granted.h"
 #include "tests/support/redis_server.h"
 #include "tests/support/relay.h"
 
@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 
 class LeaseEnd : public ::testing::Test {
  protected:
-  void SetUp() override { ASSERT_TRUE(admin::init(options).value().done); }
+  void SetUp() override { ASSERT_TRUE(admin::init(options, {.force = true}).value().done); }
 
   RedisServer server{volatile_server()};
   ClientOptions options{.nodes = {server.url()}};
@@ -61,19 +61,23 @@ TEST_F(LeaseEnd, ClosingWaitsForAReleaseInTheBackground) {
   EXPECT_TRUE(LockManager::create(options).value().try_acquire("job"));
 }
 
-TEST_F(LeaseEnd, AUserWithoutTheAdoptionKeysAdoptsWithAWarning) {
+TEST_F(LeaseEnd, AUserWithoutTheAdoptionKeysCannotAdopt) {
   server.command({"ACL", "SETUSER", "default", "resetkeys", "~lock:*", "~redlock:[^a]*"});
-  std::atomic<int> warnings = 0;
-  options.log = [&](LogLevel, std::string_view line) {
-    if (line.find("add ~redlock:adoption:*") != std::string_view::npos) ++warnings;
-  };
   auto manager = LockManager::create(options).value();
   const Detached job = manager.acquire("job").value().detach();
   const auto adopted = manager.adopt(job);
-  EXPECT_TRUE(adopted);
-  EXPECT_FALSE(manager.adopt(job));
-  EXPECT_EQ(warnings, 1);
+  ASSERT_FALSE(adopted);
+  EXPECT_EQ(adopted.error().code, ErrorCode::denied);
+  EXPECT_NE(adopted.error().message().find("add ~redlock:adoption:*"), std::string::npos);
   EXPECT_EQ(std::ranges::count(admin::doctor(options).value(), "adoption-keys", &admin::Finding::id), 1);
+}
+
+TEST_F(LeaseEnd, AUserWithoutTheListOfNodesGetsNoLock) {
+  server.command({"ACL", "SETUSER", "default", "resetkeys", "~lock:*", "~redlock:[^v]*"});
+  const auto lease = LockManager::create(options).value().try_acquire("job");
+  ASSERT_FALSE(lease);
+  EXPECT_EQ(lease.error().code, ErrorCode::denied);
+  EXPECT_NE(lease.error().message().find("redlock:voters"), std::string::npos) << lease.error();
 }
 
 // The outage ends just after a connection was opened, which may wait for its answer for eight seconds.
@@ -92,7 +96,7 @@ TEST_F(LeaseEnd, TriesSucceedSoonAfterAnOutage) {
   std::this_thread::sleep_for(200ms);
   balancer.lead_to(server.port());
   const auto limit = std::chrono::steady_clock::now() + 6s;
-  while (!manager.try_acquire("after", {.try_timeout = 200ms})) {
+  while (!granted(manager.try_acquire("after", {.try_timeout = 200ms}))) {
     ASSERT_LT(std::chrono::steady_clock::now(), limit);
     std::this_thread::sleep_for(50ms);
   }
