@@ -21,7 +21,7 @@ using TrueTime = std::chrono::microseconds;
 enum class Ending : unsigned char {
   open,      // not ended yet; the hold lasts until its validity is over
   released,  // ended when release was called, whatever the nodes answered
-  lost,      // ended when the holder learnt of the loss
+  lost,      // ended when the holder stopped because of a loss
   died       // ended with the holder's process
 };
 [[nodiscard]] std::string_view to_string(Ending ending);

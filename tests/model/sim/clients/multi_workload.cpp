@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "lock/core/base/ttl.h"
+#include "tests/model/sim/clients/after_loss.h"
 
 namespace redlock::sim {
 
@@ -121,7 +122,7 @@ void MultiWorkload::acquire(std::size_t who) {
     each_token(who, [&](Token token) { observer_.extended(process_, token, end); });
   };
   events.lost = [this, who](const Error&) {
-    each_token(who, [&](Token token) { observer_.lost(process_, token); });
+    stop_after_loss(world_.swarm, observer_, process_, actors_[who].call, actors_[who].tokens);
     actors_[who].holds = false;
     think(who);
   };

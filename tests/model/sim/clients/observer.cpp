@@ -265,7 +265,14 @@ void Observer::lost(Process& process, Token token) {
   ++world_.lost_leases;
   excuse_late_adopter(process, leases_[token]);
   if (promises_.lost(process.name(), id(token), process.own_time()))
-    history_.ended(process.truth(), leases_[token].claim, verify::Ending::lost);
+    history_.detached(leases_[token].claim, core::kSignalMargin * 51 / 50);  // by the process's clocks
+}
+
+void Observer::stopped(Process& process, Token token) {
+  token = alias(process, token);
+  world_.trace(process.truth(), process.name(), "STOPS", brief(token));
+  excuse_late_adopter(process, leases_[token]);
+  history_.ended(process.truth(), leases_[token].claim, verify::Ending::lost);
 }
 
 // The record of the lease does not end here: the process may use a detached lease until its validity ends.

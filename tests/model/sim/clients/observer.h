@@ -67,7 +67,9 @@ class Observer {
     core::Share share = core::Share::whole;
   };
   void kept(const Process& process, int node, const Kept& what, core::Micros sent, core::Millis left);
+  // The holder may rely on the validity that it was promised until it has stopped, even after a loss.
   void lost(Process& process, Token token);
+  void stopped(Process& process, Token token);
   void detached(Process& process, Token token);
   // A process adopts a detached lease. The new lease keeps the token of the detached one.
   // Returns false if the checkers could not tell this adoption from what the process already does with it.

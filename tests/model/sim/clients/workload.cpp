@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "lock/core/base/ttl.h"
+#include "tests/model/sim/clients/after_loss.h"
 
 namespace redlock::sim {
 
@@ -126,7 +127,7 @@ client::LeaseEvents Workload::events_for(std::size_t who) {
     if (in_call_) observer_.violation("L2: lost was called from inside a call");
     observer_.cohorts().told(call, "loss");
     observer_.liveness().ended(actors_[who].watched, process_, true);
-    observer_.lost(process_, actors_[who].token);
+    stop_after_loss(world_.swarm, observer_, process_, actors_[who].call, {actors_[who].token});
     actors_[who].holds = false;
     if (actors_[who].sections > 0) return next_section(who);
     think(who);

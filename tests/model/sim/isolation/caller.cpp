@@ -20,7 +20,9 @@ void Caller::acquire() {
   };
   events.lost = [this](const Error& error) {
     errors_.push_back(verify::seconds(process_.truth()) + ": " + error.message());
-    if (holds_) end_hold();
+    if (!holds_) return;
+    process_.client().release(call_, nullptr);
+    end_hold();
   };
   auto done = [this](const expected<client::Granted, Error>& result) {
     if (result) return on_granted(*result);
