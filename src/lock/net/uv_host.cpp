@@ -124,6 +124,7 @@ void UvHost::check_drained() {
   if (const auto confirmed = client_->confirmed_removals();
       std::exchange(drain_->confirmed, confirmed) != confirmed)
     drain_->silence = core::Micros{0};
+  if (std::ranges::any_of(nodes_, &NodeLink::blocks_removal)) drain_->silence = core::Micros{0};
   const bool is_done = client_->quiet() && std::ranges::all_of(nodes_, &NodeLink::idle);
   const bool may_wait = drain_->silence < drain_limit_ || client_->awaits_releases();
   if (!is_done && may_wait && now - drain_->began < kMaxDrain) return;

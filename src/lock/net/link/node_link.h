@@ -36,6 +36,9 @@ class NodeLink : public client::NodeInterface {
   // Drops requests that wait for the first connection, if together they would leave the node unchanged.
   virtual void drop_needless() = 0;
   [[nodiscard]] virtual bool idle() const = 0;  // no request awaits an answer
+  // Whether a removal waits behind a command that blocks the connection and is not overdue. A server discards
+  // the removal if the connection closes meanwhile.
+  [[nodiscard]] virtual bool blocks_removal() const { return false; }
   [[nodiscard]] bool is_up() const { return is_up_; }
   // Whether the link is deleting old rows of a database, or starting its quarantine. A client that ends waits
   // a moment for that.

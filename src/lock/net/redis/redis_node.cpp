@@ -153,6 +153,7 @@ void RedisNode::send(const client::RequestTag& tag, const core::Request& request
     has_unsent_votes_ = true;
     client().before_votes(node_);
   }
+  if (wait_ == Wait::sent && core::is_cleanup(request)) wait_ = Wait::blocks_removal;
   connection_.send(tag, request, key, timeout_cap);
 }
 
@@ -160,7 +161,9 @@ void RedisNode::prompt_replicas(const core::Prompt& prompt) {
   std::string resp;
   const int replies = redis::append_prompt(resp, tag(), prompt);
   connection_.end_votes();
+  if (prompt.kind != core::Prompt::Kind::sample) wait_ = Wait::sent;
   const auto done = [this, prompt, sent = os::read_clocks()](const RawAnswer& raw) {
+    if (prompt.kind != core::Prompt::Kind::sample) wait_ = Wait::none;
     if (raw.cause == Cause::timed_out) return;  // the final answer follows
     core::PromptAnswer answer;
     answer.reading.failed = raw.cause;

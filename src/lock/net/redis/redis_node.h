@@ -1,6 +1,7 @@
 // A Redis server as a node: its connection, and the subscription to its hand-over messages.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -50,6 +51,7 @@ class RedisNode final : public NodeLink {
   [[nodiscard]] core::Naming naming() const { return connection_.naming(); }
   [[nodiscard]] bool has_shown_type() const override { return connection_.has_reached_redis(); }
   [[nodiscard]] bool idle() const override;
+  [[nodiscard]] bool blocks_removal() const override { return wait_ == Wait::blocks_removal; }
   [[nodiscard]] bool is_local() const override { return connection_.is_local(); }
   [[nodiscard]] std::vector<CertificateDates> certificate_chain() const {
     return connection_.certificate_chain();
@@ -61,6 +63,8 @@ class RedisNode final : public NodeLink {
   void flush() override;
 
  private:
+  enum class Wait : std::uint8_t { none, sent, blocks_removal };  // the WAIT of a prompt, until it times out
+
   void withdraw(const RequestFilter& remove) override { connection_.withdraw(remove); }
   Connection::Events connection_events();
   Subscription::Events subscription_events();
@@ -74,6 +78,7 @@ class RedisNode final : public NodeLink {
   std::unique_ptr<Slot> slot_;
   core::Micros look_for_mark_at_{0};
   bool has_unsent_votes_ = false;
+  Wait wait_ = Wait::none;
   bool closed_ = false;
   Subscription subscription_;
   Subscription notices_;
