@@ -33,12 +33,14 @@ TEST_F(GuardTest, NoLockIsHeldTwiceAfterFlushallOnAMajority) {
 }
 
 // The addresses of three nodes move to old replicas. These stopped copying their masters before the lock was
-// granted, so they do not have its key.
+// granted, so they do not have its key. No client has seen them, so the masters vote without them.
 class GuardStaleReplicas : public Guarded {
  protected:
   Outcome after_promotion(bool guard) {
-    auto locks = manager(options());
-    wait_until_ready(locks);
+    {
+      auto locks = manager(options());
+      wait_until_ready(locks);
+    }
     for (std::size_t i = 0; i < 3; ++i) {
       RedisServer& replica = *replicas_.emplace_back(
           std::make_unique<RedisServer>(RedisOptions{.durable = false, .password = {}, .settings = {}}));
@@ -46,6 +48,9 @@ class GuardStaleReplicas : public Guarded {
       EXPECT_TRUE(eventually([&] { return replica.command({"EXISTS", "redlock:guard"}) == "1"; }));
       // End the replication, so that the replica does not receive the key of the lock.
       replica.command({"REPLICAOF", "NO", "ONE"});
+      EXPECT_TRUE(eventually([&] {
+        return has_substr(servers[i]->command({"INFO", "replication"}), "connected_slaves:0");
+      }));
     }
     return outcome(guard, [&] {
       for (std::size_t i = 0; i < 3; ++i) {
@@ -133,7 +138,7 @@ TEST_F(GuardTest, NodesWhosePolicyMayEvictKeysDoNotVote) {
 TEST_F(GuardTest, BackupsAndFirstReplicasCostNoVotes) {
   auto patient = options();
   patient.max_ttl = 12s;
-  ASSERT_TRUE(admin::init(patient));
+  ASSERT_TRUE(admin::init(patient, {.force = true}));
   auto locks = manager(patient);
   auto held = locks.acquire("stock", {.ttl = 12s, .wait = 60s});
   ASSERT_TRUE(held);

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "lock/redis/guard_wire.h"
+#include "lock/redis/replication/replica_wire.h"
 #include "storage/core/value.h"
 #include "tests/lock/redis/scripts/wire.h"
 #include "tests/support/redis_server.h"
@@ -77,7 +78,7 @@ TEST_F(ServerGuard, GraceIsAddedToTheSettlingTime) {
 TEST_F(ServerGuard, TheSettlingKeyHoldsTheTimeOfItsExpiry) {
   EXPECT_EQ(carry_out(order), OrderResult::done);
   std::array<Value, kCheckReplies> answers;
-  answers[0] = wire.command({"MGET", kGuardKey, kSettlingKey});
+  answers[0] = wire.command({"MGET", kGuardKey, kSettlingKey, kReplicasKey});
   answers[1] = wire.command({"TIME"});
   answers[2] = wire.command({"INFO", "replication"});
   answers[3] = wire.command({"INFO", "stats"});
@@ -160,6 +161,38 @@ TEST_F(ServerGuard, AClientStoresItsListOnlyUnderAFittingMark) {  // I4
 TEST_F(ServerGuard, AKeyOfAnotherTypeIsNoMark) {
   wire.command({"HSET", kGuardKey, "a", "b"});
   EXPECT_EQ(carry_out(order), OrderResult::done);
+  expect_settling(settle_time(100s, 0ms));
+}
+
+TEST_F(ServerGuard, AnOrderChangesNothingUnlessTheRecordIsTheExpectedOne) {  // S18
+  using enum core::RecordChange::Reason;
+  const core::ReplicaRecord one{1, {1, 2}, {3, 4}, 5};
+  const core::ReplicaRecord two{2, {1, 2}, {3, 4}, 6};
+  const auto record = [this] { return wire.command({"GET", kReplicasKey}).text; };
+  order.why = core::Why::again;
+  order.record = {new_master, one, two};
+  EXPECT_EQ(carry_out(order), OrderResult::unneeded) << "there is no record";
+  EXPECT_EQ(wire.command({"DBSIZE"}).integer, 0);
+  order.record = {new_master, std::nullopt, one};
+  EXPECT_EQ(carry_out(order), OrderResult::done);
+  EXPECT_EQ(record(), format_record(one));
+  expect_settling(settle_time(100s, 0ms));
+  wire.command({"DEL", kSettlingKey});
+  EXPECT_EQ(carry_out(order), OrderResult::unneeded) << "another client has stored one";
+
+  core::GuardOrder growth = order;
+  growth.settle = false;
+  growth.expected = order.mark;
+  growth.record = {update, two, one};
+  EXPECT_EQ(carry_out(growth), OrderResult::unneeded);
+  growth.record = {update, one, two};
+  EXPECT_EQ(carry_out(growth), OrderResult::done);
+  EXPECT_EQ(record(), format_record(two));
+  EXPECT_EQ(settling(), -2ms);
+
+  order.record = {by_operator, std::nullopt, std::nullopt};
+  EXPECT_EQ(carry_out(order), OrderResult::done) << "any record will do";
+  EXPECT_EQ(wire.command({"EXISTS", kReplicasKey}).integer, 0);
   expect_settling(settle_time(100s, 0ms));
 }
 
