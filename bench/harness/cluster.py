@@ -47,7 +47,7 @@ def against_masters(run: Any, delay_ms: float, rounds: int, pairs: int) -> tuple
         masters = ",".join(f"redis://127.0.0.1:{port}" for port in ports)
         urls = {"apart": masters, "again": masters, "slots": ",".join(map(cluster.url, cluster.tags()))}
         for name in ("apart", "slots"):
-            initialize(run.programs["redlock"], urls[name], "--force", "--yes")
+            initialize(run.programs["redlock"], urls[name])
         peer = run.peers["callbacks"]
         drivers = {name: peer.start("times", None, node=url, prefix=name, workers=1, warm=5) for name, url in urls.items()}
         ready(drivers)

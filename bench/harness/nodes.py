@@ -18,8 +18,8 @@ REQUESTS = ("set", "eval", "evalsha", "subscribe", "unsubscribe")
 
 
 def initialize(program: Path, urls: str, *options: object) -> None:
-    """Runs `redlock init`, without which new nodes would not vote for 30 s."""
-    output([program, "--nodes", urls, "--connect-timeout", "10s", "init", *options])
+    """Skips the quarantine of 30 s. No client may be running."""
+    output([program, "--nodes", urls, "--connect-timeout", "10s", "init", "--force", "--yes", *options])
 
 
 class Nodes:

@@ -132,7 +132,7 @@ def fault_times(run, nodes, ports, hung=None, dead=None):
         nodes.go_on(hung)
     if dead is not None:
         nodes.start_again(dead)
-        nodes.initialize(run.programs["redlock"], "--force", "--yes")  # skips the quarantine; no client is running
+        nodes.initialize(run.programs["redlock"])  # skips the quarantine; no client is running
     return figures.spread(times)
 
 

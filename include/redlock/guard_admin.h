@@ -8,7 +8,7 @@
 // The guard's mark is a key on each Redis server, and a row in each database. It identifies the server that
 // was ready to vote, and has the settings of the deployment. If the server has lost its data since, the mark
 // no longer fits. A node *settles* while its votes do not count because it may have forgotten locks. Of these
-// calls, only heal() and reconfigure() make a node settle.
+// calls, only init(), heal() and reconfigure() make a node settle.
 //
 // Threads: any thread may call these functions. They share no state, and each call runs its own event loop.
 #pragma once
@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,8 +34,7 @@ namespace redlock::admin {
 enum class GuardState : std::uint8_t {
   ready,     // its votes count
   settling,  // it may have forgotten locks; its votes count once all of those have expired
-  // The node is new or was emptied, so it has no mark. Call init() to make it ready at once. Otherwise the
-  // next client makes it settle.
+  // The node is new or was emptied, so it has no mark. init() or the next client makes it settle.
   unmarked,
   changed,  // restarted, promoted or has evicted keys since it got its mark; the next client makes it settle
   // The node's mark and the ClientOptions differ in the number of nodes, max_ttl or the deployment name. The
@@ -55,19 +55,22 @@ enum class GuardState : std::uint8_t {
 // ---- init ------------------------------------------------------------------------------------------------
 
 struct InitOptions {
-  // Mark nodes as ready without checking whether they may have forgotten a lock. Use this only if no client
-  // acquired or extended a lock on these nodes within the last max_ttl. Otherwise two clients can hold the
-  // same lock.
+  // Mark nodes as ready at once, without settling. Use this only if no client acquired or extended a lock on
+  // these nodes within the last max_ttl, as on servers that a test has just created. Otherwise two clients
+  // can hold the same lock.
   bool force = false;                      // all nodes
   std::vector<std::string> force_nodes{};  // only these, by URL or label; other nodes stay unchanged
+  // Called about once a second while init() waits, with the time until all nodes have settled.
+  std::function<void(std::chrono::milliseconds)> progress{};
+  std::stop_token stop{};  // ends the wait within about a second; the nodes go on settling
 };
 
 // What init() did with one node.
 enum class InitOutcome : std::uint8_t {
   marked,     // ready now; after reconfigure(): settling
-  untouched,  // nothing was written: `force_nodes` does not list it, or another node was refused
+  untouched,  // it was ready already, `force_nodes` does not list it, or another node was refused
   refused,    // because of this node, nothing was written to any node
-  failed      // writing to this node failed or has an unknown result, but other nodes were written
+  failed      // a write failed or has an unknown result, or the node did not become ready
 };
 [[nodiscard]] REDLOCK_API std::string_view to_string(InitOutcome outcome);
 
@@ -83,27 +86,29 @@ struct NodeInit {
 
 // The result of init().
 struct Init {
-  bool done = false;     // every node that had to be marked is marked
+  bool done = false;     // no node was refused or has failed
   bool written = false;  // at least one node was written
   std::vector<NodeInit> nodes;
   std::vector<std::string> notes;  // hints for the caller, one line each
 };
 
-// Marks all nodes as ready at once, or only those in `force_nodes`. Before it writes anything, it checks
-// these nodes. Each must answer, be a master, not be `evicting`, and be a separate server.
+// Makes new and restarted nodes settle, as a client would, and blocks until all nodes vote. A new node looks
+// like one that has lost its locks, so that takes about max_ttl. If all nodes are ready, it returns at once.
+// Before it writes anything, it checks the nodes. Each must answer, be a master, not be `evicting` or
+// `mismatched`, and be a separate server.
 //
-// Without options, no node may have a mark yet, as in a new deployment. `force` and `force_nodes` also accept
-// marks of this deployment. They are refused while the nodes store a long lock (see LongLocks), or if that
-// cannot be checked.
+// `force` and `force_nodes` skip the settling. They are refused while the nodes store a long lock (see
+// LongLocks), or if that cannot be checked.
 //
-// It is safe to run two such calls at the same time. Error: invalid.
+// It is safe to run two such calls at the same time. Errors: invalid, cancelled.
 REDLOCK_API expected<Init, Error> init(const ClientOptions& options, const InitOptions& call = {});
 
 // The options of reconfigure().
 struct ReconfigureOptions {
   // The nodes that the new settings leave out are shut down for good. Without this, the call is refused if
   // they are a majority of the old nodes, since they would keep granting locks to clients with the old
-  // settings.
+  // settings. It also confirms that a master's missing replicas are off for good, so that the master votes
+  // without them.
   bool old_is_off = false;
 };
 

@@ -56,7 +56,7 @@ class Poolers(ServerFixture):
 
     def create(self, schema: str, role: str = USER, held: bool = False) -> None:
         url = f"{self.server.url()}?connect_timeout=5&search_path={schema}&options=-crole%3D{role}"
-        self.expect_exit(0, url, "init")
+        self.expect_exit(0, url, "init", "--force", "--yes")
         if held:
             self.expect_exit(0, url, "acquire", "--ttl", "30s", "job")
 
@@ -152,7 +152,7 @@ class Poolers(ServerFixture):
         url = self.pooler("SET ROLE app", "login")
         self.assertEqual(self.findings(url), ["guard-unmarked"])
         self.assertEqual(self.tables(), [])
-        self.expect_exit(0, url, "init")
+        self.expect_exit(0, url, "init", "--force", "--yes")
         self.expect_choice(self.pooler(), "app", "public")
         self.assertEqual(self.tables(), ["app app"])
 

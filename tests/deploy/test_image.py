@@ -38,7 +38,7 @@ def setUpModule() -> None:
     server = ("--port", "0", "--unixsocket", "/data/socket", "--unixsocketperm", "777")
     run("docker", "run", "--detach", "--name=node", "--network=none", "--volume=node:/data", images.REDIS, *server)
     eventually(lambda: "ready to accept" in logs("node").lower(), "the node listens")
-    start("init", "init")
+    start("init", "init", "--force", "--yes")
     assert run("docker", "wait", "init") == "0\n", logs("init")
 
 

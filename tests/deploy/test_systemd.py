@@ -73,7 +73,7 @@ def setUpModule() -> None:
     sh("dpkg-deb -Znone --build /package")
     sh(f"ln -s redis-check-rdb /usr/bin/redis-server\n{INSTALL}\n{NODE}\n{SETTINGS}")
     eventually(lambda: works(f"{ASK_NODE} -a first PING"), "the node answers")
-    sh("redlock init")
+    sh("redlock init --force --yes")
 
 
 def drop_in(unit: str, text: str) -> None:
@@ -216,7 +216,9 @@ class Units(unittest.TestCase):
         self.assertFalse(locks("redis-cli -p 6380"))
 
     def test_a_group_and_a_writable_directory_admit_them_to_an_sqlite_file(self) -> None:
-        sh("install -d -m 2770 -g app /srv/locks; echo 'nodes = sqlite:/srv/locks/db' >/etc/redlock/redlock.conf; redlock init")
+        sh(
+            "install -d -m 2770 -g app /srv/locks; echo 'nodes = sqlite:/srv/locks/db' >/etc/redlock/redlock.conf; redlock init --force --yes"
+        )
         for unit in UNITS:
             drop_in(unit, "[Service]\nSupplementaryGroups=app\nReadWritePaths=/srv/locks\n")
         self.start()

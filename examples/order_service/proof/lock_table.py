@@ -13,8 +13,8 @@ class LockTable:
         self.urls = database.url()
 
     def start(self, redlock: Path) -> None:
-        """`redlock init` makes the table, and marks it as ready, since a new one has no locks to forget."""
-        output([redlock, "init", "--yes"], {"REDLOCK_NODES": self.urls})  # a process list would show an argument
+        """Creates the table and skips its quarantine, since a new one has no locks to forget."""
+        output([redlock, "init", "--force", "--yes"], {"REDLOCK_NODES": self.urls})  # an argument would show in `ps`
 
     def owner(self, lock: str) -> str:
         """Returns the token of the holder; nothing if there is none."""

@@ -43,10 +43,10 @@ class Nodes:
         return ",".join(node.url() for node in self.all)
 
     def start(self, redlock: Path) -> None:
-        """`redlock init` marks them as ready, since new nodes have no locks to forget (docs/operate/redis.md)."""
+        """Skips their quarantine, since these servers were just created and have no locks to forget."""
         for node in self.all:
             node.start()
-        output([redlock, "--nodes", self.urls, "init", "--yes"])
+        output([redlock, "--nodes", self.urls, "init", "--force", "--yes"])
 
     def owner(self, lock: str) -> str:
         """Returns the token of the holder, which a majority of the nodes has; nothing if there is none."""

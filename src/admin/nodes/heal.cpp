@@ -129,12 +129,14 @@ class HealCall {
       MarkOrder anew = mark_order(probes_[i], options_);
       anew.mark.settings = settings;
       anew.reconfigure = true;
+      if (settings != ours_) anew.record.reset();  // the node's clients may still be changing it
       if (const core::Verification& found = probes_[i].found; probes_[i].reclaimable && settings == ours_)
-        anew.reclaim = {.why = core::Why::reclaim,
-                        .expected = found.reading.mark,
-                        .mark = anew.mark,
-                        .grace = anew.grace,
-                        .voters = *found.voters};
+        anew.as_client = {.why = core::Why::reclaim,
+                          .expected = found.reading.mark,
+                          .mark = anew.mark,
+                          .grace = anew.grace,
+                          .voters = *found.voters,
+                          .record = anew.record};
       shot_.node(i).write_mark(anew, std::move(done));
     });
     bool all = true;

@@ -1,18 +1,20 @@
-// The library's part of `redlock init`: marks nodes as ready at once, without settling. The operator asserts
-// that these nodes have forgotten no lock. All nodes are checked before anything is written. If another
-// client changes the mark of a node after this check, the script that writes the new mark leaves that node
-// alone.
+// The library's part of `redlock init`. It cannot tell a new node from one that has lost its locks, so it
+// makes both settle and waits. Only with --force does the operator assert that no lock was forgotten. All
+// nodes are checked before anything is written.
 #include <algorithm>
 #include <cstddef>
 #include <numeric>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <utility>
 
 #include "admin/access/node_admin.h"
 #include "admin/access/node_probe.h"
 #include "admin/access/one_shot.h"
+#include "admin/access/replica_view.h"
 #include "admin/locks/long_locks.h"
+#include "admin/nodes/quarantine.h"
 #include "admin/rules/settings_change.h"
 #include "lock/config/node_mode.h"
 #include "lock/config/node_url_list.h"
@@ -24,6 +26,10 @@
 
 namespace redlock::admin {
 namespace {
+
+// A node that restarts or loses keys during its quarantine needs another one. The limit keeps a start script
+// from hanging on a node that does so again and again.
+constexpr int kMaxQuarantines = 3;
 
 // The options of either init() or reconfigure().
 struct InitRequest : InitOptions {
@@ -41,6 +47,7 @@ class InitCall {
     for (const std::string& name : core::names_on_list(shot.engine().labels(), shot.engine().machine()))
       list_.nodes.push_back({{name}, false});
     result_.nodes.resize(probes_.size());
+    settling_.resize(probes_.size());
     bool refused = false;
     for (std::size_t i = 0; i < probes_.size(); ++i) {
       NodeInit& node = result_.nodes[i];
@@ -54,14 +61,17 @@ class InitCall {
     }
     if (refused || (call_.reconfigure && !may_drop_nodes(shot.engine()))) return std::move(result_);
     check_ = long_lock_check(shot.engine());
-    if (keeps_long_locks(shot, InitOutcome::refused)) write(shot);
+    if (!forced() && !call_.reconfigure) {
+      settle(shot);
+    } else if (keeps_long_locks(shot, InitOutcome::refused)) {
+      write(shot);
+    }
     return std::move(result_);
   }
 
  private:
   [[nodiscard]] bool forced() const { return call_.force || !call_.force_nodes.empty(); }
   [[nodiscard]] std::string refusal(std::size_t i) const;
-  [[nodiscard]] std::string refusal_of_mark(const NodeProbe& probe) const;
   [[nodiscard]] std::vector<core::Verification> found() const;
   bool may_drop_nodes(const net::Engine& engine);
   [[nodiscard]] std::optional<LongLockCheck> long_lock_check(const net::Engine& engine) const;
@@ -69,6 +79,8 @@ class InitCall {
   [[nodiscard]] MarkOrder order(std::size_t i) const;
   [[nodiscard]] std::string list_for(std::size_t i) const;
   void store_lists(OneShot& shot);
+  void settle(OneShot& shot);
+  bool order_as_clients_do(OneShot& shot);
   bool close(OneShot& shot);
   void write(OneShot& shot);
   void read(std::size_t i, const MarkAnswer& answer);
@@ -77,7 +89,7 @@ class InitCall {
   const InitRequest& call_;
   std::vector<bool> meant_;
   std::vector<NodeProbe> probes_;
-  std::vector<core::Millis> settling_;  // with reconfigure: how long each node settles
+  std::vector<core::Millis> settling_;  // how long each node settles after this call's order
   core::VoterList list_;                // the list of the nodes that vote, which this call stores
   std::optional<LongLockCheck> check_;  // if the call could free long locks
   Init result_;
@@ -111,32 +123,12 @@ std::string InitCall::refusal(std::size_t i) const {
   if (probe.write_error.cause == Cause::out_of_memory)
     return probe.write_error.text + "; raise maxmemory first";
   if (probe.found.evicts) return core::why_evicting(probe.found).text();
-  return call_.reconfigure ? std::string() : refusal_of_mark(probe);
-}
-
-std::string InitCall::refusal_of_mark(const NodeProbe& probe) const {
-  const core::DeploymentSettings ours = settings_of(options_);
-  switch (probe.state) {
-    case GuardState::mismatched:
-      return mismatch_text(probe, ours) +
-             (is_healable(probe, probes_)
-                  ? "; most nodes have this client's settings, so repair this node with --heal"
-                  : "; to change the settings, reconfigure all nodes (--reconfigure)");
-    case GuardState::ready:
-      return forced() ? "" : "the node is already initialized and ready; no action needed";
-    case GuardState::settling:
-      return forced() ? ""
-                      : "the node is already initialized and will be settling for another " +
-                            core::duration_text(probe.found.reading.settling_left) +
-                            "; wait until it is ready. --force skips the wait, but can grant a lock twice if "
-                            "any is still held";
-    case GuardState::changed:
-      return forced() ? ""
-                      : "the node is already initialized, but it was restarted or promoted, so it must be "
-                        "quarantined before it can vote";
-    default:
-      return {};
-  }
+  if (probe.lacks_replicas && !call_.reconfigure) return probe.write_error.text;
+  if (call_.reconfigure || probe.state != GuardState::mismatched) return {};
+  return mismatch_text(probe, settings_of(options_)) +
+         (is_healable(probe, probes_)
+              ? "; most nodes have this client's settings, so repair this node with --heal"
+              : "; to change the settings, reconfigure all nodes (--reconfigure)");
 }
 
 std::vector<core::Verification> InitCall::found() const {
@@ -201,6 +193,7 @@ MarkOrder InitCall::order(std::size_t i) const {
   MarkOrder order = mark_order(probes_[i], options_);
   order.reconfigure = call_.reconfigure.has_value();
   if (call_.reconfigure) order.voters = list_for(i);
+  if (call_.reconfigure && call_.reconfigure->old_is_off) order.record = reset_record(probes_[i], options_);
   return order;
 }
 
@@ -226,7 +219,46 @@ void InitCall::store_lists(OneShot& shot) {
       shot.node(i).write_voters({"", list_for(i)}, std::move(done));
     });
     if (!written[next].done) return;
+    result_.written = true;
   }
+}
+
+void InitCall::settle(OneShot& shot) {
+  const auto is_fit = [&](std::size_t i) { return refusal(i).empty(); };
+  const auto all = std::views::iota(std::size_t{0}, probes_.size());
+  for (int round = 0; std::ranges::all_of(all, is_fit); ++round) {
+    if (!order_as_clients_do(shot)) return;
+    store_lists(shot);
+    result_.done = std::ranges::all_of(probes_, is_ready);
+    if (result_.done || round == kMaxQuarantines || call_.stop.stop_requested()) break;
+    probes_ = await_quarantines(shot, options_, call_);
+  }
+  for (const std::size_t i : all) {
+    NodeInit& node = result_.nodes[i];
+    if (is_ready(probes_[i])) {
+      node.outcome = node.found == GuardState::ready ? InitOutcome::untouched : InitOutcome::marked;
+      continue;
+    }
+    node.outcome = InitOutcome::failed;
+    node.cause = probes_[i].cause;
+    node.text = is_fit(i) ? "the node still does not vote; 'redlock status' shows why" : refusal(i);
+  }
+}
+
+// Returns false if a write has failed. An order that was not needed means that a client was faster.
+bool InitCall::order_as_clients_do(OneShot& shot) {
+  const auto answers = shot.ask_all<MarkAnswer>([&](std::size_t i, auto done) {
+    const auto order = order_as_client(probes_[i], options_);
+    if (!order) return done({core::OrderResult::unneeded, true, Cause::none, {}});
+    settling_[i] = order->reconfigure ? order->settling : core::Millis{0};
+    shot.node(i).write_mark(*order, std::move(done));
+  });
+  const bool all = std::ranges::all_of(answers, [](const MarkAnswer& it) { return it.result.has_value(); });
+  for (std::size_t i = 0; i < probes_.size(); ++i) {
+    if (!all) read(i, answers[i]);
+    result_.written = result_.written || answers[i].result == core::OrderResult::done;
+  }
+  return all;
 }
 
 // The first step of reconfigure: gives all nodes a mark that fits no client. Returns whether all have it.
@@ -235,10 +267,11 @@ void InitCall::store_lists(OneShot& shot) {
 bool InitCall::close(OneShot& shot) {
   const core::DeploymentSettings settings = core::closed_settings(settings_of(options_), found());
   for (std::size_t i = 0; i < probes_.size(); ++i)
-    settling_.push_back(std::max(order(i).settling, core::settle_time(settings.max_ttl, order(i).grace)));
+    settling_[i] = std::max(order(i).settling, core::settle_time(settings.max_ttl, order(i).grace));
   const auto answers = shot.ask_all<MarkAnswer>([&](std::size_t i, auto done) {
     MarkOrder closed = order(i);
     closed.mark.settings = settings;
+    closed.record.reset();  // clients may still be changing it
     shot.node(i).write_mark(closed, std::move(done));
   });
   bool all = true;
@@ -275,6 +308,10 @@ void InitCall::write(OneShot& shot) {
   for (std::size_t i = 0; i < probes_.size(); ++i)
     if (meant_[i]) read(i, answers[i]);
   if (!call_.reconfigure) store_lists(shot);
+  for (const NodeProbe& probe : probes_)
+    if (call_.reconfigure && !call_.reconfigure->old_is_off &&
+        replica_proof_of(probe, options_).group().is_refused())
+      result_.notes.push_back(probe.node + ": " + replica_proof_of(probe, options_).group().describe());
   // If a node that this call should mark is still `untouched`, another client changed its mark after the
   // check. Then this call wrote nothing there. The other client may have written the mark that this call
   // wanted. So read the marks again.
@@ -298,7 +335,7 @@ void InitCall::read(std::size_t i, const MarkAnswer& answer) {
   NodeInit& node = result_.nodes[i];
   if (answer.result == core::OrderResult::done) {
     node.outcome = InitOutcome::marked;
-    if (call_.reconfigure) node.settling = settling_[i];
+    node.settling = settling_[i];
     result_.written = true;
     return;
   }
@@ -306,13 +343,10 @@ void InitCall::read(std::size_t i, const MarkAnswer& answer) {
   node.outcome = InitOutcome::failed;
   result_.done = false;
   node.cause = answer.cause;
-  node.text =
-      message_of(node.cause, answer.text) +
-      (answer.answered ? "" : ", so the node may or may not have been initialized") +
-      (call_.reconfigure ? "; fix the problem, then reconfigure all nodes again"
-                         : "; fix the problem, then check 'redlock status'. If the node is uninitialized, "
-                           "wait for its quarantine to end or initialize it with --force-node " +
-                               node.node);
+  node.text = message_of(node.cause, answer.text) +
+              (answer.answered ? "" : ", so the node may or may not have been initialized") +
+              (call_.reconfigure ? "; fix the problem, then reconfigure all nodes again"
+                                 : "; fix the problem, then run 'redlock init' to quarantine the node");
 }
 
 expected<Init, Error> run_init(const ClientOptions& given, const InitRequest& call) {
@@ -333,7 +367,10 @@ expected<Init, Error> run_init(const ClientOptions& given, const InitRequest& ca
   const bool all = call.force || call.force_nodes.empty();
   auto meant = find_nodes(all ? std::vector<std::string>{} : call.force_nodes, shot->engine().labels());
   if (!meant) return unexpected<Error>(std::move(meant.error()));
-  return InitCall(options, call, std::move(*meant)).run(*shot);
+  Init result = InitCall(options, call, std::move(*meant)).run(*shot);
+  if (!result.done && call.stop.stop_requested())
+    return failure(ErrorCode::cancelled, "the wait was interrupted; the nodes vote once they have settled");
+  return result;
 }
 
 }  // namespace
@@ -344,20 +381,6 @@ expected<Init, Error> init(const ClientOptions& options, const InitOptions& call
 
 expected<Init, Error> reconfigure(const ClientOptions& options, const ReconfigureOptions& call) {
   return run_init(options, {{}, call});
-}
-
-std::string_view to_string(InitOutcome outcome) {
-  switch (outcome) {
-    case InitOutcome::marked:
-      return "marked";
-    case InitOutcome::untouched:
-      return "untouched";
-    case InitOutcome::refused:
-      return "refused";
-    case InitOutcome::failed:
-      return "failed";
-  }
-  return "?";
 }
 
 }  // namespace redlock::admin

@@ -9,6 +9,7 @@
 #include "admin/access/node_admin.h"
 #include "admin/access/node_probe.h"
 #include "admin/access/one_shot.h"
+#include "admin/access/replica_view.h"
 #include "admin/locks/long_locks.h"
 #include "admin/nodes/listed_nodes.h"
 #include "admin/rules/replacement.h"
@@ -145,6 +146,8 @@ class ReplaceCall {
         return who + "this address points to the same server as " + label(i);
     if (joins.known() && !joins.found.reading.master) return who + "the node is a replica; only masters vote";
     if (joins.known() && joins.found.evicts) return who + core::why_evicting(joins.found).text();
+    if (const core::ReplicaGroup group = replica_proof_of(joins, options_).group(); group.is_refused())
+      return who + group.describe();
     return std::nullopt;
   }
 
@@ -223,9 +226,7 @@ class ReplaceCall {
     const NodeProbe& probe = probes_[new_];
     const bool fits = probe.state == GuardState::ready || probe.state == GuardState::settling;
     if (!probe.known() || (fits && !settles_for_ever(new_))) return;
-    const core::Reading& reading = probe.found.reading;
-    MarkOrder order;
-    order.mark = {probe.found.server, reading.history, reading.lost, settings_of(options_)};
+    MarkOrder order = mark_order(probe, options_);
     order.reconfigure = true;
     order.settles_anew = settles_for_ever(new_);
     const auto answers = shot_.ask_all<MarkAnswer>([&](std::size_t i, auto done) {

@@ -51,7 +51,7 @@ class DevNode {
     sqlite.transport = NodeUrl::Transport::sqlite;
     if (auto error = left_out_database({sqlite})) return error;
     // A new node has no locks to forget, so it can vote at once.
-    const auto made = admin::init(client);
+    const auto made = admin::init(client, {.force = true});
     if (!made) return made.error().message();
     return made->done ? std::nullopt : std::optional(made->nodes.front().text);
   }

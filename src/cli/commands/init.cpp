@@ -1,9 +1,11 @@
-// `redlock init`: explains the risk of --force, --heal and --reconfigure, asks, and shows the result for each
-// node.
+// `redlock init`: shows the progress of the quarantine, and the result for each node. Before --force, --heal
+// and --reconfigure, it explains the risk and asks.
 #include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <chrono>
+#include <cstdint>
 #include <iostream>
 #include <string>
 #include <utility>
@@ -12,6 +14,7 @@
 #include "cli/display/lock_table.h"
 #include "cli/display/table.h"
 #include "cli/output/json.h"
+#include "cli/output/progress.h"
 #include "cli/parse/command.h"
 #include "cli/settings/secrets.h"
 #include "lock/config/node_mode.h"
@@ -46,11 +49,12 @@ std::string masked_nodes(const std::vector<std::string>& nodes) {
 
 // Returns the question to ask before --reconfigure. All holders lose their locks, and clients get locks again
 // once the nodes have settled.
-std::string reconfigure_question(const ClientOptions& client) {
+std::string reconfigure_question(const ClientOptions& client, bool old_is_off) {
   return fmt::format(
       "Reconfiguring can revoke every lock on these nodes. Clients with different\nsettings will be "
-      "rejected, and no locks will be granted for at least {}.\nReconfigure the nodes? [y/N] ",
-      format_duration(client.max_ttl));
+      "rejected, and no locks will be granted for at least {}.\n{}Reconfigure the nodes? [y/N] ",
+      format_duration(client.max_ttl),
+      old_is_off ? "If a removed node or a missing replica runs again, a lock can be granted twice.\n" : "");
 }
 
 std::string force_question(const ClientOptions& client, const admin::InitOptions& options) {
@@ -75,19 +79,41 @@ bool confirmed(std::string_view question) {
   return line == "y" || line == "Y" || line == "yes";
 }
 
-// Whether the node was refused only because it is ready already. The table does not show that as an error.
-bool was_ready(const admin::NodeInit& node) {
-  return node.outcome == InitOutcome::refused && node.found == admin::GuardState::ready;
-}
+// Shows the wait as a bar. Where that is not possible, announces it once.
+class QuarantineBar {
+ public:
+  explicit QuarantineBar(const Output& output) : output_(output), progress_(output) {}
+
+  void show(std::chrono::milliseconds left) {
+    constexpr std::int64_t kWidth = 20;
+    const bool is_new = left > total_;
+    if (is_new) total_ = left;
+    const std::string time = time_text(left);
+    if (progress_.seen()) {
+      const auto filled = static_cast<std::size_t>(kWidth * (total_ - left) / total_);
+      const std::string bar = fmt::format("[{:-<{}}] {} left", std::string(filled, '#'), kWidth, time);
+      progress_.show_best({"waiting for the quarantine to end " + bar, "quarantine " + bar, time + " left"});
+    } else if (is_new && !output_.json) {
+      output_.note(fmt::format(
+          "waiting {} for the quarantine to end, since an empty or restarted node may have lost locks",
+          time));
+    }
+  }
+
+ private:
+  const Output& output_;
+  Progress progress_;
+  std::chrono::milliseconds total_{0};
+};
 
 std::string init_table(const admin::Init& init, bool colored) {
   std::vector<std::vector<Cell>> rows;
   std::vector<std::pair<std::string, std::string>> said;
   for (const admin::NodeInit& node : init.nodes) {
     said.emplace_back(node.node, node.text);
-    const bool bad =
-        (node.outcome == InitOutcome::refused || node.outcome == InitOutcome::failed) && !was_ready(node);
-    const std::string became = was_ready(node)                       ? "ready"
+    const bool bad = node.outcome == InitOutcome::refused || node.outcome == InitOutcome::failed;
+    const bool was_ready = node.outcome == InitOutcome::untouched && node.found == admin::GuardState::ready;
+    const std::string became = was_ready                             ? "ready"
                                : node.outcome != InitOutcome::marked ? std::string(to_string(node.outcome))
                                : node.settling.count() > 0
                                    ? fmt::format("settling for {}", time_text(node.settling))
@@ -123,9 +149,7 @@ Failure failure_of(const admin::Init& init, const InitArguments& arguments) {
       : any([](const auto& node) { return node.outcome == InitOutcome::failed; })
           ? fmt::format("init: no nodes were {}; the table shows why", done)
       : heals ? "init: nothing was written, because --heal was refused; see the table"
-      : std::ranges::all_of(init.nodes, was_ready)
-          ? "init: nothing was written; all nodes are already initialized"
-          : "init: nothing was written; the table shows why";
+              : "init: nothing was written; the table shows why";
 
   if (any([](const auto& node) { return is_denied(node.cause); })) return failure(ErrorCode::denied, message);
   if (any([](const auto& node) { return node.cause != Cause::none; }))
@@ -136,7 +160,12 @@ Failure failure_of(const admin::Init& init, const InitArguments& arguments) {
 expected<admin::Init, Error> mark_nodes(const ClientOptions& client, const InitArguments& arguments,
                                         const Output& output) {
   if (arguments.reconfigure) return admin::reconfigure(client, {arguments.old_is_off});
-  if (arguments.heal.empty()) return admin::init(client, arguments.options);
+  if (arguments.heal.empty()) {
+    QuarantineBar bar(output);
+    admin::InitOptions options = arguments.options;
+    options.progress = [&bar](std::chrono::milliseconds left) { bar.show(left); };
+    return admin::init(client, options);
+  }
   const auto announce = [&output](std::chrono::milliseconds wait) {
     output.note(
         fmt::format("waiting {} for leases granted under the old settings to expire", time_text(wait)));
@@ -156,7 +185,7 @@ int init_nodes(const ClientOptions& client, const InitArguments& arguments, Outp
   if (arguments.print_sql) return print_sql(client, output);
   if (arguments.is_risky() && !arguments.yes &&
       !confirmed(!arguments.heal.empty() ? heal_question(arguments.heal)
-                 : arguments.reconfigure ? reconfigure_question(client)
+                 : arguments.reconfigure ? reconfigure_question(client, arguments.old_is_off)
                                          : force_question(client, arguments.options)))
     return output.fail(cancelled(number(Exit::data_error), "nothing was written; answer y to confirm"));
   const auto init = mark_nodes(client, arguments, output);
@@ -203,17 +232,15 @@ Action prepare_init(const Input& input) {
 extern const Command kInitCommand{
     .name = "init",
     .task = Task::setup,
-    .summary = "initialize the nodes of a new deployment",
+    .summary = "initialize the nodes, and wait until they vote",
     .description =
-        "Initializes a new deployment that has never granted a lock, so that its nodes can vote "
-        "immediately. Every node must be a reachable, uninitialized master with a safe eviction policy, "
-        "such as noeviction; otherwise nothing is changed. Without init, new nodes look like nodes that "
-        "have lost their data, so they are quarantined for the duration of --max-ttl when the first client "
-        "connects."
-        "\n\nIn a SQL database, the first client creates the lock tables. If clients are not allowed to "
-        "create tables, have an administrator run the output of --print-sql."
-        "\n\nNever run init at boot: a node that lost its locks in a crash would vote immediately, and two "
-        "clients could hold the same lock.",
+        "Initializes new nodes, and waits until all nodes vote. New nodes look like nodes that have lost "
+        "their data, so they are quarantined for the duration of --max-ttl first. If all nodes are ready, "
+        "init returns at once, so it is safe in scripts. Every node must be a reachable master with a safe "
+        "eviction policy, such as noeviction; otherwise nothing is changed. Without init, the quarantine "
+        "starts when the first client connects."
+        "\n\nIn a SQL database, init or the first client creates the lock tables. If clients are not allowed "
+        "to create tables, have an administrator run the output of --print-sql.",
     .footer =
         "With --force, --force-node, --heal or --reconfigure, redlock asks for confirmation first. It "
         "refuses to proceed while the nodes store long locks, which 'redlock status' lists, unless "

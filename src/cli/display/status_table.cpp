@@ -119,10 +119,9 @@ std::string summary(const admin::Status& status, bool colored, bool is_developme
                 advised_redlock({"init", "--reconfigure"}, OptionsAt::end)
       : any(GuardState::not_listed) ? "; update your node list to match the current members of the deployment"
       : loading                     ? "; wait for the nodes to finish loading their data"
-      : any(GuardState::unmarked)
-          ? "; quarantine starts on first use (run " + mentioned_redlock({"init"}) + " if the nodes are new)"
-      : any(GuardState::changed) ? "; quarantine starts on next use"
-                                 : "";
+      : any(GuardState::unmarked) ? "; quarantine starts on first use, or with " + mentioned_redlock({"init"})
+      : any(GuardState::changed)  ? "; quarantine starts on next use"
+                                  : "";
   return fmt::format("{}: {}{}", not_ready, counts, hint);
 }
 

@@ -35,7 +35,7 @@ TEST_F(NodesHeal, NodesStayClosedForTheLongestOfTheirLeasesAndThenSettle) {
       EXPECT_NEAR(nodes[n].marked_at / 1.0ms, 50502 + 500, 500);
       EXPECT_EQ(settings(n), settings_of(options));
       EXPECT_TRUE(nodes[n].marks.at(1).reconfigure);
-      EXPECT_FALSE(nodes[n].marks.at(1).reclaim);
+      EXPECT_FALSE(nodes[n].marks.at(1).as_client);
       EXPECT_EQ(nodes[n].marks.at(1).grace, n == 1 ? 12s : 0s);
       EXPECT_EQ(result.nodes[n].settling, n == 1 ? 62502ms : 50502ms);
     }
@@ -71,10 +71,11 @@ TEST_F(NodesHeal, ANodeThatStillSettlesIsReclaimedOnlyIfItIsUnchanged) {
   nodes[0].state.reading.replicas = 1;
   const core::Mark theirs = nodes[0].state.reading.mark;
   EXPECT_EQ(run(), "muu done");
-  EXPECT_EQ(nodes[0].marks.at(0).reclaim, (core::GuardOrder{.why = core::Why::reclaim,
-                                                            .expected = theirs,
-                                                            .mark = {{1, 0}, {2, 0}, 0, settings_of(options)},
-                                                            .grace = 12s}));
+  EXPECT_EQ(nodes[0].marks.at(0).as_client,
+            (core::GuardOrder{.why = core::Why::reclaim,
+                              .expected = theirs,
+                              .mark = {{1, 0}, {2, 0}, 0, settings_of(options)},
+                              .grace = 12s}));
 }
 
 TEST_F(NodesHeal, OneNodeThatHasVotedMakesAllWait) {
@@ -85,7 +86,7 @@ TEST_F(NodesHeal, OneNodeThatHasVotedMakesAllWait) {
     nodes[settling].settles_until = 5s;
     EXPECT_EQ(run(), "mmuuu done");
     EXPECT_GE(nodes[settling].marked_at, 10102ms);
-    EXPECT_FALSE(nodes[settling].marks.at(0).reclaim);
+    EXPECT_FALSE(nodes[settling].marks.at(0).as_client);
   }
 }
 

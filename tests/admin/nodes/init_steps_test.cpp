@@ -14,10 +14,86 @@ class NodesInit : public NodesDriver {
   std::string force(std::size_t n) { return run({.force_nodes = {urls[n]}}); }
 };
 
-TEST_F(NodesInit, EmptyNodesVoteAtOnceAndShareOneList) {
+TEST_F(NodesInit, EmptyNodesSettleBeforeItReturns) {
+  start_empty();
+  nodes[2].state.reading.was_replica = true;
+  std::vector<Millis> shown;
+  ASSERT_EQ(run({.progress = [&](Millis left) { shown.push_back(left); }}), "mmm done");
+  for (std::size_t n = 0; n < 3; ++n) {
+    ASSERT_EQ(nodes[n].marks.size(), 1U);
+    EXPECT_EQ(nodes[n].settles_until, nodes[n].marked_at + (n == 2 ? 42302ms : 30302ms));
+    EXPECT_EQ(copy_on(n).place, n);
+    EXPECT_EQ(result.nodes[n].settling, 0ms);
+  }
+  EXPECT_GE(now(), nodes[2].settles_until);
+  EXPECT_LT(now(), 44s);
+  ASSERT_GT(shown.size(), 30U);
+  EXPECT_GT(shown.front(), 42s);
+  EXPECT_TRUE(std::ranges::is_sorted(shown, std::greater<>()));
+}
+
+TEST_F(NodesInit, ReadyNodesNeedNeitherAWriteNorAWait) {
+  EXPECT_EQ(run(), "uuu done");
+  EXPECT_EQ(writes(), 0U);
+  EXPECT_LT(now(), 1s);
+}
+
+TEST_F(NodesInit, ARunningQuarantineIsNeitherShortenedNorRestarted) {
+  nodes[1].settles_until = 9s;
+  EXPECT_EQ(run(), "umu done");
+  EXPECT_EQ(writes(), 0U);
+  EXPECT_GE(now(), 9s);
+  EXPECT_LT(now(), 10s);
+}
+
+TEST_F(NodesInit, AnEmptiedOrRestartedNodeSettlesAndKeepsTheList) {
+  flush(0);
+  restart(1);
+  const auto kept = nodes[1].state.voters;
+  EXPECT_EQ(run(), "mmu done");
+  EXPECT_GE(now(), 30302ms);
+  EXPECT_EQ(writes(), 2U);
+  EXPECT_EQ(nodes[1].state.voters, kept);
+}
+
+TEST_F(NodesInit, ARestartDuringTheWaitStartsAnotherQuarantine) {
+  flush(0);
+  nodes[0].on_probe = [](NodeProbe& probe) {
+    if (now() > 10s && now() < 14s) probe.fail(Cause::not_connected, {});
+    if (now() > 10s && nodes[0].marks.size() == 1) flush(0);
+  };
+  EXPECT_EQ(run(), "muu done");
+  EXPECT_EQ(nodes[0].marks.size(), 2U);
+  EXPECT_GE(now(), 44s);
+}
+
+TEST_F(NodesInit, TheWaitEndsIfANodeNeverVotes) {
+  flush(0);
+  nodes[0].on_probe = [](NodeProbe&) { nodes[0].settles_until = now() + 30s; };
+  EXPECT_EQ(run(), "fuu");
+  EXPECT_TRUE(mentions(text(0), {"redlock status"}));
+  start(3);
+  flush(1);
+  nodes[1].on_probe = [](NodeProbe& probe) {
+    if (nodes[1].probes > 5) probe.fail(Cause::not_connected, {});
+  };
+  EXPECT_EQ(run(), "ufu");
+  EXPECT_EQ(result.nodes[1].cause, Cause::not_connected);
+}
+
+TEST_F(NodesInit, AStoppedWaitLeavesTheNodesSettling) {
+  start_empty();
+  std::stop_source source;
+  EXPECT_EQ(run({.progress = [&](Millis) { source.request_stop(); }, .stop = source.get_token()}),
+            "cancelled");
+  EXPECT_LT(now(), 2s);
+  EXPECT_GT(nodes[0].settles_until, 30s);
+}
+
+TEST_F(NodesInit, ForcedEmptyNodesVoteAtOnceAndShareOneList) {
   start_empty();
   nodes[1].state.reading.lost = 4;
-  ASSERT_EQ(run(), "mmm done");
+  ASSERT_EQ(run({.force = true}), "mmm done");
   for (std::size_t n = 0; n < 3; ++n) {
     ASSERT_EQ(nodes[n].marks.size(), 1U);
     EXPECT_EQ(nodes[n].marks[0].mark, (core::Mark{{1, n}, {2, n}, n == 1 ? 4 : 0, settings_of(options)}));
@@ -37,7 +113,7 @@ TEST_F(NodesInit, ListsAreWrittenInTheOrderOfServerIdsUntilAClientWasFaster) {
   start_empty();
   restart(0);
   nodes[2].on_probe = [this](NodeProbe&) { store(2, 2, list); };
-  EXPECT_EQ(run(), "mmm done");
+  EXPECT_EQ(run({.force = true}), "mmm done");
   EXPECT_EQ(nodes[1].listed_at.size(), 1U);
   EXPECT_EQ(copy_on(2).list.id, 7U);
   EXPECT_EQ(nodes[0].state.voters, "");
@@ -58,7 +134,7 @@ TEST_F(NodesInit, OnlyANewDeploymentOfSeveralNodesGetsAList) {
   }
 }
 
-TEST_F(NodesInit, AnInitializedNodeNeedsForce) {
+TEST_F(NodesInit, ForceAcceptsAnyMarkOfTheDeployment) {
   const std::map<GuardState, std::function<void()>> states{
       {GuardState::ready, [] {}},
       {GuardState::settling, [] { nodes[1].settles_until = 9s; }},
@@ -68,11 +144,9 @@ TEST_F(NodesInit, AnInitializedNodeNeedsForce) {
     flush(0);
     flush(2);
     prepare();
-    EXPECT_EQ(run(), "uru");
-    EXPECT_EQ(result.nodes[1].found, state);
-    EXPECT_EQ(writes(), 0U);
     nodes[1].on_probe = [](NodeProbe& probe) { probe.mark = "as read"; };
     EXPECT_EQ(force(1), "umu done");
+    EXPECT_EQ(result.nodes[1].found, state);
     EXPECT_EQ(nodes[1].marks.at(0).expected, "as read");
     EXPECT_EQ(run({.force = true, .force_nodes = {urls[1]}}), "mmm done");
   }
@@ -151,7 +225,8 @@ TEST_F(NodesInit, AFailedWriteFailsTheCall) {
   nodes[0].refuses_writes = true;
   answer_mark(1, kNoAnswer);
   EXPECT_EQ(run(), "ffm");
-  EXPECT_TRUE(mentions(text(0), {"MISCONF", "--force-node", label(0)}));
+  EXPECT_TRUE(mentions(text(0), {"MISCONF", "'redlock init'"}));
+  EXPECT_EQ(result.nodes[2].settling, 30302ms);
   EXPECT_FALSE(mentions(text(0), {"may"}));
   EXPECT_TRUE(mentions(text(1), {"may"}));
   EXPECT_EQ(result.nodes[1].cause, Cause::timed_out);

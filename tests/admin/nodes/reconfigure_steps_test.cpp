@@ -12,7 +12,7 @@ class NodesReconfigure : public NodesDriver {
 
 TEST_F(NodesReconfigure, EvenNewNodesSettleForTheLongestMaxTtl) {
   settings(1).max_ttl = 50s;
-  nodes[2].state.reading.replicas = 1;
+  nodes[2].state.reading.was_replica = true;
   nodes[4].settles_until = 90s;
   options.nodes = urls;
   options.max_ttl = 10s;

@@ -104,7 +104,7 @@ class LargerMaxTtlTest(support.OwnNodesTest, AgentTest):
 
     def setUp(self) -> None:
         super().setUp()
-        self.expect(self.redlock(*support.PATIENT, "init"), 0)
+        self.expect(self.redlock(*support.PATIENT, "init", "--force", "--yes"), 0)
 
     def env(self, **changes: str) -> dict[str, str]:
         return super().env(REDLOCK_MAX_TTL=self.max_ttl, **changes)

@@ -42,6 +42,7 @@ class PageTest(AgentTest):
         `guard_off` is the URL parameter that disables the guard. The page says to omit `init` then.
         """
         code = manual.with_servers(recipe.block().code, [node.url() for node in self.cluster.nodes])
+        code = code.replace("init --force", "init --force --yes")  # a reader answers the question
         if guard_off:
             code = re.sub(r"redlock init.*\n", "", re.sub(r"redis://[^,\s]+", rf"\g<0>{guard_off}", code))
         return self.type_agent(code.splitlines(), support.environment(PATH=PATH, REDLOCK_CONNECT_TIMEOUT=support.PATIENT[1]))

@@ -23,7 +23,7 @@ class HoldersTest(support.OwnNodesTest):
 
     def init(self, *urls: str) -> None:
         self.urls = ",".join(urls)
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
 
     def hold(self, *arguments: str) -> subprocess.Popen[str]:
         holder = self.start("run", *arguments, "--", "sh", "-c", "echo held; exec sleep 900")

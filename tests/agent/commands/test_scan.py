@@ -192,7 +192,7 @@ class OtherStores(AgentTest):
                 try:
                     nodes.start()
                     self.nodes = {"REDLOCK_NODES": nodes.nodes()}
-                    self.expect(self.redlock(*support.PATIENT, "init"), 0)
+                    self.expect(self.redlock(*support.PATIENT, "init", "--force", "--yes"), 0)
                     agent, port = self.agent()
                     self.fill_and_scan(port)
                     self.expect(self.redlock(*support.PATIENT, "break", "--yes", "--now", "--match", "task_*"), 0)

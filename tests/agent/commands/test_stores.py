@@ -40,7 +40,13 @@ class Common:
         def init(cls, nodes: str) -> None:
             cls.settings = {"REDLOCK_NODES": nodes}
             env = support.environment(**cls.settings)
-            subprocess.run([support.PROGRAM, "init"], env=env, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, check=True)
+            subprocess.run(
+                [support.PROGRAM, "init", "--force", "--yes"],
+                env=env,
+                stdin=subprocess.DEVNULL,
+                stdout=subprocess.DEVNULL,
+                check=True,
+            )
 
         def env(self, **changes: str) -> dict[str, str]:
             return support.environment(**self.settings, **changes)

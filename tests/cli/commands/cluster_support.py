@@ -49,5 +49,5 @@ class ClusterTest(ProgramTest):
 
     def new_deployment(self, *tags: str, **settings: str) -> dict[str, str]:
         env = self.env(REDLOCK_NODES=self.urls(*tags), **settings)
-        self.expect(self.redlock("init", env=env), 0)
+        self.expect(self.redlock("init", "--force", "--yes", env=env), 0)
         return env

@@ -135,7 +135,7 @@ class DocumentedSentinelTest(DocumentedServersTest):
         client = re.sub(r"10\.0\.0\.\d", lambda _: f"{HOST}:{next(ports)}", CLIENT)
         Path(self.path("redlock.conf")).write_text(client.replace("/etc/redlock/password", self.path("locker")), encoding="utf-8")
         Path(self.path("redlock.conf")).chmod(0o640)
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
 
     def with_master(self, configuration: str) -> str:
         return configuration.replace("10.0.0.1 6379", f"{HOST} {self.master.port}")

@@ -61,7 +61,7 @@ class NewNodesTest(OwnNodesTest):
             self.skipTest(f"the CLI was built without '{command}'")
 
     def init(self) -> None:
-        self.expect(self.redlock("init"), 0)
+        self.expect(self.redlock("init", "--force", "--yes"), 0)
 
     def add_documented_users(self) -> None:
         """Adds `locker` and `doctor`, with the first of their lines that the server takes."""

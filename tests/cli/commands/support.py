@@ -89,10 +89,10 @@ class Cluster:
         return ",".join(node.url(user) for node in self.nodes)
 
     def init(self):
-        """Marks the nodes ready, so that none settles. Call it once, before the first lock."""
+        """Skips the quarantine of the new nodes. Call it once, before the first lock."""
         password = [self.options[i + 1] for i, o in enumerate(self.options) if o == "--requirepass"]
         urls = self.urls(f":{password[0]}@" if password else "")
-        made = subprocess.run([PROGRAM, "init"], env=environment(REDLOCK_NODES=urls), stdin=subprocess.DEVNULL,
+        made = subprocess.run([PROGRAM, "init", "--force", "--yes"], env=environment(REDLOCK_NODES=urls), stdin=subprocess.DEVNULL,
                               capture_output=True, text=True, timeout=LIMIT, check=False)
         if made.returncode != 0:
             raise AssertionError(f"init: exit {made.returncode}\n{made.stdout}\n{made.stderr}")

@@ -45,7 +45,7 @@ class Endpoints(ClusterTest):
     def assert_locks(self, seed: str, *options: str, scheme: str = "redis") -> None:
         """The slot belongs to another master than the seed."""
         url = f"{scheme}+cluster://{LOGIN}@{seed}/{self.redis.tags()[2]}"
-        self.expect(self.redlock(*options, "--nodes", url, "init"), 0)
+        self.expect(self.redlock(*options, "--nodes", url, "init", "--force", "--yes"), 0)
         self.expect(self.redlock(*options, "--nodes", url, "run", "--try", "job", "--", "true"), 0)
 
     def test_hostname_that_is_only_metadata_is_not_contacted(self) -> None:

@@ -54,7 +54,7 @@ class MovedMaster(StrangerTest):
 
     def test_former_address_is_not_contacted(self) -> None:
         url = self.url(self.tags[2])
-        self.expect(self.redlock("--nodes", url, "init"), 0)
+        self.expect(self.redlock("--nodes", url, "init", "--force", "--yes"), 0)
         self.assert_never_contacted(url, 0)
 
     def test_foreign_cluster_is_ignored_even_if_the_url_names_its_address(self) -> None:
@@ -63,7 +63,7 @@ class MovedMaster(StrangerTest):
         with foreign:
             for tag, seeds in zip(self.tags, (2, 3)):
                 url = self.url(tag, seeds)
-                self.expect(self.redlock(*support.PATIENT, "--nodes", url, "init"), 0)
+                self.expect(self.redlock(*support.PATIENT, "--nodes", url, "init", "--force", "--yes"), 0)
                 self.expect(self.try_lock(url), 0)
             self.assertEqual([server.call("DBSIZE") for server in foreign.servers], [0, 0])
 
@@ -71,7 +71,7 @@ class MovedMaster(StrangerTest):
 class CrashedOwner(StrangerTest):
     def test_stranger_with_another_password_does_not_end_a_standby(self) -> None:
         url = self.url(self.tags[2])
-        self.expect(self.redlock("--nodes", url, "init"), 0)
+        self.expect(self.redlock("--nodes", url, "init", "--force", "--yes"), 0)
         self.expect(self.redlock("--nodes", url, "acquire", "--ttl", "30s", self.name), 0)
         standby = self.start("-v", "--nodes", url, "run", "--wait", "50s", self.name, "--", "true")
         support.eventually(lambda: self.leaver.call("PUBSUB", "SHARDCHANNELS"), "the standby waits")

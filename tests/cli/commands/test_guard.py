@@ -53,7 +53,7 @@ class Init(Guard):
         for node in self.cluster.nodes:
             node.command("FLUSHALL")
         program = self.typed("init")
-        program.expect(r"quarantine.*\[#*-+\] \d+s left")
+        program.expect(r"quarantine.*\[#*-+\] [\d.]+s left")
         program.type("\x03")
         self.assertEqual(program.wait(), -signal.SIGINT)
         self.expect_json_error(self.redlock("--json", *PATIENT, "acquire", "--try", "--ttl", "5s", self.name), 69, "settling")
@@ -78,7 +78,7 @@ class Init(Guard):
 
     def test_times_have_units(self):
         self.settle()
-        self.assertRegex(self.start("init").stderr.readline(), r"waiting (31|30|2\d)s\b")
+        self.assertRegex(self.start("init").stderr.readline(), r"waiting (30|2\d)\.\ds\b")
         findings = json.loads(self.redlock("--json", "doctor").stdout)["findings"]
         self.assertIn(" 30s", next(finding["what"] for finding in findings if finding["id"] == "persistence"))
 

@@ -133,7 +133,7 @@ class HelpExamples(OwnNodesTest):
         self.program("ssh", "true")
         for node in self.cluster.nodes:
             node.command("FLUSHALL")
-        self.shell("redlock init", REDLOCK_MAX_TTL="1s")
+        self.shell("redlock init --force --yes", REDLOCK_MAX_TTL="1s")
         old, new = self.cluster.nodes[0], Node(self.directory)
         self.addCleanup(new.kill)
         for code in sorted(self.mine(), key=lambda code: "replace" in code):

@@ -118,7 +118,7 @@ class TwoBadNodes(IsolationTest):
         strays = self.cluster.nodes[:2]
         for node, max_ttl in zip(strays, ("40s", "2s")):
             node.command("FLUSHALL")
-            self.expect(self.redlock("--nodes", node.url(), "--max-ttl", max_ttl, "init"), 0)
+            self.expect(self.redlock("--nodes", node.url(), "--max-ttl", max_ttl, "init", "--force", "--yes"), 0)
         healing = self.start("init", "--yes", "--heal", label(strays[0]), "--heal", label(strays[1]))
         self.assert_mentions(healing.stderr.readline(), "waiting 40")
 
@@ -130,7 +130,7 @@ class Operators(IsolationTest):
         node = self.cluster.nodes[0]
         node.command("FLUSHALL")
         alone = ("--nodes", node.url(), "--max-ttl", "4s")
-        self.expect(self.redlock(*alone, "init"), 0)
+        self.expect(self.redlock(*alone, "init", "--force", "--yes"), 0)
         stray = self.hold(*alone)
         self.assertIn(label(node), self.expect(self.redlock("status"), 69).stdout)
         self.assertIn("no client", self.finding("guard-mismatch")["what"])
@@ -180,7 +180,7 @@ class Operators(IsolationTest):
             self.addCleanup(relay.close)
             old = f"127.0.0.1:{relay.port}"
         options = ("--nodes", f"redis://{old},{healthy.url()},{third.url()}", "--max-ttl", "1s", "--guard-grace", "1s")
-        self.expect(self.redlock(*options, "init"), 0)
+        self.expect(self.redlock(*options, "init", "--force", "--yes"), 0)
         gone.kill()
         if relay:
             relay.lead_to(healthy.port)

@@ -27,7 +27,7 @@ class Replace(MessageTest):
             self.addCleanup(spare.kill)
         self.old = self.cluster.nodes
         self.new = [*self.old[:3], *self.spares]
-        self.assertEqual(self.redlock(self.old, "init").returncode, 0)
+        self.assertEqual(self.redlock(self.old, "init", "--force", "--yes").returncode, 0)
 
     def command(self, nodes: list[Node], *arguments: str) -> list[str]:
         return [PROGRAM, "--nodes", ",".join(node.url() for node in nodes), *MAX_TTL, *PATIENT, *arguments]
@@ -188,7 +188,7 @@ class Replace(MessageTest):
         self.assertRegex(refused.stderr, f"{stored}.*client.*{configured}")
 
     def test_a_node_of_another_deployment_is_not_taken(self) -> None:
-        self.assertEqual(self.redlock(self.spares, "init").returncode, 0)
+        self.assertEqual(self.redlock(self.spares, "init", "--force", "--yes").returncode, 0)
         before = self.spares[0].command("GET", "redlock:guard")
         refused = self.redlock(self.old, "replace", self.old[4].url(), self.spares[0].url())
         self.assertEqual(refused.returncode, 64)

@@ -40,7 +40,7 @@ class Moving(OwnNodesTest):
         return ["--nodes", nodes, *settings, "run", "--fence", "--wait", self.wait, "job", "--"]
 
     def deployment(self, nodes: str, *settings: str) -> list[str]:
-        self.expect(self.redlock("--nodes", nodes, *settings, "init"), 0)
+        self.expect(self.redlock("--nodes", nodes, *settings, "init", "--force", "--yes"), 0)
         return self.locked(nodes, *settings)
 
     def work(self, host: int) -> None:

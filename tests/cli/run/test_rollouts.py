@@ -65,7 +65,7 @@ class Command(ProgramTest):
         directory = Path(self.directory)
         for name in ("old", "new"):
             (directory / f"{name}.conf").write_text(f"nodes = sqlite:{directory}/{name}.db\ndeployment = {name}\n")
-            self.expect(self.redlock("--config", self.path(f"{name}.conf"), "init", env=environment()), 0)
+            self.expect(self.redlock("--config", self.path(f"{name}.conf"), "init", "--force", "--yes", env=environment()), 0)
         manual.stand_in(directory, "job.sh", "echo $OLD_FENCE $REDLOCK_FENCE")
         env = environment(PATH=f"{Path(PROGRAM).parent}:{os.environ['PATH']}")
         script = manual.ROLLOUT_COMMAND.block().code

@@ -85,7 +85,7 @@ class DatabaseAdmin : public ::testing::TestWithParam<Kind> {
   // A client of a new database could get locks only after max_ttl.
   [[nodiscard]] LockManager manager() const {
     if (!admin::status(options())->ready) {
-      EXPECT_TRUE(admin::init(options())->done);
+      EXPECT_TRUE(admin::init(options(), {.force = true})->done);
     }
     return *LockManager::create(options());
   }
@@ -130,10 +130,10 @@ TEST_P(DatabaseAdmin, StatusAndInitKnowTheState) {
   ASSERT_TRUE(fresh.clock_offset);
   EXPECT_LT(std::chrono::abs(*fresh.clock_offset), 1min) << "the database runs on this machine";
 
-  EXPECT_TRUE(admin::init(options())->done);
+  EXPECT_TRUE(admin::init(options(), {.force = true})->done);
   EXPECT_EQ(state().state, GuardState::ready);
   const auto again = admin::init(options());
-  EXPECT_EQ(again->nodes.at(0).outcome, InitOutcome::refused);
+  EXPECT_TRUE(again->done);
   EXPECT_FALSE(again->written);
 
   ClientOptions longer = options();
@@ -145,6 +145,15 @@ TEST_P(DatabaseAdmin, StatusAndInitKnowTheState) {
   EXPECT_EQ(admin::status(longer)->nodes.at(0).state, GuardState::settling);
   EXPECT_TRUE(admin::init(longer, {.force_nodes = {database_.url}})->done);
   EXPECT_EQ(admin::status(longer)->nodes.at(0).state, GuardState::ready);
+}
+
+TEST_P(DatabaseAdmin, APlainInitWaitsForTheQuarantine) {
+  ClientOptions brief = options();
+  brief.max_ttl = 500ms;
+  const auto began = std::chrono::steady_clock::now();
+  EXPECT_TRUE(admin::init(brief)->done);
+  EXPECT_GT(std::chrono::steady_clock::now() - began, brief.max_ttl);
+  EXPECT_TRUE(admin::status(brief)->ready);
 }
 
 TEST_P(DatabaseAdmin, LookingMakesNoTables) {
@@ -263,7 +272,7 @@ TEST_P(DatabaseAdmin, BreakRepairsARowThatRedlockDidNotWrite) {
 }
 
 TEST_P(DatabaseAdmin, DoctorFindsNothingWrongWithOneDatabase) {
-  EXPECT_TRUE(admin::init(options())->done);
+  EXPECT_TRUE(admin::init(options(), {.force = true})->done);
   const auto healthy = admin::doctor(options());
   EXPECT_TRUE(healthy->empty()) << healthy->front().id << ": " << healthy->front().what;
   ClientOptions gone = options();
@@ -280,7 +289,7 @@ TEST_P(DatabaseAdmin, StatementsForAdministratorsMakeTheTables) {
   const std::string output = database_.run(tables->front().sql);
   // Unlike init, inspect creates no tables, so it shows that the statements have.
   EXPECT_FALSE(mentions(inspect("a").nodes.at(0).text, {"redlock tables"})) << output;
-  EXPECT_TRUE(admin::init(options())->done);
+  EXPECT_TRUE(admin::init(options(), {.force = true})->done);
   ClientOptions redis = options();
   redis.nodes = {"redis://127.0.0.1:1"};
   EXPECT_EQ(admin::table_statements(redis).error().code, ErrorCode::invalid);
@@ -322,7 +331,7 @@ TEST(PostgresqlTables, MayBeMissingWithoutTheRightToMakeThem) {
   database.run(
       as_administrator +
       "GRANT SELECT, INSERT, UPDATE, DELETE ON redlock_locks, redlock_guard, redlock_notes TO clients");
-  EXPECT_TRUE(admin::init(options)->done);
+  EXPECT_TRUE(admin::init(options, {.force = true})->done);
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ namespace {
 
 class Maintenance : public ::testing::TestWithParam<LockServerKind> {
  protected:
-  void SetUp() override { ASSERT_TRUE(admin::init(options_)->done); }
+  void SetUp() override { ASSERT_TRUE(admin::init(options_, {.force = true})->done); }
   static bool is_postgresql() { return std::string_view(GetParam().name) == "postgresql"; }
   void run(const char* for_postgresql, const char* for_mariadb) const {
     const std::string printed = server_->run(is_postgresql() ? for_postgresql : for_mariadb);

@@ -16,7 +16,7 @@ class ReadyMasters : public FiveMasters {
     unmark();
     ClientOptions guarded = options();
     guarded.guard.enabled = true;
-    const auto made = admin::init(guarded);
+    const auto made = admin::init(guarded, {.force = true});
     if (!made || !made->done) throw std::runtime_error("the masters cannot be marked ready");
   }
   void TearDown() override {

@@ -81,7 +81,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as directory:
         nodes = [Node(directory) for _ in range(5)]
         urls = [node.url() for node in nodes]
-        subprocess.run([sys.argv[2], "--nodes", ",".join(urls), "init"], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([sys.argv[2], "--nodes", ",".join(urls), "init", "--force", "--yes"], check=True, stdout=subprocess.DEVNULL)
         ratio = measure(sys.argv[1], nodes)
         for node in nodes:
             node.kill()

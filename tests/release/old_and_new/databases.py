@@ -28,7 +28,7 @@ Check = Callable[[Store, Client, Client], None]
 
 
 def tables_are_accepted(store: Store, maker: Client, other: Client) -> None:
-    maker.call("init")
+    maker.call("init", "--force", "--yes")
     require(other.json("status")["ready"], "the other version finds the nodes not ready")
 
 

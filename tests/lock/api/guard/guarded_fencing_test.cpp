@@ -18,7 +18,7 @@ class GuardedFencing : public Guarded {
 
   // Marks the nodes as ready, since settling would take a whole max_ttl.
   void SetUp() override {
-    const auto ready = admin::init(options());
+    const auto ready = admin::init(options(), {.force = true});
     ASSERT_TRUE(ready && ready->done);
   }
   ClientOptions options() const {

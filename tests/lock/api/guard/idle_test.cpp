@@ -25,7 +25,7 @@ TEST_F(IdleTest, NodesAreVerifiedWithTheNextLock) {  // L1, S7
   ClientOptions options;
   options.nodes = servers().urls();
   options.min_node_timeout = 5s;
-  ASSERT_TRUE(admin::init(options)->done);
+  ASSERT_TRUE(admin::init(options, {.force = true})->done);
   auto manager = LockManager::create(options);
   ASSERT_TRUE(manager);
   ASSERT_TRUE(manager->acquire("first"));

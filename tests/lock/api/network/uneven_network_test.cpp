@@ -37,7 +37,9 @@ class UnevenNetworkTimed : public testing::Test {
       options.nodes.push_back("redis://127.0.0.1:" +
                               std::to_string(relays.emplace_back(server.port(), route).port()));
     }
-    EXPECT_EQ(std::system((std::string("'" REDLOCK_PROGRAM "' --nodes ") + direct + " init").c_str()), 0);
+    EXPECT_EQ(
+        std::system((std::string("'" REDLOCK_PROGRAM "' --nodes ") + direct + " init --force --yes").c_str()),
+        0);
     LockManager locks = LockManager::create(options).value();
     locks.acquire("warm-up").value().release();
     return locks;

@@ -161,7 +161,7 @@ TEST_F(WithoutRunId, EveryReportNamesTheMissingLineAndTheRemedy) {
   const auto& worst = findings->at(0);
   EXPECT_EQ(worst.id, "refused");
   expect_reason(worst.what + "; " + worst.remedy);
-  const auto made = admin::init(options_);
+  const auto made = admin::init(options_, {.force = true});
   ASSERT_TRUE(made);
   EXPECT_FALSE(made->written);
   expect_reason(made->nodes[0].text);
@@ -191,7 +191,7 @@ TEST(LimitedServers, AServerWithFullMemoryIsNotReportedReady) {
   EXPECT_EQ(status->voting, 0);
   EXPECT_EQ(status->nodes[0].cause, Cause::out_of_memory);
   EXPECT_TRUE(mentions(status->nodes[0].text, {"memory", "maxmemory"}));
-  const auto marked = admin::init(options);
+  const auto marked = admin::init(options, {.force = true});
   ASSERT_TRUE(marked);
   EXPECT_FALSE(marked->written);
   EXPECT_TRUE(has(marked->nodes[0].text, "raise maxmemory")) << marked->nodes[0].text;
