@@ -5,6 +5,7 @@ from pathlib import Path
 
 from . import redis_cluster
 from .databases import PASSWORD, DatabaseServer, MariaDB, PostgreSQL
+from .polling import eventually
 from .redis_server import RedisServer, start_all
 
 
@@ -127,6 +128,24 @@ class RedisStore(Store):
             server.kill()
 
 
+class ReplicatedStore(RedisStore):
+    """One master with two replicas."""
+
+    replicas: tuple[RedisServer, ...] = ()
+
+    def start(self) -> None:
+        master = RedisServer(self.directory, "--repl-diskless-sync-delay", 0)  # saves 5 s
+        self.servers = (master,)
+        start_all(self.servers)
+        self.replicas = tuple(RedisServer(self.directory, "--replicaof", master.host, master.port) for _ in range(2))
+        start_all(self.replicas)
+        eventually(lambda: master.call("INFO", "replication").count("state=online") == 2, "the replicas follow")
+
+    def end(self) -> None:
+        for server in (*self.replicas, *self.servers):
+            server.kill()
+
+
 class ClusterStore(Store):
     """Three slots on three masters of a Redis Cluster."""
 
@@ -153,5 +172,6 @@ STORES: dict[str, type[Store]] = {
     "mariadb": MariaDBStore,
     "sqlite": SQLiteStore,
     "redis": RedisStore,
+    "replicated": ReplicatedStore,
     "cluster": ClusterStore,
 }

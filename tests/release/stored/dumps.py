@@ -245,6 +245,7 @@ class SQLiteDump(Dump):
 
 DUMPS: dict[str, type[Dump]] = {
     "redis": RedisDump,
+    "replicated": RedisDump,
     "cluster": ClusterDump,
     "postgresql": PostgreSQLDump,
     "mariadb": MariaDBDump,

@@ -25,7 +25,7 @@ from shared.polling import eventually  # noqa: E402
 from shared.stores import STORES  # noqa: E402
 
 Entry = dict[str, Any]
-FIRST_FORMAT = {"redis": 1, "postgresql": 2, "mariadb": 2, "sqlite": 2, "cluster": 3}
+FIRST_FORMAT = {"redis": 1, "postgresql": 2, "mariadb": 2, "sqlite": 2, "cluster": 3, "replicated": 8}
 LONG_LOCKS: dict[str, list[str]] = {"one-hour": ["EX", "3600"], "no-expiry": []}
 LONG_LIST = 50  # holders; the positions of shares are stored from 48 on
 
@@ -51,6 +51,8 @@ def through_cli(format_: int, programs: Programs) -> Iterator[Entry]:
 
 def on_redis(format_: int, programs: Programs, dump: RedisDump) -> Iterator[Entry]:
     servers = dump.servers()
+    if len(servers) == 1:  # the master with replicas; its fixture is there for the replica record
+        return
     if format_ >= 5:  # another client has the only permit on the first node
         other = programs.acquire("reserved", "--permits", "1")["token"]
         for server in servers[1:]:
@@ -101,7 +103,7 @@ def through_agent(format_: int, programs: Programs, agent: resp.Client) -> Itera
 
 
 def record(format_: int, programs: Programs, dump: Dump) -> str:
-    programs.call("init")
+    programs.call("init", "--force", "--yes")
     entries = list(through_cli(format_, programs))
     if isinstance(dump, RedisDump):
         entries += on_redis(format_, programs, dump)
