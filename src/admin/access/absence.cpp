@@ -14,7 +14,7 @@ namespace redlock::admin {
 namespace {
 
 NodeKey doubtful(Cause cause, const std::string& why) {
-  return failed_key(cause, "a missing key proves nothing: " + why);
+  return failed_key(cause, std::string(kDoubtPrefix) + why);
 }
 
 std::optional<NodeKey> doubt_of(const NodeProbe& probe, const ClientOptions& options) {

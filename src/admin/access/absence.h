@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "admin/access/node_probe.h"
@@ -10,6 +11,8 @@
 #include "redlock/admin.h"
 
 namespace redlock::admin {
+
+inline constexpr std::string_view kDoubtPrefix = "a missing key proves nothing: ";
 
 // For each node: why a missing key proves nothing there, as the answer to report in its place. Not set if the
 // node may vote.

@@ -23,6 +23,9 @@ struct BreakTarget {
 // Like find_locks(), but searches every node that answers, so it also finds keys on a minority.
 expected<FoundLocks, Error> find_locks_and_leftovers(const ClientOptions& options, const FindOptions& call);
 
+// Whether the node was searched, but does not count, because it cannot vote and so may have lost keys.
+bool was_searched_in_vain(const NodeReport& node);
+
 // Whether a key outlasts the quarantine. If the lock is free, such a key is left over from a long lock. Other
 // keys of a free lock soon disappear by themselves.
 bool has_lasting_key(const Inspection& seen, const ClientOptions& options);

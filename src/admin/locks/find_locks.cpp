@@ -200,6 +200,10 @@ expected<FoundLocks, Error> search_for_locks(const ClientOptions& given, const F
 
 }  // namespace
 
+bool was_searched_in_vain(const NodeReport& node) {
+  return node.text.starts_with(kDoubtPrefix);
+}
+
 expected<FoundLocks, Error> find_locks(const ClientOptions& options, const FindOptions& call) {
   return search_for_locks(options, call, false);
 }

@@ -235,9 +235,11 @@ class NodeWatch {
     if (own.state == GuardState::changed && own.found.reading.replication.ages)
       shot_.engine().run_until([this] { return wrote_; }, 2 * kMaxVerification);
     if (!wrote_) return;
+    const bool must_settle = own.state == GuardState::changed;
     shot_.engine().run_until(
-        [this] {
-          return latest_ && (latest_->found.reading.settling || latest_->verdict.cause != Cause::settling);
+        [&] {
+          return latest_ && (latest_->found.reading.settling ||
+                             (!must_settle && latest_->verdict.cause != Cause::settling));
         },
         kMaxVerification);
   }
@@ -262,6 +264,11 @@ class NodeWatch {
     if (error.cause == Cause::permission) error = infer_write_error();
     result.votes = error.cause == Cause::none;
     if (result.votes) return result;
+    if (error.cause == Cause::settling) {  // since the guard's verdict
+      result.state = GuardState::settling;
+      result.why = "the node is settling";
+      return result;
+    }
     result.state = GuardState::refused;
     result.why = std::move(error.text);
     doubts_addresses_ = true;

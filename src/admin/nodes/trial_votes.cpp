@@ -20,8 +20,9 @@ WriteError error_of_reply(const core::Reply& reply, std::string_view text) {
   const Cause cause = reply.cause == Cause::none ? Cause::other : reply.cause;
   if (cause == Cause::timed_out && text.empty()) return {cause, kNoReplyToTrial};
   std::string said = text.empty() ? message_of(cause, {}) : std::string(text);
+  if (cause == Cause::permission && said.starts_with("ERR")) said.insert(0, "NOPERM in a script: ");
   if (said.starts_with("NOPERM") && reply.kind == core::ReplyKind::failed)
-    said += "; the readiness check needs the lock commands and ~redlock:line:* in the user's ACL";
+    said += "; the readiness check needs +set +get +del +pttl +pexpire +eval +evalsha ~redlock:line:*";
   return {cause, std::move(said)};
 }
 

@@ -84,8 +84,8 @@ void Readiness::check_nodes() {
 std::string Readiness::trial_error(const NodeState& node) const {
   const auto result = trials_.result(node.node);
   if (!result) return "no response yet";
-  const bool is_explained =
-      client_.guard.enabled && result->cause == node.verdict && node.verdict != Cause::misconfigured;
+  const bool is_guards = result->cause >= Cause::settling;  // the others come with the server's own text
+  const bool is_explained = client_.guard.enabled && is_guards && result->cause == node.verdict;
   return is_explained ? "" : result->text;
 }
 

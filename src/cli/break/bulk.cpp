@@ -27,6 +27,8 @@ struct BulkPlan {
   // because only the library tells whether the nodes may have lost their keys.
   std::vector<admin::BreakTarget> targets;
   std::vector<std::size_t> positions;
+  // Set if nodes may have lost the keys of further locks that match. Those that were found are still broken.
+  std::optional<Failure> incomplete;
 };
 
 std::optional<Failure> obstacle(const ClientOptions& client, admin::Inspection seen) {
@@ -76,18 +78,24 @@ expected<BulkPlan, Failure> make_plan(const ClientOptions& client, const BreakAr
                                       const ShowProgress& show) {
   std::vector<LockName> names;
   std::set<LockName> named;
+  BulkPlan plan;
   for (const GivenName& one : given)
     if (named.insert(one.name).second) names.push_back(one.name);
   if (arguments.pattern) {
     const auto searching = [&](std::size_t read, std::size_t keys) { show(search_text(read, keys)); };
     const auto found = admin::find_locks_and_leftovers(client, {*arguments.pattern, searching, stop});
     if (!found) return unexpected<Failure>(failure(client, found.error()));
-    if (auto incomplete = incomplete_search(client, *found))
-      return unexpected<Failure>(std::move(*incomplete));
+    plan.incomplete = incomplete_search(client, *found);
+    const auto was_searched = [](const NodeReport& node) {
+      return node.cause == Cause::none || admin::was_searched_in_vain(node);
+    };
+    const bool has_read_enough =
+        2 * std::ranges::count_if(found->nodes, was_searched) >= std::ssize(found->nodes);
+    if (plan.incomplete && (found->names.empty() || !has_read_enough))
+      return unexpected<Failure>(std::move(*plan.incomplete));
     for (const LockName& name : found->names)
       if (!named.contains(name)) names.push_back(name);
   }
-  BulkPlan plan;
   std::size_t next = 0;
   const auto read = admin::inspect_in_steps(client, names, [&](const std::vector<admin::Inspection>& step) {
     for (const admin::Inspection& seen : step) {
@@ -209,7 +217,10 @@ int break_in_bulk(const ClientOptions& client, const BreakArguments& arguments,
     if (!failed) failed = carry_out(client, *plan, arguments.now, signals, output);
     if (failed) return output.fail(*failed);
   }
-  return report_bulk(plan->locks, arguments, output);
+  const int code = report_bulk(plan->locks, arguments, output);
+  if (!plan->incomplete || code > number(Exit::not_held)) return code;
+  output.leave_stdout();
+  return output.fail(*plan->incomplete);
 }
 
 }  // namespace redlock::cli

@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "admin/locks/break_locks.h"
 #include "cli/display/holder.h"
 #include "cli/system/text.h"
 
@@ -180,11 +181,14 @@ std::optional<Failure> incomplete_search(const ClientOptions& client, const admi
   if (found.complete) return std::nullopt;
   std::string nodes;
   for (const NodeReport& node : found.nodes)
-    if (node.cause == Cause::permission && node.text.starts_with("NOPERM"))
+    if (node.cause == Cause::permission && !admin::was_searched_in_vain(node))
       nodes += (nodes.empty() ? "" : ", ") + node.node;
   if (nodes.empty()) {
     const bool denied = std::ranges::any_of(found.nodes, is_denied, &NodeReport::cause);
-    return failure(client, Error{denied ? ErrorCode::denied : ErrorCode::no_quorum,
+    const bool is_settling = std::ranges::count(found.nodes, Cause::settling, &NodeReport::cause) > 0;
+    return failure(client, Error{denied        ? ErrorCode::denied
+                                 : is_settling ? ErrorCode::settling
+                                               : ErrorCode::no_quorum,
                                  "the list of locks may be incomplete",
                                  found.nodes,
                                  {}});

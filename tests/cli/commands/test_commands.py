@@ -163,7 +163,7 @@ class Commands(ProgramTest):
 
     def test_even_number_of_nodes_warns(self):
         nodes = ",".join(node.url() for node in self.cluster.nodes[:4])
-        result = self.expect(self.redlock("--nodes", nodes, "inspect", self.name), 0)
+        result = self.expect(self.redlock("--nodes", nodes, "inspect", self.name), 69)  # they were initialized as five
         self.assertIn("odd", result.stderr)
         self.assertEqual(self.redlock("-q", "--nodes", nodes, "inspect", self.name).stderr, "")
 

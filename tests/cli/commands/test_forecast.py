@@ -19,10 +19,7 @@ SLACK = 5  # seconds by which the measured pause may differ
 
 
 def wait_followed(server: RedisServer) -> None:
-    wait_until(
-        lambda: "state=online" in server.facts("INFO", "replication").get("slave0", ""),
-        "the replica follows",
-    )
+    wait_until(lambda: "state=online" in server.facts("INFO", "replication").get("slave0", ""), "the replica follows")
 
 
 def restart(node: Node) -> None:
@@ -41,38 +38,18 @@ class Forecast(OwnNodesTest):
         return {entry["event"]: entry for entry in report["maintenance"]}[event]
 
     def holder(self, nodes: str, name: str, *options: str) -> Any:
-        holder = self.start(
-            "--nodes",
-            nodes,
-            "run",
-            *options,
-            name,
-            "--",
-            "sh",
-            "-c",
-            "echo on; exec cat",
-            stdin=subprocess.PIPE,
-        )
+        holder = self.start("--nodes", nodes, "run", *options, name, "--", "sh", "-c", "echo on; exec cat", stdin=subprocess.PIPE)
         self.assertEqual(holder.stdout.readline(), "on\n")
         return holder
 
     def assert_pause(self, nodes: str, forecast: dict[str, Any]) -> float:
         began = time.monotonic()
-        self.expect(
-            self.redlock("--nodes", nodes, "run", "--wait", "55s", "free", "--", "true"),
-            0,
-        )
+        self.expect(self.redlock("--nodes", nodes, "run", "--wait", "55s", "free", "--", "true"), 0)
         pause = time.monotonic() - began
         self.assertAlmostEqual(pause, forecast["pause_ms"] / 1000, delta=SLACK)
         return pause
 
-    def check(
-        self,
-        nodes: str,
-        event: str,
-        cause: Callable[[], object],
-        default_survives: bool,
-    ) -> None:
+    def check(self, nodes: str, event: str, cause: Callable[[], object], default_survives: bool) -> None:
         """`cause` returns once the node accepts writes again."""
         self.expect(self.redlock("--nodes", nodes, "init", "--force", "--yes"), 0)
         forecast = self.forecast(nodes, event)
@@ -80,10 +57,7 @@ class Forecast(OwnNodesTest):
         self.assertEqual(forecast["advised_ttl_ms"] is None, default_survives, forecast)
         holders = {}
         if default_survives:
-            self.assertTrue(
-                forecast["max_downtime_ms"] is None or forecast["max_downtime_ms"] >= 3000,
-                forecast,
-            )
+            self.assertTrue(forecast["max_downtime_ms"] is None or forecast["max_downtime_ms"] >= 3000, forecast)
         else:
             self.assertEqual(forecast["max_downtime_ms"], 0)
             advice = "--ttl", f"{forecast['advised_ttl_ms']}ms"
@@ -97,10 +71,7 @@ class Forecast(OwnNodesTest):
         time.sleep(max(0, ttl - pause))  # a lease that is not extended has expired by then
         for name, holder in holders.items():
             survives = default_survives or name == "advised"
-            self.expect(
-                self.redlock("--nodes", nodes, "run", "--try", name, "--", "true"),
-                75 if survives else 0,
-            )
+            self.expect(self.redlock("--nodes", nodes, "run", "--try", name, "--", "true"), 75 if survives else 0)
             _, log = holder.communicate()
             self.assertEqual(holder.returncode, 0 if survives else 76, log)
 
@@ -128,14 +99,7 @@ class Forecast(OwnNodesTest):
 
     def replica_and_address(self, master: Node) -> tuple[Node, Relay]:
         own_file = "--dbfilename", f"{master.port}.rdb"
-        replica = Node(
-            self.directory,
-            *self.options,
-            *own_file,
-            "--replicaof",
-            master.host,
-            master.port,
-        )
+        replica = Node(self.directory, *self.options, *own_file, "--replicaof", master.host, master.port)
         self.addCleanup(replica.kill)
         address = Relay(master.port)
         self.addCleanup(address.close)
@@ -162,10 +126,7 @@ class Forecast(OwnNodesTest):
 
         def fail_over() -> None:
             master.call("FAILOVER")
-            eventually(
-                lambda: replica.facts("INFO", "replication")["role"] == "master",
-                "the replica is promoted",
-            )
+            eventually(lambda: replica.facts("INFO", "replication")["role"] == "master", "the replica is promoted")
             time.sleep(DOWNTIME)
             address.lead_to(replica.port)
             wait_followed(replica)
@@ -179,37 +140,12 @@ class Forecast(OwnNodesTest):
             wait_followed(patched)
 
         cases = {
-            "the only replica": (
-                patched.url(),
-                "replica_restart",
-                restart_replica,
-                True,
-            ),
+            "the only replica": (patched.url(), "replica_restart", restart_replica, True),
             "one node": (alone.url(), "restart", lambda: restart(alone), True),
-            "three nodes": (
-                ",".join(node.url() for node in three),
-                "restart",
-                lambda: restart(three[0]),
-                True,
-            ),
-            "a replica behind an address": (
-                f"redis://127.0.0.1:{address.port}",
-                "planned_failover",
-                fail_over,
-                False,
-            ),
-            "one shard": (
-                shard.url("locks"),
-                "planned_failover",
-                fail_over_shard,
-                True,
-            ),
-            "a slot on each of three shards": (
-                slots,
-                "failover",
-                shards.servers[0].kill,
-                True,
-            ),
+            "three nodes": (",".join(node.url() for node in three), "restart", lambda: restart(three[0]), True),
+            "a replica behind an address": (f"redis://127.0.0.1:{address.port}", "planned_failover", fail_over, False),
+            "one shard": (shard.url("locks"), "planned_failover", fail_over_shard, True),
+            "a slot on each of three shards": (slots, "failover", shards.servers[0].kill, True),
         }
         with ThreadPoolExecutor(len(cases) + 2) as pool:  # a restarted server ends with its thread
             results = {name: pool.submit(self.check, *case) for name, case in cases.items()}

@@ -38,17 +38,9 @@ def restart(node: Node) -> None:
 
 def load_slowly(node: Node) -> None:
     if server_has(Feature.LOADING_INTERVAL):
-        node.command(
-            "MSET",
-            *(word for i in range(20000) for word in (f"{i}", secrets.token_hex(256))),
-        )
+        node.command("MSET", *(word for i in range(20000) for word in (f"{i}", secrets.token_hex(256))))
         node.command("SAVE")
-        node.options += (
-            "--key-load-delay",
-            "5000",
-            "--loading-process-events-interval-bytes",
-            "1024",
-        )
+        node.options += ("--key-load-delay", "5000", "--loading-process-events-interval-bytes", "1024")
     else:  # it would answer only after every 2 MB of a snapshot, but does so after every 1,000 commands of a log
         (node.directory / "appendonly.aof").write_bytes(b"*1\r\n$4\r\nPING\r\n" * 2_000_000)
         node.options += ("--key-load-delay", "1", "--appendonly", "yes")
@@ -69,10 +61,7 @@ def break_snapshots(node: Node) -> None:
 
 def break_log(node: Node) -> None:
     node.command("CONFIG", "SET", "appendonly", "yes")
-    eventually(
-        lambda: node.facts("INFO", "persistence")["aof_rewrite_in_progress"] == "0",
-        "the log exists",
-    )
+    eventually(lambda: node.facts("INFO", "persistence")["aof_rewrite_in_progress"] == "0", "the log exists")
     fill_disk(node, "SET", "other", "data")
 
 
@@ -92,11 +81,7 @@ def exhaust_connections(node: Node) -> socket.socket:
 
 
 def change_max_ttl(node: Node) -> None:
-    node.command(
-        "SET",
-        "redlock:guard",
-        node.command("GET", "redlock:guard").replace(" 30000 ", " 60000 "),
-    )
+    node.command("SET", "redlock:guard", node.command("GET", "redlock:guard").replace(" 30000 ", " 60000 "))
 
 
 @dataclass
@@ -110,35 +95,18 @@ class Fault:
 
 FAULTS = [
     Fault("none", commands(), None),
-    Fault(
-        "optional_permissions",
-        commands("ACL SETUSER locker -publish -subscribe -psetex -type"),
-        None,
-    ),
+    Fault("optional_permissions", commands("ACL SETUSER locker -publish -subscribe -psetex -type"), None),
     Fault("memory_limit_not_reached", commands("CONFIG SET maxmemory 1gb"), None),
     Fault("killed", Node.kill, "127.0.0.1", finding="unreachable"),
     Fault("frozen", Node.pause, "127.0.0.1", finding="unreachable"),
     Fault("restarted", restart, "settling", finding="settling"),
     Fault("loading", load_slowly, "LOADING"),
     Fault("flushed", commands("FLUSHALL"), "settling", finding="settling"),
+    Fault("replica", lambda node: node.command("REPLICAOF", "127.0.0.1", free_port()), "READONLY", finding="replica"),
     Fault(
-        "replica",
-        lambda node: node.command("REPLICAOF", "127.0.0.1", free_port()),
-        "READONLY",
-        finding="replica",
+        "evicting", commands("CONFIG SET maxmemory 1gb", "CONFIG SET maxmemory-policy allkeys-lru"), "evict", finding="evicting"
     ),
-    Fault(
-        "evicting",
-        commands("CONFIG SET maxmemory 1gb", "CONFIG SET maxmemory-policy allkeys-lru"),
-        "evict",
-        finding="evicting",
-    ),
-    Fault(
-        "corrupt_mark",
-        commands("SET redlock:guard nonsense"),
-        "corrupt",
-        finding="guard-mismatch",
-    ),
+    Fault("corrupt_mark", commands("SET redlock:guard nonsense"), "corrupt", finding="guard-mismatch"),
     Fault("other_settings", change_max_ttl, "max_ttl 1m", finding="guard-mismatch"),
     Fault("out_of_memory", commands("CONFIG SET maxmemory 1"), "OOM"),
     Fault("snapshot_fails", break_snapshots, "MISCONF"),
@@ -148,54 +116,24 @@ FAULTS = [
     # Exact text: Redis's own error.
     Fault("connection_limit", exhaust_connections, "max number of clients"),
     # The pause also blocks the EVALSHA in the handshake of a new connection.
-    Fault(
-        "writes_paused",
-        commands("CLIENT PAUSE 600000 WRITE"),
-        "CLIENT PAUSE",
-        False,
-        "unreachable",
-    ),
-    Fault(
-        "wrong_password",
-        commands("ACL SETUSER locker resetpass >other", "CLIENT KILL USER locker"),
-        "WRONGPASS",
-        False,
-    ),
-    Fault(
-        "limited_to_some_names",
-        commands("ACL SETUSER locker resetkeys ~lock:job* ~redlock:*"),
-        None,
-    ),
-    Fault(
-        "limited_to_required_keys",
-        commands(f"ACL SETUSER locker resetkeys ~lock:job* {REQUIRED_KEYS}"),
-        None,
-    ),
+    Fault("writes_paused", commands("CLIENT PAUSE 600000 WRITE"), "CLIENT PAUSE", False, "unreachable"),
+    Fault("wrong_password", commands("ACL SETUSER locker resetpass >other", "CLIENT KILL USER locker"), "WRONGPASS", False),
+    Fault("limited_to_some_names", commands("ACL SETUSER locker resetkeys ~lock:job* ~redlock:*"), None),
+    Fault("limited_to_required_keys", commands(f"ACL SETUSER locker resetkeys ~lock:job* {REQUIRED_KEYS}"), None),
     Fault(
         "limited_and_out_of_memory",
-        commands(
-            "ACL SETUSER locker resetkeys ~lock:job* ~redlock:*",
-            "CONFIG SET maxmemory 1",
-        ),
+        commands("ACL SETUSER locker resetkeys ~lock:job* ~redlock:*", "CONFIG SET maxmemory 1"),
         "OOM",
     ),
     Fault(
         "limited_and_too_few_replicas",
-        commands(
-            f"ACL SETUSER locker resetkeys ~lock:job* {REQUIRED_KEYS}",
-            "CONFIG SET min-replicas-to-write 1",
-        ),
+        commands(f"ACL SETUSER locker resetkeys ~lock:job* {REQUIRED_KEYS}", "CONFIG SET min-replicas-to-write 1"),
         "NOREPLICAS",
     ),
     Fault("scripts_forbidden", commands("ACL SETUSER locker -@scripting"), "NOPERM", False),
     Fault("info_forbidden", commands("ACL SETUSER locker -info"), "INFO", False),
     *(
-        Fault(
-            f"{command}_forbidden",
-            commands(f"ACL SETUSER locker -{command}"),
-            "NOPERM",
-            False,
-        )
+        Fault(f"{command}_forbidden", commands(f"ACL SETUSER locker -{command}"), "NOPERM", False)
         for command in ("set", "del", "pexpire", "pttl")
     ),
 ]
@@ -234,10 +172,7 @@ class ReadinessTest(NewNodesTest):
 
     def exporter_is_ready(self) -> bool:
         address = self.start("exporter", "--listen", "127.0.0.1:0").stderr.readline().split("/")[2]
-        metrics = eventually(
-            lambda: get(address, "/metrics")[1].partition("\nredlock_deployment_ready ")[2],
-            "the first survey",
-        )
+        metrics = eventually(lambda: get(address, "/metrics")[1].partition("\nredlock_deployment_ready ")[2], "the first survey")
         return metrics.startswith("1")
 
     def can_lock(self) -> bool:
@@ -275,13 +210,7 @@ class Faults(ReadinessTest):
         if fault.visible_read_only:
             reports["read-only status"] = lambda: self.succeeds("status", user=DOCTOR)
         with ThreadPoolExecutor(len(reports)) as pool:  # so that the timeouts do not add up
-            found = dict(
-                zip(
-                    reports,
-                    pool.map(lambda report: report(), reports.values()),
-                    strict=True,
-                )
-            )
+            found = dict(zip(reports, pool.map(lambda report: report(), reports.values()), strict=True))
         found["/ready"] = get(agent)[0] == 200
         self.assertEqual(found, dict.fromkeys(found, fault.reason is None))
 
@@ -316,20 +245,8 @@ class Reports(ReadinessTest):
 
     def test_an_agent_that_may_not_write_the_trial_key_names_the_cure(self) -> None:
         for node in self.nodes:
-            node.command(
-                "ACL",
-                "SETUSER",
-                "locker",
-                "resetkeys",
-                "~lock:job*",
-                *REQUIRED_KEYS.split()[:-1],
-            )
-        becomes(
-            self.serving("agent", *self.on_socket())[1],
-            503,
-            "NOPERM",
-            "~redlock:line:*",
-        )
+            node.command("ACL", "SETUSER", "locker", "resetkeys", "~lock:job*", *REQUIRED_KEYS.split()[:-1])
+        becomes(self.serving("agent", *self.on_socket())[1], 503, "NOPERM", "~redlock:line:*")
         self.assertTrue(self.succeeds("status") and self.succeeds("probe", label(self.nodes[0])))
 
     def test_a_probe_takes_a_lock_and_leaves_nothing_behind(self) -> None:
@@ -350,10 +267,7 @@ class Reports(ReadinessTest):
         self.assertNotIn("missing-privileges", self.findings("--lock-user", "locker", user=DOCTOR))
         self.nodes[0].command("ACL", "SETUSER", "locker", "-@scripting")
         finding = self.findings("--lock-user", "locker", user=DOCTOR)["missing-privileges"]
-        self.assertEqual(
-            finding["remedy"],
-            "allow the user locker to run EVAL, EVALSHA on the keys lock:*",
-        )
+        self.assertEqual(finding["remedy"], "allow the user locker to run EVAL, EVALSHA on the keys lock:*")
 
     def test_doctor_notes_a_user_who_is_limited_to_some_names(self) -> None:
         self.assertNotIn("limited-user", self.findings())
@@ -368,21 +282,10 @@ class Reports(ReadinessTest):
     def test_the_agent_logs_once_why_it_is_not_ready(self) -> None:
         log = Path(self.path("log"))
         with log.open("w") as file:
-            self.start(
-                "agent",
-                *self.on_socket(),
-                "--health",
-                "127.0.0.1:0",
-                "--max-ttl",
-                "60s",
-                stderr=file,
-            )
+            self.start("agent", *self.on_socket(), "--health", "127.0.0.1:0", "--max-ttl", "60s", stderr=file)
         eventually(lambda: "not ready" in log.read_text(), "the reason is logged")
         checks = self.nodes[0].calls("mget")
-        eventually(
-            lambda: self.nodes[0].calls("mget") > checks + 1,
-            "the agent has checked again",
-        )
+        eventually(lambda: self.nodes[0].calls("mget") > checks + 1, "the agent has checked again")
         for node in self.nodes:
             change_max_ttl(node)
         eventually(lambda: "is ready" in log.read_text(), "the recovery is logged")
@@ -414,10 +317,7 @@ class LatePasswordFile(ReadinessTest):
             becomes(address, 200)
 
     def test_nodes_without_a_password_do_not_need_the_file(self) -> None:
-        becomes(
-            self.serving("agent", *self.on_socket(), "--nodes", self.cluster.urls())[1],
-            200,
-        )
+        becomes(self.serving("agent", *self.on_socket(), "--nodes", self.cluster.urls())[1], 200)
 
 
 if __name__ == "__main__":

@@ -65,16 +65,7 @@ class Faults(StandbyTest):
 
 
 for name in (
-    *(
-        "killed",
-        "frozen",
-        "replica",
-        "out_of_memory",
-        "snapshot_fails",
-        "too_few_replicas",
-        "endless_script",
-        "writes_paused",
-    ),
+    *("killed", "frozen", "replica", "out_of_memory", "snapshot_fails", "too_few_replicas", "endless_script", "writes_paused"),
     *("limited_to_required_keys", "limited_and_too_few_replicas"),
 ):
     (entry,) = (fault for fault in FAULTS if fault.name == name)
@@ -129,10 +120,7 @@ class Changes(StandbyTest):
         for each in self.nodes:
             each.command("DEL", "lock:job")
         becomes(address, 200, path="/leader")
-        eventually(
-            lambda: f"id={checker} " not in node.command("CLIENT", "LIST"),
-            "the connection is closed",
-        )
+        eventually(lambda: f"id={checker} " not in node.command("CLIENT", "LIST"), "the connection is closed")
 
 
 class Failover(StandbyTest):
@@ -152,11 +140,7 @@ class Failover(StandbyTest):
 class Databases(NewNodesTest):
     count = 1
 
-    def check(
-        self,
-        kind: type[MariaDBStore | PostgreSQLStore | SQLiteStore],
-        parameters: str = "",
-    ) -> None:
+    def check(self, kind: type[MariaDBStore | PostgreSQLStore | SQLiteStore], parameters: str = "") -> None:
         store = kind(Path(self.directory))
         self.addCleanup(store.end)
         store.start()

@@ -10,25 +10,14 @@ from support import eventually, main
 from test_readiness import ReadinessTest
 
 from shared.processes import Process
-from shared.stores import (
-    ClusterStore,
-    MariaDBStore,
-    PostgreSQLStore,
-    Server,
-    SQLiteStore,
-    Store,
-)
+from shared.stores import ClusterStore, MariaDBStore, PostgreSQLStore, Server, SQLiteStore, Store
 
 
 def kill_master(store: ClusterStore) -> None:
     for server in store.cluster.servers:
         server.call("CONFIG", "SET", "cluster-node-timeout", 1000)
     store.cluster.servers[0].kill()
-    eventually(
-        lambda: store.cluster.servers[-1].facts("CLUSTER", "INFO")["cluster_state"]
-        == "fail",
-        "the cluster is down",
-    )
+    eventually(lambda: store.cluster.servers[-1].facts("CLUSTER", "INFO")["cluster_state"] == "fail", "the cluster is down")
 
 
 def begin_migrations(store: ClusterStore) -> None:
@@ -47,13 +36,8 @@ def become_standby(store: Server) -> None:
 
 def lock_table(store: Server, statement: str, sleep: str, sessions: str) -> None:
     """The session ends with the server."""
-    Process(
-        store.database.client_line(f"{statement}; SELECT {sleep}(600)"),
-        store.directory / "session.log",
-    ).start()
-    eventually(
-        lambda: store.database.query(f"SELECT 1 FROM {sessions}"), "the table is locked"
-    )
+    Process(store.database.client_line(f"{statement}; SELECT {sleep}(600)"), store.directory / "session.log").start()
+    eventually(lambda: store.database.query(f"SELECT 1 FROM {sessions}"), "the table is locked")
 
 
 class MariaDBSource(MariaDBStore):
@@ -63,10 +47,7 @@ class MariaDBSource(MariaDBStore):
 
 
 def await_standby(names: str) -> Callable[[Server], object]:
-    return sql(
-        f"ALTER SYSTEM SET synchronous_standby_names = '{names}'",
-        "SELECT pg_reload_conf()",
-    )
+    return sql(f"ALTER SYSTEM SET synchronous_standby_names = '{names}'", "SELECT pg_reload_conf()")
 
 
 # The store, what happens to it, and whether locks still work afterwards.
@@ -79,67 +60,36 @@ STORE_FAULTS: dict[str, tuple[type[Store], Callable[[Any], object], bool]] = {
     "postgresql_stopped": (PostgreSQLStore, Server.end, False),
     "postgresql_standby": (PostgreSQLStore, become_standby, False),
     "postgresql_tables_dropped": (PostgreSQLStore, Server.empty, False),
-    "postgresql_update_revoked": (
-        PostgreSQLStore,
-        sql("REVOKE UPDATE ON redlock_locks FROM clerk"),
-        False,
-    ),
-    "postgresql_insert_revoked": (
-        PostgreSQLStore,
-        sql("REVOKE INSERT ON redlock_locks FROM clerk"),
-        False,
-    ),
-    "postgresql_delete_revoked": (
-        PostgreSQLStore,
-        sql("REVOKE DELETE ON redlock_locks FROM clerk"),
-        True,
-    ),
+    "postgresql_update_revoked": (PostgreSQLStore, sql("REVOKE UPDATE ON redlock_locks FROM clerk"), False),
+    "postgresql_insert_revoked": (PostgreSQLStore, sql("REVOKE INSERT ON redlock_locks FROM clerk"), False),
+    "postgresql_delete_revoked": (PostgreSQLStore, sql("REVOKE DELETE ON redlock_locks FROM clerk"), True),
     "postgresql_read_only": (
         PostgreSQLStore,
-        sql(
-            "ALTER SYSTEM SET default_transaction_read_only = on",
-            "SELECT pg_reload_conf()",
-        ),
+        sql("ALTER SYSTEM SET default_transaction_read_only = on", "SELECT pg_reload_conf()"),
         False,
     ),
-    "postgresql_synchronous_standby_down": (
-        PostgreSQLStore,
-        await_standby("ANY 1 (one, two)"),
-        False,
-    ),
+    "postgresql_synchronous_standby_down": (PostgreSQLStore, await_standby("ANY 1 (one, two)"), False),
     "postgresql_table_locked": (
         PostgreSQLStore,
         lambda store: lock_table(
-            store,
-            "LOCK redlock_locks IN SHARE MODE",
-            "pg_sleep",
-            "pg_stat_activity WHERE wait_event = 'PgSleep'",
+            store, "LOCK redlock_locks IN SHARE MODE", "pg_sleep", "pg_stat_activity WHERE wait_event = 'PgSleep'"
         ),
         False,
     ),
     "mariadb_healthy": (MariaDBStore, sql(), True),
     "mariadb_stopped": (MariaDBStore, Server.end, False),
     "mariadb_tables_dropped": (MariaDBStore, Server.empty, False),
-    "mariadb_update_revoked": (
-        MariaDBStore,
-        sql("REVOKE UPDATE ON redlock_locks FROM clerk@'127.0.0.1'"),
-        False,
-    ),
+    "mariadb_update_revoked": (MariaDBStore, sql("REVOKE UPDATE ON redlock_locks FROM clerk@'127.0.0.1'"), False),
     "mariadb_read_only": (MariaDBStore, sql("SET GLOBAL read_only = ON"), False),
     "mariadb_semi_synchronous_replica_down": (
         MariaDBSource,
-        sql(
-            "SET GLOBAL rpl_semi_sync_master_timeout = 600000, GLOBAL rpl_semi_sync_master_enabled = ON"
-        ),
+        sql("SET GLOBAL rpl_semi_sync_master_timeout = 600000, GLOBAL rpl_semi_sync_master_enabled = ON"),
         False,
     ),
     "mariadb_table_locked": (
         MariaDBStore,
         lambda store: lock_table(
-            store,
-            "LOCK TABLES redlock_locks READ",
-            "sleep",
-            "information_schema.processlist WHERE state = 'User sleep'",
+            store, "LOCK TABLES redlock_locks READ", "sleep", "information_schema.processlist WHERE state = 'User sleep'"
         ),
         False,
     ),
@@ -156,9 +106,7 @@ class StoreFaults(ReadinessTest):
     def urls(self, user: str) -> str:
         return self.store_urls or super().urls(user)
 
-    def check(
-        self, kind: type[Store], inject: Callable[[Any], object], works: bool
-    ) -> None:
+    def check(self, kind: type[Store], inject: Callable[[Any], object], works: bool) -> None:
         self.needs("exporter")
         if kind is ClusterStore:
             skip_without(Feature.CLUSTER)
@@ -191,9 +139,7 @@ class StoreFaults(ReadinessTest):
         self.store_urls = store.add_clerk()
         rows = store.database.query("SELECT count(*) FROM redlock_locks")
         self.assertTrue(self.succeeds("probe", self.store_urls))
-        self.assertEqual(
-            store.database.query("SELECT count(*) FROM redlock_locks"), rows
-        )
+        self.assertEqual(store.database.query("SELECT count(*) FROM redlock_locks"), rows)
 
     def test_a_trial_leaves_no_row_in_postgresql(self) -> None:
         self.leaves_no_row(PostgreSQLStore)
