@@ -34,6 +34,10 @@ class UnprovenVotes {
 
   // As of the node's latest reading.
   [[nodiscard]] core::GroupReport report(core::Node node) const { return proofs_[node].report(); }
+  // Empty unless the node's grants are refused until its servers change.
+  [[nodiscard]] std::string refusal(core::Node node) const {
+    return report(node).is_refused ? proofs_[node].group().describe() : std::string();
+  }
 
   // ---- votes
   // For the votes that came with the node's latest check. Pass those that lack it to hold().

@@ -44,6 +44,8 @@ void VoteGate::judge(core::Node node, RequestTag tag, const core::Reply& reply, 
   const bool keeps_text = is_guests ? peeks && checked.cause == Cause::settling : !text.empty();
   std::string why;
   if (checked.rejected() && !keeps_text) text = why = guard_.why_uncounted(node, checked.cause);
+  // Otherwise the error would suggest that the end of the quarantine helps.
+  if (checked.cause == Cause::settling && !keeps_text && text.empty()) text = why = unproven_.refusal(node);
   if (!checked.lacks_proof()) return deliver(node, tag, checked, text, proof);
   const auto refused =
       unproven_.hold({node, tag, checked, guard_.lists_as_of(), std::string(text)}, starts_lease);

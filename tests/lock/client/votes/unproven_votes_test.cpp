@@ -134,6 +134,20 @@ TEST_F(UnprovenVotesTest, AMasterWithoutFollowersIsRefusedAtOnce) {
   EXPECT_EQ(sent(), Prompts{});
 }
 
+TEST_F(UnprovenVotesTest, ASettlingMasterSaysThatItAlsoLacksFollowers) {
+  follows = false;
+  core::Reading check = with_replicas(200, 100);
+  check.settling = true;
+  check.settling_left = 40s;
+  caller.acquire("x", {.wait = 0ms});
+  host.finish_iteration();
+  answer(1, kGranted, reading(1));
+  answer(0, kGranted, check);
+  answer(2, {core::ReplyKind::failed, Cause::loading}, reading(2));
+  ASSERT_TRUE(caller.error);
+  EXPECT_TRUE(redlock::test::mentions(caller.error->message(), {"settling", "0 of 2 replicas"}));
+}
+
 TEST_F(UnprovenVotesTest, TheFirstRecordIsStoredBeforeAGrantCounts) {
   const auto stored = std::exchange(record, std::nullopt);
   verify();
