@@ -9,8 +9,10 @@ using core::Micros;
 
 void GroupFaults::plan() {
   const Swarm& swarm = world_.swarm;
-  if (swarm.script != Swarm::Script::none)
+  if (swarm.script != Swarm::Script::none) {
+    keep_writing();
     return after(dice_.between(2s, 6s), [this] { play(world_.swarm.script); });
+  }
   using Self = GroupFaults;
   faults_ = {&Self::promote, &Self::promote, &Self::promote, &Self::follow, &Self::follow,  &Self::follow,
              &Self::follow,  &Self::follow,  &Self::cut,     &Self::hang,   &Self::back_up, &Self::mark};

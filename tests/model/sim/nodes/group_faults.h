@@ -60,6 +60,7 @@ class GroupFaults {
 
   // ---- in group_scripts.cpp
   void play(Swarm::Script script);
+  void keep_writing();
   void fail_over();
   void play_late_majority();
   void play_early_quarantine();
@@ -67,6 +68,7 @@ class GroupFaults {
   void play_brief_absence();
   void play_failback();
   void play_slow_ages();
+  void play_false_heir();
 
   World& world_;
   Group& group_;

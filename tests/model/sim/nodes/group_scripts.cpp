@@ -14,6 +14,12 @@ constexpr int kThird = 2;   // decides which of them has the majority
 
 }  // namespace
 
+// Other applications keep the offsets moving, so that proofs are as fresh as they can be.
+void GroupFaults::keep_writing() {
+  after(200ms, [this] { keep_writing(); });
+  for (const int master : group_.running_masters()) group_.server(master).replicas().write();
+}
+
 void GroupFaults::play(Swarm::Script script) {
   switch (script) {
     case Swarm::Script::none:
@@ -30,6 +36,8 @@ void GroupFaults::play(Swarm::Script script) {
       return play_failback();
     case Swarm::Script::slow_ages:
       return play_slow_ages();
+    case Swarm::Script::false_heir:
+      return play_false_heir();
   }
 }
 
@@ -42,7 +50,9 @@ void GroupFaults::fail_over() {
 void GroupFaults::play_late_majority() {
   group_.promote(kSecond);
   send(Clients::odd, kSecond);
-  after(dice_.between(1s, quarantine() * 5 / 4), [this] { group_.follow(kThird, kSecond); });
+  const Micros joins = dice_.chance(700000) ? dice_.between(world_.swarm.grace, world_.swarm.max_ttl)
+                                            : dice_.between(1s, quarantine() * 5 / 4);
+  after(joins, [this] { group_.follow(kThird, kSecond); });
 }
 
 // The successor has settled and has a fitting mark before it gets a majority. It then has made as many links
@@ -73,9 +83,13 @@ void GroupFaults::play_reset_and_return() {
 // The majority returns to the former master just before the successor's quarantine ends, and before the last
 // leases of the former master do.
 void GroupFaults::play_brief_absence() {
-  fail_over();
+  group_.promote(kSecond);
+  group_.follow(kThird, kSecond, 0us, true);
   send(Clients::odd, kSecond);
-  after(quarantine() - dice_.between(0s, 6s), [this] { group_.follow(kThird, kFirst); });
+  after(quarantine() - dice_.between(3s, 5s), [this] {
+    group_.server(kFirst).replicas().close_abandoned_links();
+    group_.follow(kThird, kFirst, 0us, true);
+  });
 }
 
 // The majority returns to the former master after the successor has granted locks. Clients arrive just before
@@ -99,8 +113,8 @@ void GroupFaults::play_slow_ages() {
   fail_over();
   send(Clients::all, kSecond);
   const Micros returns = quarantine() + 3s;
-  const Micros asked = dice_.between(quarantine() / 2, Micros{world_.swarm.max_ttl});
-  const Micros hang = quarantine() - asked + dice_.between(0s, 6s);
+  const Micros asked = world_.swarm.max_ttl + dice_.between(0s, 3s);
+  const Micros hang = quarantine() - asked + dice_.between(1s, 3s);
   after(returns, [this] { group_.follow(kThird, kFirst); });
   after(returns + asked, [this] {
     send(Clients::odd, kFirst);
@@ -113,6 +127,18 @@ void GroupFaults::play_slow_ages() {
     after(1200ms, [this] { group_.follow(kThird, kSecond, 0us, true); });
     return false;
   };
+}
+
+// The only replica has become the heir. The former master restarts from a snapshot, and so looks promoted
+// too.
+void GroupFaults::play_false_heir() {
+  fail_over();
+  send(Clients::all, kSecond);
+  after(dice_.between(1s, 10s), [this] {
+    group_.start(kFirst, group_.snapshots(kFirst).front());
+    group_.promote(kFirst);
+    send(Clients::odd, kFirst);
+  });
 }
 
 }  // namespace redlock::sim

@@ -153,7 +153,8 @@ struct Swarm {
     reset_and_return,
     brief_absence,
     failback,
-    slow_ages
+    slow_ages,
+    false_heir
   };
   Script script = Script::none;
   int replicas = 0;          // of each node, at first

@@ -68,9 +68,9 @@ void draw_servers(Dice& dice, Swarm& s) {
   s.denies_client_list = dice.chance(300000);
 }
 
-void add_healthy_group(Dice& dice, Swarm& s) {
+void add_healthy_group(bool has_maintenance, Swarm& s) {
   s.replication = Swarm::Replication::healthy;
-  s.has_maintenance = dice.coin();
+  s.has_maintenance = has_maintenance;
   if (s.has_maintenance) {
     s.replica_round_trip_max = 10ms;
   } else {
@@ -110,12 +110,12 @@ void add_script(Swarm::Script script, Dice& dice, Swarm& s) {
   s.sentinels = 0;
   s.grace = 12s;
   s.has_minimum = false;
-  s.replicas = script == failback && dice.chance(300000) ? 1 : 2;
+  s.replicas = script == false_heir || (script == failback && dice.chance(300000)) ? 1 : 2;
   s.replica_round_trip_max = 10ms;
   const bool has_long_leases = script == late_majority || script == slow_ages || dice.coin();
   if (has_long_leases && script != brief_absence) s.ttl_low = s.ttl_high = s.max_ttl = 20s;
   s.faults_stop = (s.max_ttl + s.grace) * 2 + 20s;
-  s.think_max = 2s;
+  s.think_max = script == brief_absence ? 200ms : 2000ms;
   s.hold_max = 10min;
   s.calls_per_actor = 300;
   if (script != slow_ages) return;
@@ -178,10 +178,10 @@ void Swarm::use_replicas(std::uint64_t seed) {
     s.grace = 12s;
   }
   const std::uint64_t kind = seed % 32;
-  if (kind < 6) {
+  if (kind < 7) {
     add_script(static_cast<Script>(kind + 1), dice, s);
   } else if (kind < 11) {
-    add_healthy_group(dice, s);
+    add_healthy_group(kind >= 9, s);
   } else if (kind < 18) {
     s.replication = Replication::failing;
     s.failover_every = 10s;
@@ -189,6 +189,8 @@ void Swarm::use_replicas(std::uint64_t seed) {
   } else {
     add_competing_masters(*this, dice, s);
   }
+  // The clients of agents keep their locks beyond the end of the faults.
+  if (s.agents) s.hold_max = std::min<Micros>(s.hold_max, 30s);
   *this = s;
 }
 
