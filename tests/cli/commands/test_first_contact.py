@@ -247,9 +247,7 @@ class Clusters(FirstContactTest):
         master, replica = cluster.servers
         url = f"redis+cluster://{master.address}/locks"
         self.expect(self.redlock("--nodes", url, "init", "--force", "--yes"), 0)
-        self.assertIn(
-            "min-replicas-to-write", self.expect(self.redlock("--nodes", url, "run", "a", "--", "sleep", "1"), 0).stderr
-        )
+        self.assertEqual(self.expect(self.redlock("--nodes", url, "run", "a", "--", "sleep", "1"), 0).stderr, "")
         holder = self.start("--nodes", url, "run", "--ttl", "30s", "job", "--", "sleep", "600")
         eventually(lambda: master.call("EXISTS", "{locks}lock:job"), "the key exists")
         master.kill()

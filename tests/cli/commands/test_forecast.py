@@ -143,7 +143,7 @@ class Forecast(OwnNodesTest):
             "the only replica": (patched.url(), "replica_restart", restart_replica, True),
             "one node": (alone.url(), "restart", lambda: restart(alone), True),
             "three nodes": (",".join(node.url() for node in three), "restart", lambda: restart(three[0]), True),
-            "a replica behind an address": (f"redis://127.0.0.1:{address.port}", "planned_failover", fail_over, False),
+            "a replica behind an address": (f"redis://127.0.0.1:{address.port}", "failover", fail_over, False),
             "one shard": (shard.url("locks"), "planned_failover", fail_over_shard, True),
             "a slot on each of three shards": (slots, "failover", shards.servers[0].kill, True),
         }

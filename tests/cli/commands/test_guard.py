@@ -171,7 +171,7 @@ class Status(Guard):
         result = self.expect(self.redlock("status"), 69)
         self.assertIn("unmarked", result.stdout)
         self.expect(self.redlock("doctor"), 1)
-        self.expect(self.redlock("inspect", self.name), 0)
+        self.expect(self.redlock("inspect", self.name), 69)
         self.assertEqual((self.settling(), self.marks()), (0, [None] * 3))
 
     def test_settling_says_when(self):

@@ -34,7 +34,7 @@ class ServiceTest(OwnNodesTest):
         self.node = self.server(service)
         self.endpoint = services.Endpoint(service, self.node.port)
         self.addCleanup(self.endpoint.close)
-        self.url = f"redis://{self.endpoint.address}"
+        self.url = f"redis://{self.endpoint.address}" + ("?replica_proof=off" if service is services.AZURE_CACHE else "")
 
     def findings(self, severity: str, *options: str) -> dict[str, str]:
         found = json.loads(self.redlock("--json", *options, "doctor").stdout)["findings"]
@@ -100,7 +100,7 @@ class Supported(ServiceTest):
         self.node.command("provider-config", "SET", "maxmemory-policy", "noeviction")
         self.assert_works()
 
-    def test_elasticache_warns_of_unsafe_replicas_and_only_doctor_of_unknown_ones(self) -> None:
+    def test_elasticache_needs_no_settings_for_its_replicas(self) -> None:
         skip_without(Feature.VOLATILE_LRU)
         self.use(services.ELASTICACHE)
         self.node.command("provider-config", "SET", "repl-diskless-sync-delay", 0)
@@ -113,11 +113,8 @@ class Supported(ServiceTest):
                 eventually(lambda: self.node.command("INFO", "replication").count("=online") == online, "the replica follows")
             return str(self.expect(self.redlock("run", "job", "--", "true"), 0).stderr)
 
-        self.assert_mentions(warnings_with(2), "min-replicas-to-write 1")
-        self.node.command("provider-config", "SET", "min-replicas-to-write", 1)
-        self.assertEqual(warnings_with(2), "")
-        self.assertEqual(warnings_with(3), "")
-        self.assert_mentions(self.redlock("--json", "doctor").stdout, "min-replicas-to-write 2")
+        self.assertEqual([warnings_with(2), warnings_with(3)], ["", ""])
+        self.assertNotIn("min-replicas-to-write", self.redlock("--json", "doctor").stdout)
 
     def test_memorydb(self) -> None:
         self.use_cluster("noeviction", shards=1)
@@ -136,6 +133,8 @@ class Supported(ServiceTest):
     def test_azure_cache(self) -> None:
         self.use(services.AZURE_CACHE)
         self.url = f"{self.endpoint.address},abortConnect=False,name=Order Service"
+        self.assertIn("replica_proof=off", self.findings("error")["refused"])
+        self.url += ",replica_proof=off"
         self.assert_works("may-evict", "replication-hidden")
         self.assertIn("statistics", self.findings("warning")["may-evict"])
 
