@@ -72,8 +72,14 @@ async def master_crash(c: Any, f: Any, down_after_s: int = CRASH_DOWN_AFTER_S) -
     old, old_id, began_us = node.master, await run_id(node.master), c.now_us()
     old.kill()
     await set_down_after(node, down_after_s)
-    await wait_successor(c, f, old_id, began_us)
+
+    async def has_promoted() -> bool:
+        return "master" in [(await replica.redis.info("replication"))["role"] for replica in node.replicas()]
+
+    # On a busy machine, the Sentinels would take the successor for dead too, before they have connected to it.
+    await poll_async(has_promoted, TIMEOUT_S, interval=0.1)
     await set_down_after(node, node.layout.down_after_s)
+    await wait_successor(c, f, old_id, began_us)
     yield
     await node.start_server(old)
     await node.wait_healthy()
