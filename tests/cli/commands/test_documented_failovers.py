@@ -96,6 +96,7 @@ class Failovers(DocumentedSentinelTest):
         self.master.kill()
         former = self.follow_failover()
         self.assert_refused("0 of 2 replicas", "run", "--wait", "10s", "free", "--", "true")
+        self.assert_mentions(self.redlock("status").stdout, "0 of 2 replicas")
         former.boot()
         self.master.wait_for_replicas(former)
         self.assert_pause(forecast)

@@ -31,7 +31,7 @@ class BehindSentinel(DocumentedSentinelTest):
         self.expect(self.redlock("status"), 0)
         report = self.diagnosis()
         self.assertEqual([found["id"] for found in report["findings"] if not found["id"].startswith("version-")], ["few-nodes"])
-        self.assertEqual([cost["event"] for cost in report["maintenance"]], ["restart", "replica restart", "failover"])
+        self.assertEqual([cost["event"] for cost in report["maintenance"]], ["restart", "replica_restart", "failover"])
         restart, replica_restart, failover = report["maintenance"]
         self.assertNotIn("replica", json.dumps([restart, failover]))
         self.assert_mentions(replica_restart["what"], "no pause")
@@ -62,7 +62,10 @@ class BehindSentinel(DocumentedSentinelTest):
             self.expect(self.redlock("run", "--wait", "5s", "job", "--", "true"), 0)
             replica.boot()
             self.master.wait_for_replicas(*self.replicas)
-            self.expect(self.redlock("--nodes", replica.url("locker@"), "inspect", "job"), 0)  # it has the new password
+            (lock,) = runbook_step("Restart the servers behind Sentinel", 1, "redlock")
+            self.expect(self.redlock(*lock[1:]), 0)
+            seen = self.expect(self.redlock("--nodes", replica.url("locker@"), "inspect", "job"), 69)
+            self.assert_mentions(seen.stdout, "replica")  # so it has the new password
         for sentinel in self.sentinels:
             sentinel.restart()
             self.wait_for_discovery(sentinel)
