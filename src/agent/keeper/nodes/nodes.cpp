@@ -22,7 +22,7 @@ constexpr std::size_t kMaxWaitingBytes = 32U << 20U;
 
 constexpr Micros kTrimInterval{20'000};
 
-constexpr std::uint32_t kNoSlot = UINT32_MAX;
+constexpr std::uint32_t kNoSlot = client::kTrialSlot - 1;  // that of no round, and of no trial either
 
 std::size_t size_of(const Round& round) {
   return round.key.size() + round.texts.body.size() + round.texts.note.size();
