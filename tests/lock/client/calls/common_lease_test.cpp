@@ -121,6 +121,7 @@ TEST_F(CommonLeaseTest, AfterALossTheOtherLocksAreNeitherExtendedNorFreed) {  //
     taken = {};
     Caller& both = get("ab");
     lose('a');
+    serve();
     pass(5s);
     EXPECT_EQ(both.losses, 1);
     EXPECT_EQ(requests_for('b'), "acquire");
