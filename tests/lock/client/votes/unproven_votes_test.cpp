@@ -137,8 +137,7 @@ TEST_F(UnprovenVotesTest, AMasterWithoutFollowersIsRefusedAtOnce) {
 TEST_F(UnprovenVotesTest, ASettlingMasterSaysThatItAlsoLacksFollowers) {
   follows = false;
   core::Reading check = with_replicas(200, 100);
-  check.settling = true;
-  check.settling_left = 40s;
+  check.mark.server = run_id(7);  // it was promoted
   caller.acquire("x", {.wait = 0ms});
   host.finish_iteration();
   answer(1, kGranted, reading(1));
