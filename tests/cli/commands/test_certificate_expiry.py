@@ -71,7 +71,7 @@ class Expiry(NewNodesTest):
         self.sign("client", int(time.time()) + 3600)
         self.assertIn("client's TLS certificate expires within a day", *self.warnings())
         self.sign("client", int(time.time()) - 60)
-        error = self.redlock(*self.tls, "acquire", "--ttl=10s", "--try", "job").stderr
+        error = self.redlock(*self.tls, "acquire", "--ttl=1s", "--try", "job").stderr
         self.assert_mentions(error, "expired", "renew", "--tls-cert")
         self.assertNotIn("signed by", error)
 
