@@ -94,6 +94,8 @@ core::Verification RedisNode::completed(core::Verification found) {
   if (knows_members && former_master_.complete(found, {master.host, master.port})) ask_former_master();
   if (found.lacks_receipt()) connection_.verifier().expect_new_receipt();
   connection_.schedule().verified(found);
+  // A short check may be permitted, so only another verification can tell the next votes why they fail.
+  if (found.reading.failed == Cause::permission) connection_.schedule().unanswered();
   return found;
 }
 
