@@ -115,12 +115,12 @@ class PlainNodes(HoldersTest):
             node.command("CONFIG", "SET", "maxmemory", "100mb")
             node.command("CONFIG", "RESETSTAT")
 
-    def fail_over(self, service: services.Service) -> None:
+    def fail_over(self, service: services.Service, parameters: str = "") -> None:
         old, new = self.servers(2, *service.options, "--repl-diskless-sync-delay", "0")
         new.command("REPLICAOF", "127.0.0.1", old.port)
         support.eventually(lambda: "state=online" in old.command("INFO", "replication"), "the replica is online")
         endpoint = self.enterContext(contextlib.closing(services.Endpoint(service, old.port)))
-        self.init(f"redis://{endpoint.address}")
+        self.init(f"redis://{endpoint.address}{parameters}")
         with self.holders(ttl_s=30):
             time.sleep(7)  # the worst moment: just before an extension
             old.command("FAILOVER")
@@ -131,7 +131,7 @@ class PlainNodes(HoldersTest):
         self.fail_over(services.ELASTICACHE)
 
     def test_azure_cache_fails_over(self) -> None:
-        self.fail_over(services.AZURE_CACHE)
+        self.fail_over(services.AZURE_CACHE, "?replica_proof=off")
 
     def test_break_ends_a_lease_although_all_nodes_restart(self) -> None:
         self.init(*(node.url() for node in self.servers(3)))

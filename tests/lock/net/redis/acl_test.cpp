@@ -247,7 +247,9 @@ TEST(Acl, TheDoctorsRuleSufficesAndAllowsNoChange) {
   const auto status = admin::status(options);
   ASSERT_TRUE(status);
   EXPECT_EQ(status->nodes[0].locks, 1U);
-  const auto found = admin::find_locks(options);
+  ClientOptions unguarded = options;  // otherwise nodes without a mark cannot complete a search
+  unguarded.guard.enabled = false;
+  const auto found = admin::find_locks(unguarded);
   ASSERT_TRUE(found);
   EXPECT_TRUE(found->complete);
   EXPECT_EQ(found->names, std::vector{*LockName::make("a")});

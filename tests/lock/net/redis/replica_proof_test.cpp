@@ -116,8 +116,8 @@ TEST(ReplicaProofOnRedis, AClientThatEndsAwaitsAReleaseBehindWait) {
   master.command({"CONFIG", "SET", "hz", "2"});
   replica.hang();
   for (int i = 0; i < 3; ++i) {
-    take_locks(options, 1);
-    EXPECT_TRUE(eventually([&] { return !has_key(master, "lock:order:0"); }, 10s));
+    EXPECT_EQ(refusal_of(options), "");
+    ASSERT_TRUE(eventually([&] { return !has_key(master, "lock:job"); }, options.max_ttl / 3));
   }
 }
 

@@ -51,7 +51,7 @@ struct Exchange {
   }
   [[nodiscard]] std::string reply_to(const std::vector<redis::Value>& command) const {
     if (command[0].text == "TIME") return time;
-    if (command[0].text == "MGET") return "*2\r\n$-1\r\n$-1\r\n";
+    if (command[0].text == "MGET") return "*3\r\n$-1\r\n$-1\r\n$-1\r\n";
     if (command[0].text == "INFO") return "$0\r\n\r\n";
     const std::string& key = command[1].text;
     return key == "h" ? "$-1\r\n" : key == "r" ? "-WRONGPASS\r\n" : key == "s" ? "" : "+OK\r\n";
