@@ -78,6 +78,10 @@ void NodeProbe::refuse_for_replicas(const core::ReplicaGroup& group) {
   state = GuardState::refused;
   write_error = {Cause::misconfigured, group.describe()};
   lacks_replicas = true;
+  const core::Replication& shown = found.reading.replication;
+  if (shown.has_minimum && shown.good == 0 && group.following() < group.needed())
+    write_error.text +=
+        ". Until a replica follows, min-replicas-to-write also makes it refuse all writes (NOREPLICAS)";
 }
 
 core::DeploymentSettings settings_of(const ClientOptions& options) {

@@ -30,12 +30,12 @@ namespace {
 
 using Type = redis::Value::Type;
 
-constexpr std::array<std::string_view, 7> kConfig = {"min-replicas-to-write",
-                                                     "appendonly",
+constexpr std::array<std::string_view, 7> kConfig = {"appendonly",
                                                      "appendfsync",
                                                      "repl-backlog-ttl",
                                                      "io-threads",
                                                      "maxclients",
+                                                     "min-replicas-to-write",
                                                      "cluster-require-full-coverage"};
 // `redlock doctor` reads the remaining TTL of at most this many keys per node. A problem usually affects many
 // keys, so a sample finds it.
