@@ -177,12 +177,12 @@ class LookTest(unittest.IsolatedAsyncioTestCase):
              "maxmemory_policy": "noeviction"}
     MARK = f"v1 {'a' * 32} {'b' * 32} 5"
 
-    async def look(self, mark=MARK, settling=None, guard=True, cut=False, **facts):
+    async def look(self, mark=MARK, settling=None, guard=True, cut=False, record=None, **facts):
         node = Node.__new__(Node)
         node.master, node.cut = mock.Mock(frozen=False, up=True, host="h", port=1), cut
         node.master.name = "node-1"
         info = "\r\n".join(f"{k}:{v}" for k, v in {**self.FACTS, **facts}.items())
-        node._watch = {"node-1": mock.Mock(pipeline=mock.AsyncMock(return_value=[info, [mark, settling]]))}
+        node._watch = {"node-1": mock.Mock(pipeline=mock.AsyncMock(return_value=[info, [mark, settling, record]]))}
         return await node.look(guard)
 
     async def test_states(self):
@@ -194,6 +194,11 @@ class LookTest(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(await self.look(maxmemory="9", maxmemory_policy="allkeys-lru"), ("settling", "master"))
         self.assertEqual(await self.look(cut=True), ("cut", "master"))
         self.assertEqual(await self.look(role="slave"), ("up", "replica"))
+
+    async def test_a_master_needs_half_of_its_recorded_replicas(self):
+        link = "ip=127.0.0.1,port=2,state=online,offset=1,lag="
+        for count, lag, state in ((2, 0, "up"), (2, -1, "up"), (2, 3, "settling"), (3, 0, "settling")):
+            self.assertEqual(await self.look(record=f"redlock1 {count} a b 2", slave0=f"{link}{lag}"), (state, "master"))
 
 
 class RedisTest(unittest.IsolatedAsyncioTestCase):
