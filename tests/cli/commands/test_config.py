@@ -149,6 +149,8 @@ class Config(ProgramTest):
             ("deployment = fine\n", {"REDLOCK_DEPLOYMENT": "x y"}, 'REDLOCK_DEPLOYMENT is "x y"; it must be'),
             ("tls-ca = none.pem\n", {}, "{path}:2: tls-ca: cannot read '{directory}/none.pem'"),
             ("", {"REDLOCK_TLS_CA": "/none.pem"}, "REDLOCK_TLS_CA: cannot read '/none.pem'"),
+            ("", {"REDLOCK_TLS_CA_FILE": "/ca.pem"}, "unknown environment variable REDLOCK_TLS_CA_FILE"),
+            ("", {"REDLOCK_SSL": "true"}, "unknown environment variable REDLOCK_SSL"),
             ("tls-key = /dev/null\n", {}, "{path}:2: tls-key is set but --tls-cert is not"),
             ("max-ttl = 0s\n", {}, "{path}:2: max-ttl is 0s"),
             ("prefix = redlock:x\n", {}, "{path}:2: prefix begins with redlock:"),
