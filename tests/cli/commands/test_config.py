@@ -290,7 +290,6 @@ class Variables(ProgramTest):
     def test_names_without_their_underscores(self):
         for variable, *advice in (("REDLOCK_NOGUARD", "--no-guard", "'no-guard = true'"),
                                   ("REDLOCKNO_GUARD", "--no-guard"),
-                                  ("REDLOCK_TLSNOVERIFY", "--tls-no-verify"),
                                   ("REDLOCK_PREFX", "--prefix '1'", "'prefix = 1'"),
                                   ("REDLOCKNODES", "REDLOCK_NODES"),
                                   ("REDLOCK_T_T_L", "REDLOCK_TTL")):
