@@ -31,7 +31,7 @@ class Page(PageTest):
         self.assertEqual(self.connect(port).ask("SET", "report", "mine", "NX", "PX", "10000"), "OK")
 
     def test_the_environment_can_name_the_old_server(self) -> None:
-        (variable,) = manual.inline(PAGE, "REDLOCK_AL")
+        (variable,) = set(manual.inline(PAGE, "REDLOCK_AL"))
         old = support.Node(self.directory)
         self.addCleanup(old.kill)
         port = self.type_agent(["redlock agent"], self.env(PATH=PATH, **{variable: old.url()}))

@@ -11,7 +11,6 @@ class Feature(enum.Enum):
     """Each has a description, and the first version of Redis with it. Valkey and Redict have them all."""
 
     CHANNEL_PERMISSIONS = "an ACL rule for channels", (6, 2)
-    FAILOVER = "FAILOVER", (6, 2)
     LOADING_INTERVAL = "loading-process-events-interval-bytes", (6, 2)
     PAUSE_WRITES = "CLIENT PAUSE WRITE", (6, 2)
     ACL_DRYRUN = "ACL DRYRUN", (7, 0)

@@ -1,12 +1,12 @@
 """The runbook's procedures that move a deployment while its clients keep running, and the shortcuts that it warns of."""
 
+import contextlib
 import itertools
 import subprocess
 import threading
 import time
 from pathlib import Path
 
-from server_features import Feature, skip_without
 from support import PROGRAM, Node, OwnNodesTest, eventually, main
 
 HOSTS = 3
@@ -108,6 +108,8 @@ class WithTheData(Moving):
 
     def setUp(self) -> None:
         super().setUp()
+        if self.old.is_older_than(7, 0):
+            self.skipTest("on Redis 6, a promoted only replica waits for its former master")
         settings = "--max-ttl", f"{self.max_ttl}s", "--guard-grace", f"{self.grace}s"
         self.start_hosts(self.deployment(self.old.url(), *settings))
         self.new = self.server()
@@ -116,13 +118,10 @@ class WithTheData(Moving):
         eventually(lambda: "state=online" in self.old.call("INFO", "replication"), "the new server has the data")
         self.roll_out(self.commands[0])
 
-    def test_failover_pauses_for_one_quarantine(self) -> None:
-        skip_without(Feature.FAILOVER)
-        self.old.call("FAILOVER", "TO", self.new.host, self.new.port)
-        eventually(lambda: self.old.facts("INFO", "replication").get("master_link_status") == "up", "the roles have changed")
-        self.expect(self.redlock(*self.commands[0], "true"), 69)
-        self.roll_out(self.moved)
-        self.old.kill()
+    def test_promotion_after_a_shutdown_pauses_for_one_quarantine(self) -> None:
+        with contextlib.suppress(ConnectionError):  # the server exits without a reply
+            self.old.call("SHUTDOWN")
+        self.new.call("REPLICAOF", "NO", "ONE")
         self.roll_out(self.moved)
         self.stop_hosts()
         self.assertFalse(self.has_overlap())
@@ -133,10 +132,12 @@ class WithTheData(Moving):
         self.assertEqual(len(pauses), 1, pauses)
         self.assertLess(pauses[0], 2 * (self.max_ttl + self.grace))
 
-    def test_promotion_while_the_old_master_runs_gives_two_holders(self) -> None:
+    def test_promotion_while_the_old_master_runs_stops_the_old_master(self) -> None:
         self.new.call("REPLICAOF", "NO", "ONE")
         self.roll_out(self.moved, hosts=1)
-        eventually(self.has_overlap, "two hosts work at once")
+        self.expect(self.redlock(*self.commands[1], "true"), 69, "0 of 1 replicas")
+        self.stop_hosts()
+        self.assertFalse(self.has_overlap())
 
 
 if __name__ == "__main__":
