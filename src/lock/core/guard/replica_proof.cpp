@@ -150,8 +150,9 @@ bool ReplicaProof::is_denied(Instant now) const {
   return connection_.denied_at && elapsed(*connection_.denied_at, now) < kDeniedFor;
 }
 
+// A proof that expires before the votes arrive would cost them another round trip.
 bool ReplicaProof::is_due(Instant now) const {
-  return is_needed() && !group().is_refused() && !covers(now, true);
+  return is_needed() && !group().is_refused() && !covers(now + 2 * round_trip(), true);
 }
 
 bool ReplicaProof::is_urgent() const {

@@ -65,6 +65,15 @@ TEST_F(ReplicaProofTest, CoversExtensionsForTenSecondsAndNewLeasesForFive) {
   EXPECT_EQ(verdict_with(shown(10s, 200, 200)), awaited);
 }
 
+TEST_F(ReplicaProofTest, IsDueIfItWouldExpireBeforeTheVotesArrive) {
+  prove(0s);
+  Reading distant = shown(4s, 200, 200);
+  distant.received = at(4100ms);
+  proof.add(distant);
+  EXPECT_FALSE(proof.is_due(at(4700ms)));
+  EXPECT_TRUE(proof.is_due(at(4950ms)));
+}
+
 TEST_F(ReplicaProofTest, LastsTwoSecondsLessThanTheGraceWithinLimits) {
   EXPECT_EQ(ReplicaProof::max_age(0s), 6s);
   EXPECT_EQ(ReplicaProof::max_age(9s), 7s);
