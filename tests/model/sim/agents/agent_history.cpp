@@ -62,6 +62,16 @@ std::optional<Exemption> excuse_for(const AgentHistory& history, const Entry& en
   return std::nullopt;
 }
 
+// Rule A1 holds for these locks too.
+std::size_t excuse_revived_locks(const GroundTruth& truth, std::vector<std::string>& breaches) {
+  std::size_t excused = 0;
+  for (const std::string& name : truth.revived_locks())
+    excused += std::erase_if(breaches, [&name](const std::string& breach) {
+      return breach.starts_with("A2: no Redis answers so about " + name + '\n');
+    });
+  return excused;
+}
+
 bool is_max_ttl_error(const Entry& entry) {
   return entry.error.starts_with("MAXTTL");
 }
@@ -112,6 +122,8 @@ std::vector<std::string> AgentHistory::violations(const Swarm& swarm, const Grou
         {Command::Kind::hold, hold.who, hold.name, {}, {}, hold.end() - hold.granted, hold.granted});
   verify::Excused excused;
   std::vector<std::string> found = verify::breaches(commands, &excused);
+  if (swarm.agents && swarm.has_replicas())
+    exemptions.count(Exemption::revived_lock, excuse_revived_locks(truth, found));
   exemptions.count(Exemption::stray_keys, excused.refusals, 0);
   exemptions.count(Exemption::failed_release, excused.returns, 0);
   for (std::string& violation : compare_with_durable_redis(*this, swarm, truth))

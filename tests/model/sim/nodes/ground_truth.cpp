@@ -63,6 +63,25 @@ void GroundTruth::on_request(std::size_t node, int process, const std::string& k
   if (copy.token == before.token && copy.token != Token{})
     lock.met_keys[process][copy.token][node] = world_.queue.now();
   if (world_.swarm.only_a_minority) check_majority(lock);
+  if (!world_.swarm.has_replicas() || before.token == Token{} || servers_[node]->demoted()) return;
+  if (copy.token != before.token) {
+    lock.ended_on.emplace(before.token, node);
+  } else if (copy.end > before.end + core::Millis{20} && !servers_[node]->may_vote()) {
+    lock.lengthened_on.emplace(copy.token, node);
+  }
+}
+
+std::vector<std::string> GroundTruth::revived_locks() const {
+  const auto nodes = static_cast<std::size_t>(world_.swarm.nodes);
+  std::vector<std::string> names;
+  for (const auto& [key, lock] : locks_) {
+    bool is_revived = false;
+    for (const auto& [token, server] : lock.lengthened_on)
+      for (auto [ended, last] = lock.ended_on.equal_range(token); ended != last; ++ended)
+        is_revived = is_revived || (ended->second != server && ended->second % nodes == server % nodes);
+    if (is_revived) names.push_back(key.substr(kPrefix.size()));
+  }
+  return names;
 }
 
 void GroundTruth::check_majority(LockFacts& lock) {

@@ -49,6 +49,9 @@ class GroundTruth {
   // Whether several tokens had keys of this lock at some time in between, and none a majority. Only for slow
   // swarms.
   [[nodiscard]] bool were_votes_split(const std::string& name, core::Micros from, core::Micros to) const;
+  // The locks with a key that ended on one master, and was lengthened on another of the same group while that
+  // one could not vote.
+  [[nodiscard]] std::vector<std::string> revived_locks() const;
   // Takes samples from now on.
   void watch();
   // Lets time pass until the nodes have settled for a while, but at most until `limit`. Takes no more samples
@@ -70,6 +73,9 @@ class GroundTruth {
     std::map<int, std::map<Token, std::map<std::size_t, core::Micros>>> met_keys;  // by process and node
     std::map<int, core::Micros> met_settling;                                      // by process
     std::map<Token, int> released_by;  // the process that last deleted a key of the token
+    // ---- only with replicas: tokens and servers
+    std::multimap<Token, std::size_t> ended_on;
+    std::set<std::pair<Token, std::size_t>> lengthened_on;
     core::Micros undecided = core::Micros::min();
     core::Micros unattended = core::Micros::min();
     core::Micros few_voters = core::Micros::min();

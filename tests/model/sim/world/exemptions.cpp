@@ -31,6 +31,9 @@ constexpr std::array kExemptionRules{
     // appears free after a failed command. With --durable, the first is tolerated only if the release reached
     // no majority of the keys, and its agent died or cannot prove that the lock is older (A6).
     ExemptionRule{"A2 failed-release", "releases", 0.02},
+    // A lock that has ended on one master of a group comes back on another, where a failed extension has kept
+    // its stale key alive through the quarantine.
+    ExemptionRule{"A2 revived-lock", "runs", 0.4},
     // A command is delayed because too few nodes are reachable to identify the holder. The command may also
     // fail, but only if the lock was written by a library client, or written or partly released by an agent
     // that has since died.

@@ -16,6 +16,7 @@ enum class Exemption : std::uint8_t {
   stray_keys,
   refused_script,
   failed_release,
+  revived_lock,
   bare_majority,
   majority_settles,
   concurrent_change,
