@@ -139,7 +139,7 @@ class ReplicatedStore(RedisStore):
         start_all(self.servers)
         self.replicas = tuple(RedisServer(self.directory, "--replicaof", master.host, master.port) for _ in range(2))
         start_all(self.replicas)
-        eventually(lambda: master.call("INFO", "replication").count("state=online") == 2, "the replicas follow")
+        eventually(lambda: str(master.call("INFO", "replication")).count("state=online") == 2, "the replicas follow")
 
     def end(self) -> None:
         for server in (*self.replicas, *self.servers):

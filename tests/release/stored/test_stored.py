@@ -319,14 +319,14 @@ class Replicated(Fixtures):
         """Only the record tells a master whose replicas are gone from one that never had any."""
         store = self.dump.store
         assert isinstance(store, ReplicatedStore)
-        (master,) = store.servers
+        (master,), replicas = store.servers, store.replicas
 
         def check(_: list[Entry]) -> None:
             record = master.call("GET", "redlock:replicas")
             self.programs.acquire("unused")
             self.assertEqual(master.call("MGET", "redlock:replicas", "redlock:settling"), [record, None])
             with ExitStack() as paused:
-                for replica in store.replicas:
+                for replica in replicas:
                     replica.pause()
                     paused.callback(replica.resume)
                 eventually(lambda: "0 of 2 replicas" in self.programs.run("--json", "status").stdout, "the master is refused")
