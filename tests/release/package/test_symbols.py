@@ -34,7 +34,7 @@ def lines(*arguments):
 
 def subject(symbol):
     """Returns X for "typeinfo for X" and the like, and any other symbol unchanged."""
-    return re.sub(r"^(typeinfo|typeinfo name|vtable|guard variable) for ", "", symbol)
+    return re.sub(r"^((typeinfo|typeinfo name|vtable|guard variable) for|non-virtual thunk to) ", "", symbol)
 
 
 def exported(shared):
