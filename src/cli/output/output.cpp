@@ -97,7 +97,7 @@ std::string remedy_without_quorum(const std::vector<NodeUrl>& urls, const std::v
   const std::string see_doctor = "see " + mentioned_redlock({"doctor"});
   const std::pair<Cause, std::string> remedies[] = {
       {Cause::loading, "wait for the nodes to finish loading their data"},
-      {Cause::misconfigured, "the nodes are refusing writes; " + see_doctor},
+      {Cause::misconfigured, "the nodes are refusing writes, or lack replicas; " + see_doctor},
       {Cause::out_of_memory,
        "nodes that are out of memory cannot grant locks: raise maxmemory, or delete other data"},
       {Cause::max_clients,

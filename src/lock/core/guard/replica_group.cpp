@@ -47,8 +47,16 @@ ReplicaGroup::ReplicaGroup(const Reading& reading, ServerId server, const Rules&
 void ReplicaGroup::count_old_links(const Replication& shown, Micros old_age) {
   const std::int64_t listed = std::ssize(shown.links);
   const std::int64_t made = current_.syncs - stored_->syncs;  // negative after CONFIG RESETSTAT
-  std::int64_t old = made < 0 ? 0 : std::max<std::int64_t>(listed - made, 0);
-  needs_ages_ = made != 0 && old < needed_;
+  const auto first = [&shown](std::int64_t count) {
+    return std::span(shown.links).first(static_cast<std::size_t>(std::max<std::int64_t>(count, 0)));
+  };
+  // An old link that hangs must not stand in for a new one that works.
+  const auto suffice = [&](std::int64_t count) {
+    return count >= needed_ &&
+           (following_ < needed_ || std::ranges::count_if(first(count), &ReplicaLink::follows) >= needed_);
+  };
+  std::int64_t old = made < 0 ? 0 : listed - made;
+  needs_ages_ = made != 0 && !suffice(old);
   if (needs_ages_) {
     if (shown.ages) {
       // Either list may lack a link that has just ended.
@@ -56,12 +64,11 @@ void ReplicaGroup::count_old_links(const Replication& shown, Micros old_age) {
       old = std::min<std::int64_t>(aged, listed - (std::ssize(*shown.ages) - aged));
       are_ages_refused_ = shown.ages->empty();
     }
-    if (old < needed_) state_ = shown.ages || listed < needed_ ? State::broken : State::doubted;
+    if (!suffice(old)) state_ = shown.ages || listed < needed_ ? State::broken : State::doubted;
   }
   if (old < needed_) return;
   std::vector<std::int64_t> offsets;
-  for (const ReplicaLink& link : std::span(shown.links).first(static_cast<std::size_t>(old)))
-    offsets.push_back(link.is_online ? link.acknowledged : 0);
+  for (const ReplicaLink& link : first(old)) offsets.push_back(link.is_online ? link.acknowledged : 0);
   std::ranges::sort(offsets, std::greater{});
   confirmed_offset_ = offsets[static_cast<std::size_t>(needed_) - 1];
 }
@@ -93,9 +100,8 @@ std::string ReplicaGroup::describe() const {
                             " replicas follow this master";
   if (following_ < needed_)
     return count + (needed_ > 1 ? " and " + std::to_string(needed_) + " must" : "") +
-           ", so it may have been replaced; start a replica, or use the new master. Only if the missing "
-           "servers "
-           "are off for good, run " +
+           ", so it may have been replaced. If it was, use the new master; otherwise restart a replica. Only "
+           "if the missing servers are off for good, run " +
            std::string(kResetCommand);
   if (state_ != State::recorded) return count + ", but that is not recorded in the key redlock:replicas yet";
   return count + ", but too few have confirmed its latest writes; check the replicas and their lag";

@@ -104,6 +104,18 @@ TEST_F(ReplicaGroupTest, AgesDecideWhatTheCountLeavesInDoubt) {
   EXPECT_EQ(group().change(), change(Reason::unknown_ages, 2, 15));
 }
 
+TEST_F(ReplicaGroupTest, AnOldLinkThatHangsDoesNotBlockOneThatWorks) {
+  shown.syncs = 11;
+  shown.links[0].is_recent = false;
+  EXPECT_EQ(group().state(), State::doubted);
+  shown.ages = {90s, 90s};  // the new link was that of a backup
+  EXPECT_EQ(group().confirmed_offset(), 500);
+  shown.ages = {90s, 3s};
+  EXPECT_EQ(group().change(), change(Reason::new_links, 2, 11));
+  shown.links[1].is_recent = false;  // the master itself has hung
+  EXPECT_EQ(group().change(), std::nullopt);
+}
+
 TEST_F(ReplicaGroupTest, ANewMasterSettlesAndKeepsTheSize) {
   reading = without_links(reading, 2);
   promote();
