@@ -74,6 +74,12 @@ class InMariaDB(TwoServers):
             self.assertIn("STOP SLAVE", self.expect_exit(REFUSED, url_of(self.other, lock)))
         self.assertEqual(self.other.query("SHOW TABLES"), [])
 
+    def test_nor_does_a_replica_with_a_named_connection(self) -> None:
+        self.follow(self.other, self.server, "named")
+        for lock in ("table", "session"):
+            self.assertIn("STOP ALL SLAVES", self.expect_exit(REFUSED, url_of(self.other, lock)))
+        self.assertEqual(self.other.query("SHOW TABLES"), [])
+
     def pair(self) -> None:
         self.follow(self.other, self.server)
         self.follow(self.server, self.other)

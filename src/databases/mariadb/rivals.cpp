@@ -41,12 +41,13 @@ std::string multi_primary_refusal(Values variables) {
 }
 
 // Slaves_running counts the threads that apply changes. Slave_running alone would miss named connections, and
-// is OFF while the primary restarts.
+// is OFF while the primary restarts. The heartbeat period is 0 unless there is a connection without a name.
 std::string replication_status(Product product) {
   if (product == Product::mysql)
     return "SELECT 'Slaves_running', COUNT(*) FROM performance_schema.replication_applier_status"
            " WHERE service_state = 'ON' AND channel_name NOT LIKE 'group_replication%'";
-  return "SHOW GLOBAL STATUS WHERE Variable_name IN ('Slaves_running', 'Slave_running', 'Slaves_connected')";
+  return "SHOW GLOBAL STATUS WHERE Variable_name IN ('Slaves_running', 'Slave_running', 'Slaves_connected',"
+         " 'Slave_heartbeat_period')";
 }
 
 // Both sides of a dual-primary pair replicate, and only the mark tells the active one. Without a mark, a
@@ -54,11 +55,15 @@ std::string replication_status(Product product) {
 std::string replica_refusal(Product product, Values status, const sql::Row& guard) {
   if (!is_positive(status["Slaves_running"])) return {};
   const bool is_marked = !guard.empty() && guard.at(0).has_value();
-  const bool only_follows = status["Slave_running"] == "ON" && status["Slaves_connected"] == "0";
+  const bool has_named = status["Slaves_running"] != "1" || status["Slave_heartbeat_period"] == "0.000";
+  const bool only_follows =
+      (has_named || status["Slave_running"] == "ON") && status["Slaves_connected"] == "0";
   if (is_marked ? is_own_mark(guard) : !only_follows) return {};
   return std::string("the server is a writable replica, and its primary could grant the same locks; ") +
          "connect to the primary, or promote this server with " +
-         (product == Product::mysql ? "STOP REPLICA" : "STOP SLAVE");
+         (product == Product::mysql ? "STOP REPLICA"
+          : has_named               ? "STOP SLAVE for each connection, or STOP ALL SLAVES"
+                                    : "STOP SLAVE");
 }
 
 }  // namespace redlock::mariadb
