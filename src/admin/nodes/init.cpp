@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <numeric>
 #include <optional>
-#include <ranges>
 #include <string>
 #include <utility>
 
@@ -30,6 +29,9 @@ namespace {
 // A node that restarts or loses keys during its quarantine needs another one. The limit keeps a start script
 // from hanging on a node that does so again and again.
 constexpr int kMaxQuarantines = 3;
+// A start script may run while the replicas reconnect, and a stock master delays their synchronization by 5
+// s.
+constexpr int kSecondsForReplicas = 10;
 
 // The options of either init() or reconfigure().
 struct InitRequest : InitOptions {
@@ -43,6 +45,7 @@ class InitCall {
 
   Init run(OneShot& shot) {
     probes_ = probe_nodes(shot, options_);
+    if (!forced() && !call_.reconfigure) await_replicas(shot);
     list_.id = shot.engine().host().random().token.low;
     for (const std::string& name : core::names_on_list(shot.engine().labels(), shot.engine().machine()))
       list_.nodes.push_back({{name}, false});
@@ -56,6 +59,7 @@ class InitCall {
       node.cause = probes_[i].cause;
       node.text = refusal(i);
       if (node.text.empty()) continue;
+      if (probes_[i].lacks_replicas && !call_.reconfigure) node.cause = Cause::misconfigured;
       node.outcome = InitOutcome::refused;
       refused = true;
     }
@@ -79,6 +83,7 @@ class InitCall {
   [[nodiscard]] MarkOrder order(std::size_t i) const;
   [[nodiscard]] std::string list_for(std::size_t i) const;
   void store_lists(OneShot& shot);
+  void await_replicas(OneShot& shot);
   void settle(OneShot& shot);
   bool order_as_clients_do(OneShot& shot);
   bool close(OneShot& shot);
@@ -223,9 +228,18 @@ void InitCall::store_lists(OneShot& shot) {
   }
 }
 
+void InitCall::await_replicas(OneShot& shot) {
+  for (int second = 0; second < kSecondsForReplicas && !call_.stop.stop_requested(); ++second) {
+    if (std::ranges::none_of(probes_, &NodeProbe::lacks_replicas)) return;
+    shot.run_for(core::Millis{1000});
+    probes_ = probe_nodes(shot, options_);
+  }
+}
+
 void InitCall::settle(OneShot& shot) {
   const auto is_fit = [&](std::size_t i) { return refusal(i).empty(); };
-  const auto all = std::views::iota(std::size_t{0}, probes_.size());
+  std::vector<std::size_t> all(probes_.size());
+  std::iota(all.begin(), all.end(), std::size_t{0});
   for (int round = 0; std::ranges::all_of(all, is_fit); ++round) {
     if (!order_as_clients_do(shot)) return;
     store_lists(shot);

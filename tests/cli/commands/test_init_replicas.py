@@ -59,6 +59,17 @@ class OneMaster(ReplicatedTest):
         self.assertEqual(recorded_replicas(self.master), 2)
         self.assert_grants(self.master, *BRIEF)
 
+    def test_a_plain_init_waits_for_replicas_that_reconnect(self) -> None:
+        self.succeed(*BRIEF, *FORCE)
+        for replica in self.replicas:
+            replica.command("REPLICAOF", "NO", "ONE")
+        wait_for_replicas(self.master, 0)
+        checks = self.master.calls("mget")
+        init = self.start(*PATIENT, *BRIEF, "init")
+        eventually(lambda: self.master.calls("mget") > checks, "init has found no replicas")
+        self.replicas[0].command("REPLICAOF", self.master.host, self.master.port)
+        self.assertEqual(init.wait(), 0)
+
     def test_no_quarantine_follows_force_after_all_links_broke(self) -> None:
         self.succeed(*FORCE)
         self.master.command("CLIENT", "KILL", "TYPE", "replica")
@@ -95,7 +106,7 @@ class OneMaster(ReplicatedTest):
             replica.kill()
         wait_for_replicas(self.master, 0)
         for command in (("init",), FORCE):
-            self.assert_mentions(self.expect(self.redlock(*BRIEF, *command), 65).stdout, "0 of 2", "--old-is-off")
+            self.assert_mentions(self.expect(self.redlock(*BRIEF, *command), 69).stdout, "0 of 2", "--old-is-off")
         self.assert_mentions(self.succeed(*BRIEF, *RECONFIGURE), "0 of 2", "--old-is-off")
         self.assertEqual(recorded_replicas(self.master), 2)
         self.assertEqual(self.succeed(*BRIEF, *RESET), "")
@@ -106,7 +117,7 @@ class OneMaster(ReplicatedTest):
     def test_only_old_is_off_replaces_a_corrupt_record(self) -> None:
         self.succeed(*BRIEF, *FORCE)
         self.master.command("SET", "redlock:replicas", "rubbish")
-        self.assert_mentions(self.expect(self.redlock(*BRIEF, *FORCE), 65).stdout, "invalid value", "--old-is-off")
+        self.assert_mentions(self.expect(self.redlock(*BRIEF, *FORCE), 69).stdout, "invalid value", "--old-is-off")
         self.succeed(*BRIEF, *RECONFIGURE)
         self.assertEqual(self.master.command("GET", "redlock:replicas"), "rubbish")
         self.succeed(*BRIEF, *RESET)
