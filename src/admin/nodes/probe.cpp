@@ -254,7 +254,7 @@ class NodeWatch {
   // Completes the result for a node that the guard accepts.
   Probed with_trial(Probed result, core::Node address) {
     do {
-      trials_->start(address);
+      trials_->ask(address);
       const auto is_decided = [&] { return trials_->is_decided(address); };
       shot_.engine().run_until(is_decided, kStopNoticedIn);
     } while (!trials_->is_decided(address) && !call_.stop.stop_requested());

@@ -37,7 +37,7 @@ bool is_inconclusive(Cause cause) {
 TrialVotes::TrialVotes(net::UvHost& host, Token id)
     : host_(host), token_(id), key_(std::string(client::kTrialKeys) + id.to_string()) {}
 
-void TrialVotes::start(core::Node node) {
+void TrialVotes::ask(core::Node node) {
   if (is_running(node)) return;
   Trial& trial = trials_[node];
   trial.refusal = {};

@@ -29,11 +29,11 @@ class TrialVotes final : public client::Guest {
   TrialVotes(net::UvHost& host, Token id);
 
   // Starts a trial, unless the node's last one is still running.
-  void start(core::Node node);
+  void ask(core::Node node);
   [[nodiscard]] bool is_running(core::Node node) const { return trials_[node].open_requests > 0; }
   // The result of the latest trial that had one, with Cause::none if the node voted. Empty before the first.
   [[nodiscard]] std::optional<WriteError> result(core::Node node) const;
-  // Whether result() already reflects the latest call of start().
+  // Whether result() already reflects the latest call of ask().
   [[nodiscard]] bool is_decided(core::Node node) const;
 
   void on_reply(core::Node node, client::RequestTag tag, const core::Reply& reply,

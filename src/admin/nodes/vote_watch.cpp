@@ -58,7 +58,7 @@ bool watch_on_one_client(const ClientOptions& options, std::optional<Token>& id,
     });
   };
   for (int refused_rounds = 0; refused_rounds < kMaxRefusedRounds && !stop.stop_requested();) {
-    nodes.each([&](core::Node node) { trials->start(node); });
+    nodes.each([&](core::Node node) { trials->ask(node); });
     for (auto left = kTrialInterval; left.count() > 0 && !stop.stop_requested(); left -= kVoteWatchStopsIn)
       run_and_report();
     refused_rounds = suspects_connection ? refused_rounds + 1 : 0;

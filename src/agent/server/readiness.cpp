@@ -76,7 +76,7 @@ void Readiness::on_verdict(core::Node node, const core::Verification& found, Cau
 }
 
 void Readiness::check_nodes() {
-  for (const NodeState& state : nodes_) trials_.start(state.node);
+  for (const NodeState& state : nodes_) trials_.ask(state.node);
   publish();
 }
 
