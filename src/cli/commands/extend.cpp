@@ -26,8 +26,10 @@ int extend(const ClientOptions& client, const ExtendArguments& arguments, Output
 
 Action prepare_extend(const Input& input) {
   input.reject_session_locks();
-  return action(extend, {input.lock_name(),
-                         or_reject(Token::parse(input.line.arguments.at("TOKEN")), "TOKEN: "), input.ttl()});
+  // No shorter default is safe, since the script may rely on the TTL that it gave to `acquire`.
+  const auto ttl = input.settings.find("ttl") ? input.ttl() : input.client.max_ttl;
+  return action(
+      extend, {input.lock_name(), or_reject(Token::parse(input.line.arguments.at("TOKEN")), "TOKEN: "), ttl});
 }
 
 }  // namespace

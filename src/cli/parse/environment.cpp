@@ -129,28 +129,24 @@ std::optional<std::string> warning_about(std::string_view name, std::string_view
   return fmt::format("unknown environment variable {}; did you mean {}?", printable(name), *meant);
 }
 
-std::vector<std::string> warnings_about(std::string_view prefix, std::string_view command) {
+}  // namespace
+
+std::vector<std::string> unknown_variables(std::string_view command) {
   std::vector<std::string> warnings;
   for (const char* const* variable = environ; *variable != nullptr; ++variable) {
     const std::string_view entry = *variable;
     const auto name = entry.substr(0, entry.find('='));
-    if (!name.starts_with(prefix) || entry.size() <= name.size() + 1) continue;
-    if (auto warning = warning_about(name, entry.substr(name.size() + 1), command))
-      warnings.push_back(std::move(*warning));
+    if (!name.starts_with("REDLOCK") || entry.size() <= name.size() + 1) continue;
+    auto warning = warning_about(name, entry.substr(name.size() + 1), command);
+    if (!warning) continue;
+    // After a mere warning, the password could go out in clear text.
+    if (name.starts_with("REDLOCK_TLS") || name.starts_with("REDLOCK_SSL")) reject(*warning);
+    warnings.push_back(std::move(*warning));
   }
   return warnings;
 }
 
-}  // namespace
-
-std::vector<std::string> unknown_variables(std::string_view command) {
-  return warnings_about("REDLOCK", command);
-}
-
 void reject_ignored_variables(const CommandLine& line, const Settings& settings) {
-  // After a mere warning, the password could go out in clear text.
-  for (const std::string_view prefix : {"REDLOCK_TLS", "REDLOCK_SSL"})
-    if (const auto unknown = warnings_about(prefix, line.command); !unknown.empty()) reject(unknown.front());
   for (const Option* option : options_without_variable(line.command)) {
     const std::string variable = variable_of(option->name);
     const char* const text = environment(variable.c_str());

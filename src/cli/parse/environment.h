@@ -10,7 +10,7 @@
 namespace redlock::cli {
 
 // Returns a warning for each variable that means nothing to `command`. It names the variable that the user
-// probably meant, or the option to use instead.
+// probably meant, or the option to use instead. Throws UsageError if that may be a TLS setting.
 std::vector<std::string> unknown_variables(std::string_view command);
 
 // Throws UsageError for a variable that is named after an option which the environment cannot set, such as

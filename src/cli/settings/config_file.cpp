@@ -106,10 +106,12 @@ std::optional<std::string> wrong(std::string_view line) {
   return fmt::format("byte {} of this line is not printable UTF-8; remove it", *bad + 1);
 }
 
-// A broken link counts, so that it is reported instead of skipped.
+// A broken link counts, and so does a directory of ours that this user may not search, so that they are
+// reported instead of skipped. Another user's home directory, as after `su`, does not.
 bool is_there(const std::string& path) {
   struct stat status {};
-  return ::lstat(path.c_str(), &status) == 0;
+  if (::lstat(path.c_str(), &status) == 0) return true;
+  return errno == EACCES && ::stat(path.substr(0, path.rfind('/')).c_str(), &status) == 0;
 }
 
 // Reads one line into `file`. The caller puts the names of the file and the line before the error.

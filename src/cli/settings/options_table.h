@@ -101,7 +101,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "time until the lock expires, which must cover the work. Required, unless the environment or the "
            "configuration file sets it"},
   {.name = "ttl", .kind = Kind::duration, .value = "D", .commands = "extend",
-   .default_text = "10s, or --max-ttl if that is shorter",
+   .default_text = "--max-ttl",
    .help = "time from now until the lock expires"},
   {.name = "ttl", .kind = Kind::duration, .value = "D", .commands = "doctor",
    .default_text = "the default of 'redlock run'",

@@ -50,6 +50,11 @@ class Commands(ProgramTest):
         self.expect(self.redlock("extend", self.name, token), 76, self.name)
         self.expect(self.redlock("-q", "release", self.name, token), 1)
 
+    def test_extend_without_a_ttl_gives_no_less_than_acquire_could(self):
+        token = self.expect(self.redlock("acquire", "--ttl", "12s", self.name), 0).stdout.strip()
+        self.expect(self.redlock("extend", self.name, token), 0)
+        self.assertGreater(max(node.command("PTTL", "lock:" + self.name) for node in self.cluster.nodes), 12000)
+
     def test_only_the_owner_extends_and_releases(self):
         token = self.take(self.name)
         self.expect(self.redlock("extend", self.name, STRANGER), 76, self.name)

@@ -4,13 +4,15 @@ The options are read from the command reference, which is generated from the CLI
 """
 
 import json
+import os
 import re
 import subprocess
+import tempfile
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from support import ProgramTest, environment, main
+from support import PROGRAM, ProgramTest, environment, main
 
 from shared import manual
 
@@ -123,9 +125,9 @@ class ObeyedOrRefused(ProgramTest):
 
     def test_a_variable_may_repeat_the_value_in_effect(self) -> None:
         for arguments, text, env in (
-            ([], "", {"REDLOCK_PREFIX": "lock:", "REDLOCK_NO_GUARD": "0", "REDLOCK_VERSION": "1"}),
+            (list[str](), "", {"REDLOCK_PREFIX": "lock:", "REDLOCK_NO_GUARD": "0", "REDLOCK_VERSION": "1"}),
             (["--prefix", "shop:", "--wait", "1m"], "", {"REDLOCK_PREFIX": "shop:", "REDLOCK_WAIT": "1m"}),
-            ([], "prefix = shop:\n", {"REDLOCK_PREFIX": "shop:"}),
+            (list[str](), "prefix = shop:\n", {"REDLOCK_PREFIX": "shop:"}),
         ):
             self.assertNotIn("REDLOCK_WAIT", self.expect(self.call("run", *arguments, text=text, **env), 0).stderr)
         self.expect(self.call("run", "--prefix", "a:", REDLOCK_PREFIX="b:"), 64, "'a:'", "'b:'", "all clients")
@@ -156,6 +158,22 @@ class ObeyedOrRefused(ProgramTest):
         link.parent.mkdir()
         link.symlink_to("nowhere")
         self.expect(self.call("config", REDLOCK_CONFIG="", XDG_CONFIG_HOME=self.directory), 64, str(link))
+
+    def test_only_our_own_directory_must_be_searchable(self) -> None:
+        for closed, code in ((".config/redlock", 64), (".config", 0)):
+            with self.subTest(closed), tempfile.TemporaryDirectory() as home, open(PROGRAM, "rb") as program:
+                Path(home).chmod(0o755)
+                Path(home, ".config/redlock").mkdir(parents=True)
+                Path(home, closed).chmod(0)
+                result = subprocess.run(
+                    [f"/proc/self/fd/{program.fileno()}", "config"],  # the other user may be unable to reach its path
+                    env={"HOME": home, "REDLOCK_NODES": self.cluster.urls()},
+                    user=65534 if os.geteuid() == 0 else None,
+                    pass_fds=[program.fileno()],
+                    capture_output=True,
+                    text=True,
+                )
+                self.assertEqual((result.returncode, "redlock.conf" in result.stderr), (code, code != 0), result.stderr)
 
 
 if __name__ == "__main__":

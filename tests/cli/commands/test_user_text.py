@@ -58,7 +58,7 @@ class UserText(ProgramTest):
         commands = re.findall(r"^  ([a-z]+)  ", self.redlock("--help").stdout, re.MULTILINE)
         self.assertIn("inspect", commands)
         special: dict[str, list[list[str]]] = {
-            "acquire": [[*log, "--ttl=10s", "--try", text] for log in ([], ["-vv"], ["-vv", "--log-format", "json"])],
+            "acquire": [[*log.split(), "--ttl=10s", "--try", text] for log in ("", "-vv", "-vv --log-format json")],
             "run": [["--try", text, "--", "true"], ["-vv", text + "!", "--", text], ["job", text]],
             "extend": [[text, token]],
             "release": [[text, token]],
