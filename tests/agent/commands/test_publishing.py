@@ -11,11 +11,7 @@ from test_sentinel import Sentinel
 
 def publishers(clients: str) -> list[str]:
     """Returns our lines of CLIENT LIST whose last command has published a message. Sentinels publish, too."""
-    return [
-        line
-        for line in clients.splitlines()
-        if re.search(r" name=redlock .* cmd=s?publish ", line)
-    ]
+    return [line for line in clients.splitlines() if re.search(r" name=redlock .* cmd=s?publish ", line)]
 
 
 class Notices(AgentTest):
@@ -28,47 +24,25 @@ class Notices(AgentTest):
             try:
                 self.assertEqual(listener.read()[2], text)
             except TimeoutError:
-                self.fail(
-                    f"{text} has not arrived:\n"
-                    + "\n".join(
-                        node.command("CLIENT", "LIST") for node in self.cluster.nodes
-                    )
-                )
+                self.fail(f"{text} has not arrived:\n" + "\n".join(node.command("CLIENT", "LIST") for node in self.cluster.nodes))
 
     def test_the_publishing_connection_is_not_subscribed(self) -> None:
         self.connect(self.agent()[1]).ask("PUBLISH", "news", "text")
         for node in self.cluster.nodes:
-            support.eventually(
-                lambda: " sub=1 " in node.command("CLIENT", "LIST"),
-                "the agent has subscribed",
-            )
-            (line,) = support.eventually(
-                lambda: publishers(node.command("CLIENT", "LIST")),
-                "the agent has published",
-            )
+            support.eventually(lambda: " sub=1 " in node.command("CLIENT", "LIST"), "the agent has subscribed")
+            (line,) = support.eventually(lambda: publishers(node.command("CLIENT", "LIST")), "the agent has published")
             self.assertIn(" sub=0 ", line)
 
     def test_messages_wait_for_a_publishing_connection_that_was_closed(self) -> None:
         near, far = self.linked_agents()
         channel = "redlock:line:agents:" + b"lock:".hex()
-        for (
-            node
-        ) in (
-            self.cluster.nodes
-        ):  # until then, CLIENT KILL would close the agents' other connections, too
-            support.eventually(
-                lambda: node.command("PUBSUB", "NUMSUB", channel)[1] == 2,
-                "both agents have subscribed",
-            )
+        for node in self.cluster.nodes:  # until then, CLIENT KILL would close the agents' other connections, too
+            support.eventually(lambda: node.command("PUBSUB", "NUMSUB", channel)[1] == 2, "both agents have subscribed")
         listener, sender = self.listener(near, "news"), self.connect(far)
-        for _ in range(
-            3
-        ):  # from the second time on, the agent pauses before it connects again
+        for _ in range(3):  # from the second time on, the agent pauses before it connects again
             for node in self.cluster.nodes:
                 node.command("CLIENT", "KILL", "TYPE", "normal")
-            self.assertEqual(
-                sender.ask("EXISTS", self.name), 0
-            )  # the agent has noticed by now
+            self.assertEqual(sender.ask("EXISTS", self.name), 0)  # the agent has noticed by now
             self.assert_heard(listener, sender)
 
 
@@ -78,17 +52,11 @@ class ThroughASentinel(Notices):
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
-        cls.sentinel = Sentinel(
-            cls.cluster.directory,
-            {f"m{i}": node for i, node in enumerate(cls.cluster.nodes)},
-        )
+        cls.sentinel = Sentinel(cls.cluster.directory, {f"m{i}": node for i, node in enumerate(cls.cluster.nodes)})
         cls.addClassCleanup(cls.sentinel.kill)
 
     def env(self, **changes: str) -> dict[str, str]:
-        urls = [
-            f"redis+sentinel://127.0.0.1:{self.sentinel.port}/m{i}"
-            for i in range(self.count)
-        ]
+        urls = [f"redis+sentinel://127.0.0.1:{self.sentinel.port}/m{i}" for i in range(self.count)]
         return support.environment(REDLOCK_NODES=",".join(urls), **changes)
 
 
@@ -104,10 +72,7 @@ class InACluster(ClusterTest, AgentTest):
         self.assertEqual([int(listener.read()[2]) for _ in range(20)], list(range(20)))
         for tag in self.tags:
             owner = self.redis.owner(tag)
-            for line in support.eventually(
-                lambda: publishers(owner.call("CLIENT", "LIST")),
-                "the agents have published",
-            ):
+            for line in support.eventually(lambda: publishers(owner.call("CLIENT", "LIST")), "the agents have published"):
                 self.assertIn(" ssub=0 ", line)
 
 
@@ -117,48 +82,21 @@ class HandOvers(AgentTest):
     def hand_over(self, name: str, is_lease: bool, *options: str) -> float:
         """Hands a lock from one client of an agent to another. Returns how long that took."""
         node = self.cluster.nodes[0]
-        token = (
-            self.holder.ask("REDLOCK.ACQUIRE", name, "25000", *options)
-            if is_lease
-            else take(self.holder, name)
-        )
+        token = self.holder.ask("REDLOCK.ACQUIRE", name, "25000", *options) if is_lease else take(self.holder, name)
         self.waiter.send("REDLOCK.ACQUIRE", name, "25000", "WAIT", "60000", *options)
-        support.eventually(
-            lambda: node.command("EXISTS", f"redlock:line:lock:{name}"),
-            "the waiter is in the queue",
-        )
-        support.eventually(
-            lambda: len(node.command("PUBSUB", "CHANNELS")) == 2,
-            "the agent has subscribed",
-        )
+        support.eventually(lambda: node.command("EXISTS", f"redlock:line:lock:{name}"), "the waiter is in the queue")
+        support.eventually(lambda: len(node.command("PUBSUB", "CHANNELS")) == 2, "the agent has subscribed")
         began = time.monotonic()
-        self.assertEqual(
-            self.holder.ask("REDLOCK.RELEASE", name, token)
-            if is_lease
-            else self.holder.ask("DEL", name),
-            1,
-        )
-        self.assertEqual(
-            self.waiter.read(),
-            node.command("GET", f"lock:{name}").removeprefix("shared1\n")[:32],
-        )
+        self.assertEqual(self.holder.ask("REDLOCK.RELEASE", name, token) if is_lease else self.holder.ask("DEL", name), 1)
+        self.assertEqual(self.waiter.read(), node.command("GET", f"lock:{name}").removeprefix("shared1\n")[:32])
         return time.monotonic() - began
 
     def test_a_hand_over_within_one_agent_is_part_of_the_reply(self) -> None:
         port = self.agent()[1]
         self.holder, self.waiter = self.connect(port), self.connect(port)
-        for kind, (is_lease, options) in enumerate(
-            [(False, ""), (True, ""), (True, "PERMITS 1")]
-        ):
+        for kind, (is_lease, options) in enumerate([(False, ""), (True, ""), (True, "PERMITS 1")]):
             # Without the message, the waiter would learn of the lock by its next heartbeat, a second later.
-            self.assertLess(
-                min(
-                    self.hand_over(f"{kind}-{turn}", is_lease, *options.split())
-                    for turn in range(5)
-                ),
-                0.3,
-                kind,
-            )
+            self.assertLess(min(self.hand_over(f"{kind}-{turn}", is_lease, *options.split()) for turn in range(5)), 0.3, kind)
         self.assertEqual(self.cluster.nodes[0].calls("publish"), 0)
 
 

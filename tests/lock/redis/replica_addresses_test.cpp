@@ -36,7 +36,7 @@ TEST(ReplicaAddresses, ReplicasThatLagOrSynchronizeCountButBackupToolsDoNot) {
 }
 
 TEST(ReplicaAddresses, AReplicaThatReconnectedCountsOnce) {
-  EXPECT_EQ(replicas_among({link_from(1, 2), link_from(1)}), 1);
+  EXPECT_EQ(replicas_among({link_from(1, 3), link_from(1)}), 1);
   EXPECT_EQ(replicas_among({link_from(1), link_from(1, 0, "wait_bgsave")}), 1);
   EXPECT_EQ(replicas_among({link_from(1, 30), link_from(1, 0, "wait_bgsave")}), 1);
 }

@@ -17,7 +17,7 @@ constexpr Micros kReplicationTimeout = 60s;  // the default of repl-timeout
 Replicas::LinkPtr Replicas::accept(Link link, Sync sync) {
   if (sync == Sync::full || !world_.swarm.ignores_partial_syncs) ++syncs_;
   link.heard_at = world_.queue.now();
-  const LinkPtr added = links_.emplace_back(std::make_shared<Link>(std::move(link)));
+  LinkPtr added = links_.emplace_back(std::make_shared<Link>(std::move(link)));
   acknowledge(added);
   count_good();
   if (!std::exchange(is_ticking_, true)) world_.queue.after(1s, [this] { tick(); });
