@@ -75,9 +75,9 @@ bool lacks_only(const std::vector<NodeReport>& nodes, Cause cause) {
     return static_cast<std::size_t>(std::ranges::count_if(nodes, fits));
   };
   const auto repaired = count([cause](const NodeReport& node) { return node.cause == cause; });
-  const auto usable = count([](const NodeReport& node) {
+  const auto usable = count([cause](const NodeReport& node) {
     return node.cause == Cause::none || node.cause == Cause::held || node.cause == Cause::missing ||
-           node.cause == Cause::settling;
+           (node.cause == Cause::settling && cause != Cause::settling);
   });
   return repaired > 0 && repaired + usable > nodes.size() / 2;
 }
@@ -108,6 +108,7 @@ std::string remedy_without_quorum(const std::vector<NodeUrl>& urls, const std::v
       {Cause::other, see_doctor},
       {Cause::evicting, see_doctor},
       {Cause::unverified, see_doctor},
+      {Cause::settling, "wait until the quarantine ends, as " + mentioned_redlock({"init"}) + " does"},
       {Cause::connecting,
        "check the nodes and their addresses (--nodes); if they are only slow, increase --connect-timeout"}};
   static constexpr std::pair<Cause, std::string_view> kForDatabases[] = {

@@ -193,8 +193,10 @@ Loss explain_loss(const std::optional<Error>& error, const AcquireArguments& loc
                                  return error->detail == core::detail_for_lock(name.str());
                                });
   if (error && !error->detail.empty() && !only_names_lock) return {error->detail, see_status};
-  return {"its lease was not extended in time because this process was paused or the nodes were slow",
-          "increase " + ttl_options + " to tolerate longer delays"};
+  return {
+      "its lease was not extended in time because this process was paused, or the nodes were slow or failing "
+      "over",
+      "increase " + ttl_options + " to tolerate longer delays"};
 }
 
 // Call this before the lease is released.

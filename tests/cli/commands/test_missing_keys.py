@@ -32,6 +32,7 @@ class MissingKeys(NewNodesTest):
             self.expect(self.redlock("probe", label(node)), 69, "settling")
         self.assertEqual(self.answers(), UNKNOWN)
         self.assert_mentions(self.redlock("inspect", "job").stdout, "uncertain", "settling")
+        self.expect(self.redlock("leader", "job"), 69, "wait until the quarantine ends")
 
     def test_one_restart_does_not_hide_a_lock_with_a_bare_majority(self) -> None:
         for node in self.nodes[:2]:
