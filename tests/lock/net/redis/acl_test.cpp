@@ -49,7 +49,7 @@ std::string rule_of_doctors() {
   return rule_in_the_manual(server_is_before(7, 0) ? Rule::doctor_6 : Rule::doctor);
 }
 
-std::vector<std::string> granted(const std::string& rule) {
+std::vector<std::string> allowed_by(const std::string& rule) {
   std::vector<std::string> commands;
   std::istringstream words(rule);
   for (std::string word; words >> word;)
@@ -185,7 +185,7 @@ TEST(Acl, TheRuleInTheManualSufficesAndGrantsNothingSuperfluous) {
 
   std::string called;
   for (int i = 0; i < 3; ++i) called += servers[i].command({"INFO", "commandstats"});
-  const auto commands = granted(rule);
+  const auto commands = allowed_by(rule);
   EXPECT_GE(commands.size(), 12U);
   User locker(servers[0], "locker", "choose-a-password");
   for (const auto& command : commands) {
@@ -263,7 +263,7 @@ TEST(Acl, TheDoctorsRuleSufficesAndAllowsNoChange) {
 
   std::string called;
   for (int i = 0; i < 3; ++i) called += servers[i].command({"INFO", "commandstats"});
-  for (const auto& command : granted(rule))  // only masters with replicas get CLIENT LIST
+  for (const auto& command : allowed_by(rule))  // only masters with replicas get CLIENT LIST
     EXPECT_TRUE(was_called(called, command) || command == "client|list") << command << " is not needed";
   User doctor(servers[0], "doctor", "choose-another");
   EXPECT_TRUE(doctor.may({"ACL", "WHOAMI"}));
