@@ -75,7 +75,9 @@ class InMariaDB(TwoServers):
         self.assertEqual(self.other.query("SHOW TABLES"), [])
 
     def test_nor_does_a_replica_with_a_named_connection(self) -> None:
+        self.other.restart()  # until then, its status shows the unnamed connections of other tests
         self.follow(self.other, self.server, "named")
+        self.addCleanup(self.other.query, "STOP SLAVE 'named'; RESET SLAVE 'named' ALL")
         for lock in ("table", "session"):
             self.assertIn("STOP ALL SLAVES", self.expect_exit(REFUSED, url_of(self.other, lock)))
         self.assertEqual(self.other.query("SHOW TABLES"), [])
