@@ -45,7 +45,9 @@ std::size_t find_line_end(std::string_view bytes, std::size_t from) {
 
 std::string not_resp(std::string_view bytes) {
   if (bytes[0] == '!' || bytes[0] == '|')
-    return std::string("the server sent an unsupported RESP3 type ('") + bytes[0] + "')";
+    return std::string("the server sent an unsupported RESP3 type ('")
+        .append(bytes.substr(0, 1))
+        .append("')");
   // These bytes begin a TLS record: an alert (21) or a handshake (22), of version 3.x.
   if ((bytes[0] == 21 || bytes[0] == 22) && bytes.size() > 1 && bytes[1] == 3)
     return "the server expects TLS on this port; use rediss://";
