@@ -17,6 +17,7 @@
 #include <redlock/guard_admin.h>
 #include <redlock/leader.h>
 #include <redlock/lease.h>
+#include <redlock/lease_result.h>
 #include <redlock/lock_manager.h>
 #include <redlock/multi_lease.h>
 #include <redlock/mutex.h>
