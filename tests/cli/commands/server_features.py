@@ -13,9 +13,11 @@ class Feature(enum.Enum):
     CHANNEL_PERMISSIONS = "an ACL rule for channels", (6, 2)
     LOADING_INTERVAL = "loading-process-events-interval-bytes", (6, 2)
     PAUSE_WRITES = "CLIENT PAUSE WRITE", (6, 2)
+    SENTINEL_ACL = "an ACL on a Sentinel", (6, 2)
     ACL_DRYRUN = "ACL DRYRUN", (7, 0)
     CHANGE_ADDRESS = "CONFIG SET of both bind and port", (7, 0)
     CLUSTER = "redlock on Redis Cluster", (7, 0)  # docs/operate/cluster.md
+    DENIED_SUBCOMMANDS = "an ACL rule that denies a subcommand", (7, 0)
     VOLATILE_LRU = "redlock with the policy volatile-lru", (7, 0)  # docs/operate/managed.md
 
 

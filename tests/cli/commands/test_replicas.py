@@ -172,6 +172,7 @@ class Doctor(ReplicaTest):
         self.assert_finding(self.findings(url), "replicas-uncounted", "warning", "3 running replicas", "only 2")
 
     def test_a_sentinel_user_without_the_permission_gets_a_note(self) -> None:
+        skip_without(Feature.SENTINEL_ACL)
         sentinel, url = self.sentinel(0)
         self.assertEqual(self.findings(url), [])
         self.assertEqual(sentinel.command("ACL", "SETUSER", "default", "-@all", "+sentinel|get-master-addr-by-name"), "+OK")
@@ -180,6 +181,7 @@ class Doctor(ReplicaTest):
 
 class ReplicaProof(ReplicaTest):
     def test_a_lock_user_without_an_optional_command_gets_a_note(self) -> None:
+        skip_without(Feature.DENIED_SUBCOMMANDS)
         self.attach(2)
         locker, doctor = (self.master.url(self.add_user(name)) for name in ("locker", "doctor"))
         views = (locker,), (doctor, "--lock-user", "locker")
