@@ -91,6 +91,8 @@ class Readiness(ReplicaTest):
         facts = "0 of 1 replicas follow", "start a replica", "--old-is-off"
         self.assert_reports(69, *facts)
         self.assert_finding(self.findings(self.master.url()), "refused", "error", *facts)
+        (refusal,) = self.findings(self.master.url())
+        self.assert_mentions(refusal["remedy"], "use the new master", "start a replica")  # never the second alone
         self.expect(self.redlock("leader", "job"), 69, "0 of 1 replicas")
         self.expect(self.redlock("--nodes", self.master.url() + "?replica_proof=off", "status"), 0)
 

@@ -100,8 +100,8 @@ std::string ReplicaGroup::describe() const {
                             " replicas follow this master";
   if (following_ < needed_)
     return count + (needed_ > 1 ? " and " + std::to_string(needed_) + " must" : "") +
-           ", so it may have been replaced. If it was, use the new master; otherwise start a replica. Only "
-           "if the missing servers are off for good, run " +
+           ", so it may have been replaced; if it was, use the new master, and otherwise start a replica. "
+           "Only if the missing servers are off for good, run " +
            std::string(kResetCommand);
   if (state_ != State::recorded) return count + ", but that is not recorded in the key redlock:replicas yet";
   return count + ", but too few have confirmed its latest writes; check the replicas and their lag";
