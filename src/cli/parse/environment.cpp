@@ -140,7 +140,8 @@ std::vector<std::string> unknown_variables(std::string_view command) {
     auto warning = warning_about(name, entry.substr(name.size() + 1), command);
     if (!warning) continue;
     // After a mere warning, the password could go out in clear text.
-    if (name.starts_with("REDLOCK_TLS") || name.starts_with("REDLOCK_SSL")) reject(*warning);
+    const std::string letters = without_underscores(name);
+    if (letters.starts_with("REDLOCKTLS") || letters.starts_with("REDLOCKSSL")) reject(*warning);
     warnings.push_back(std::move(*warning));
   }
   return warnings;

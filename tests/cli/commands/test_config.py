@@ -151,6 +151,8 @@ class Config(ProgramTest):
             ("", {"REDLOCK_TLS_CA": "/none.pem"}, "REDLOCK_TLS_CA: cannot read '/none.pem'"),
             ("", {"REDLOCK_TLS_CA_FILE": "/ca.pem"}, "unknown environment variable REDLOCK_TLS_CA_FILE"),
             ("", {"REDLOCK_SSL": "true"}, "unknown environment variable REDLOCK_SSL"),
+            ("", {"REDLOCKTLS_CA": "/ca.pem"}, "unknown environment variable REDLOCKTLS_CA; did you mean REDLOCK_TLS_CA?"),
+            ("", {"REDLOCK_TLSNOVERIFY": "1"}, "unknown environment variable REDLOCK_TLSNOVERIFY; did you mean --tls-no-verify"),
             ("tls-key = /dev/null\n", {}, "{path}:2: tls-key is set but --tls-cert is not"),
             ("max-ttl = 0s\n", {}, "{path}:2: max-ttl is 0s"),
             ("prefix = redlock:x\n", {}, "{path}:2: prefix begins with redlock:"),
