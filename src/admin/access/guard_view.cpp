@@ -27,6 +27,18 @@ core::Guard make_guard(const ClientOptions& options) {
   return core::Guard({options.guard.enabled, settings_of(options), options.guard.grace});
 }
 
+// Lets the guard verify the probed server as its first node. Returns the order that it gives, if any.
+std::optional<core::GuardOrder> show_to(core::Guard& guard, const NodeProbe& probe,
+                                        const core::GroupReport& group) {
+  const core::Instant now = probe.found.reading.received;
+  core::GuardCommands commands;
+  guard.connected({}, probe.found.server, now);
+  guard.verified({}, probe.found, now, commands, false, group);
+  const auto command =
+      std::ranges::find(commands, core::GuardCommand::Kind::order, &core::GuardCommand::kind);
+  return command == commands.end() ? std::nullopt : std::optional(command->order);
+}
+
 // The first address to connect keeps a server's vote. That order is up to chance, so blame the address that
 // the server does not answer to.
 void find_aliases(std::vector<NodeProbe>& probes, const std::vector<std::string>& names,
@@ -146,18 +158,13 @@ GuardState state_of(const NodeProbe& probe, const ClientOptions& options) {
   if (probe.write_error.cause != Cause::none) return GuardState::refused;
   if (!options.guard.enabled || probe.unguarded) return GuardState::off;
   core::Reading reading = probe.found.reading;
-  const core::Node node{};
   core::Guard guard = make_guard(options);
-  core::GuardCommands commands;
-  guard.connected(node, probe.found.server, reading.received);
   const core::GroupReport group = replica_proof_of(probe, options).report();
-  guard.verified(node, probe.found, reading.received, commands, false, group);
-  const auto command =
-      std::ranges::find(commands, core::GuardCommand::Kind::order, &core::GuardCommand::kind);
-  const bool must_settle = command != commands.end() && command->order.settle;
+  const auto order = show_to(guard, probe, group);
+  const bool must_settle = order && order->settle;
   // A node that needs only a new mark gets it from the next client, and votes at once.
-  if (command != commands.end() && !must_settle) reading.mark = command->order.mark;
-  const Cause verdict = guard.judge(node, reading, reading.received).cause;
+  if (order && !must_settle) reading.mark = order->mark;
+  const Cause verdict = guard.judge({}, reading, reading.received).cause;
   if (verdict == Cause::evicting) return GuardState::evicting;
   if (verdict == Cause::mismatch || reading.mark_state == core::MarkState::garbled)
     return GuardState::mismatched;
@@ -168,15 +175,8 @@ GuardState state_of(const NodeProbe& probe, const ClientOptions& options) {
 }
 
 std::optional<core::GuardOrder> order_of(const NodeProbe& probe, const ClientOptions& options) {
-  const core::Node node{};
   core::Guard guard = make_guard(options);
-  core::GuardCommands commands;
-  guard.connected(node, probe.found.server, probe.found.reading.received);
-  guard.verified(node, probe.found, probe.found.reading.received, commands, false,
-                 replica_proof_of(probe, options).report());
-  const auto command =
-      std::ranges::find(commands, core::GuardCommand::Kind::order, &core::GuardCommand::kind);
-  return command == commands.end() ? std::nullopt : std::optional(command->order);
+  return show_to(guard, probe, replica_proof_of(probe, options).report());
 }
 
 void set_states(std::vector<NodeProbe>& probes, const ClientOptions& options, const net::Engine& engine) {

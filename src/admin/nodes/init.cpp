@@ -29,8 +29,7 @@ namespace {
 // A node that restarts or loses keys during its quarantine needs another one. The limit keeps a start script
 // from hanging on a node that does so again and again.
 constexpr int kMaxQuarantines = 3;
-// A start script may run while the replicas reconnect, and a stock master delays their synchronization by 5
-// s.
+// A start script may run while the replicas reconnect. A stock master waits 5 s before it synchronizes them.
 constexpr int kSecondsForReplicas = 10;
 
 // The options of either init() or reconfigure().
