@@ -2,6 +2,7 @@
 
 import re
 import time
+from pathlib import Path
 
 import support
 from agent_client import AgentTest, Client, take
@@ -12,6 +13,13 @@ from test_sentinel import Sentinel
 def publishers(clients: str) -> list[str]:
     """Returns our lines of CLIENT LIST whose last command has published a message. Sentinels publish, too."""
     return [line for line in clients.splitlines() if re.search(r" name=redlock .* cmd=s?publish ", line)]
+
+
+def is_closing(ports: set[int]) -> bool:
+    """Whether a server on one of these ports has closed a connection, and its client has not yet done the same."""
+    sockets = (line.split() for line in Path("/proc/net/tcp").read_text().splitlines()[1:])
+    fin_wait = "04", "05"
+    return any(int(local.split(":")[1], 16) in ports and state in fin_wait for _, local, _, state, *_ in sockets)
 
 
 class Notices(AgentTest):
@@ -39,10 +47,13 @@ class Notices(AgentTest):
         for node in self.cluster.nodes:  # until then, CLIENT KILL would close the agents' other connections, too
             support.eventually(lambda: node.command("PUBSUB", "NUMSUB", channel)[1] == 2, "both agents have subscribed")
         listener, sender = self.listener(near, "news"), self.connect(far)
+        ports = {node.port for node in self.cluster.nodes}
         for _ in range(3):  # from the second time on, the agent pauses before it connects again
             for node in self.cluster.nodes:
                 node.command("CLIENT", "KILL", "TYPE", "normal")
-            self.assertEqual(sender.ask("EXISTS", self.name), 0)  # the agent has noticed by now
+            self.assertEqual(sender.ask("EXISTS", self.name), 0)
+            # A message is lost if the agent writes it before it has noticed the end of the connection.
+            support.eventually(lambda: not is_closing(ports), "the agents have closed their ends")
             self.assert_heard(listener, sender)
 
 
