@@ -222,8 +222,8 @@ struct Break {
 // Errors:
 // - contended: another client got the lock during the call, or the lock's owner is not in `owners`; inspect
 //   the lock again
-// - no_quorum: the call could replace the owner on fewer than q nodes only. It deletes the replaced keys, and
-//   a running holder keeps the lock.
+// - no_quorum: the call could replace the owner on fewer than q nodes only, so a running holder may keep the
+//   lock. Or fewer than q nodes confirmed the deletion, so the lock may be blocked until its keys expire.
 // - cancelled: `stop` was requested before the call changed anything
 // - invalid, denied
 REDLOCK_API expected<Break, Error> break_lock(const ClientOptions& options, const LockName& name,
