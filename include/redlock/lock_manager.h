@@ -71,9 +71,9 @@ class REDLOCK_API LockManager {
   // reports that (see ClientOptions::log). Errors: those of try_acquire, and cancelled.
   [[nodiscard]] expected<Lease, Error> acquire(std::string_view name, AcquireOptions options = {});
 
-  // Acquires several locks together: all of them or none. If all are free, that takes one round trip, as for
-  // one lock. The order of the names does not matter, and a name that occurs twice counts once. There is one
-  // lease for all locks, and the options apply to it.
+  // Acquires several locks together: all of them or none. If all are free, that takes one round trip, unless
+  // other calls of this manager want them too; multi_lease.h has the details. The order of the names does not
+  // matter, and a name that occurs twice counts once. There is one lease, and the options apply to it.
   //
   // Each name counts as a waiting call for ClientOptions::max_pending_calls. max_waiters_per_name does not
   // limit these calls.

@@ -7,6 +7,15 @@
 // Callers may name the locks in any order: they cannot deadlock. If one of the locks is taken, the caller
 // gives up the others while it waits. So other clients can use them.
 //
+// Calls for several locks that share a manager and a name take turns; tries and calls for one lock do not.
+// Unless the nodes are overloaded, a call whose locks are all free waits only in these two cases:
+//   - Another such call is asking the nodes for one of them. That takes a round trip for each call ahead.
+//   - Another such call needs one of them, but still waits for a different lock, and both calls are *hot*
+//     when their turn comes: each of their locks was granted to such a call within the last second, and has
+//     been wanted ever since. So a lock that is stuck delays no call for other locks beyond that second. This
+//     wait ends at the latest a second after the shared lock's last grant, or when 100 ms of options.wait are
+//     left (a quarter of it, if that is less).
+//
 // Destroying a MultiLease releases all locks. It can be moved but not copied. If one lock is lost, the whole
 // lease is lost. The others are no longer extended, but stay held until they expire or you release the lease.
 // For threads and fork, the rules of lease.h apply.
