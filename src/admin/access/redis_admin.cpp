@@ -190,18 +190,21 @@ class RedisAdmin final : public NodeAdmin {
   void take_over(const std::string& key, const TakeOver& request, Done<TakenOver> done) override {
     std::string resp;
     redis::append_take_over(resp, link_.tag(), key, {request.token, request.ttl, request.owners});
-    send(resp, 1, [done = std::move(done)](const net::RawAnswer& answer) { done(read_taken_over(answer)); });
+    link_.run_script(
+        redis::kTakeOverScript, resp, timeout_,
+        [done = std::move(done)](const net::RawAnswer& answer) { done(read_taken_over(answer)); });
   }
 
   void remove(const std::string& key, Token token, Done<bool> done) override {
     const core::Request request = core::RemoveRequest{token, core::HandOver::ours_or_free};
     std::string resp;
     redis::Encoder().append(request, key, true, resp, link_.tag());
-    send(resp, 1, [request, done = std::move(done)](const net::RawAnswer& answer) {
-      if (answer.cause != Cause::none) return done(false);
-      const auto reply = redis::interpret(request, answer.values.data()).reply;
-      done(reply.kind != core::ReplyKind::failed && reply.kind != core::ReplyKind::unknown);
-    });
+    link_.run_script(*redis::script_of(request), resp, timeout_,
+                     [request, done = std::move(done)](const net::RawAnswer& answer) {
+                       if (answer.cause != Cause::none) return done(false);
+                       const auto reply = redis::interpret(request, answer.values.data()).reply;
+                       done(reply.kind != core::ReplyKind::failed && reply.kind != core::ReplyKind::unknown);
+                     });
   }
 
   // A user that may not run INFO may still be allowed to search. Only the number of keys is unknown then.

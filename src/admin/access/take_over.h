@@ -21,7 +21,7 @@ struct TakeOver {
   std::vector<std::string> owners;  // only locks of these owners may be broken
 };
 
-// Appends one command with one reply. The script is sent in full, since it is needed only once.
+// Appends one EVAL of kTakeOverScript.
 void append_take_over(std::string& out, const Tag& tag, std::string_view key, const TakeOver& request);
 
 struct TakenOver {

@@ -48,6 +48,9 @@ class Encoder {
 // Appends any command in RESP, given as its name and arguments. For a core::Request, use the Encoder.
 void append_command(std::string& out, const std::vector<std::string_view>& arguments);
 
+// Appends `eval`, an encoded EVAL of this script, as EVALSHA.
+void append_by_hash(std::string& out, std::string_view eval, const Script& script);
+
 // ---- replies ---------------------------------------------------------------------------------------------
 
 // One reply from a server. RESP3 types other than push messages are converted to RESP2: a map becomes an
@@ -107,14 +110,19 @@ struct Interpreted {
   // although the script for its fencing token failed. Then the text says why that script failed. After a
   // GuestRequest that did not fail, it is whatever the guest's codec passes on.
   std::string text;
-  // True if the server does not know the script (NOSCRIPT). Then send the request once more, with the full
-  // text of the script. After an acquire, send count_alone() instead.
+  // True if the server does not know the script (NOSCRIPT). Then load it, and repeat the request.
+  // After an acquire, send count_alone() instead.
   bool no_script = false;
   bool protocol_error = false;  // the command cannot have this reply: the connection must be closed
 };
 
 // Reads the replies to a request. `values` must have replies_expected(request) elements.
 Interpreted interpret(const core::Request& request, const Value* values);
+
+// Whether the server lacks the script that was named by its hash, and so has done nothing.
+inline bool is_no_script(const Value& reply) {
+  return reply.type == Value::Type::error && reply.text.starts_with("NOSCRIPT");
+}
 
 // Returns the cause of an error reply, such as `authentication` for NOAUTH and WRONGPASS.
 Cause cause_of_error(std::string_view error_text);

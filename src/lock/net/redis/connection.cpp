@@ -93,9 +93,9 @@ void Connection::send(const client::RequestTag& tag, const core::Request& reques
 }
 
 void Connection::raw(std::string_view resp, int replies, Micros timeout, std::function<void(RawAnswer)> done,
-                     LateAnswer late) {
+                     LateAnswer late, const redis::Script* script) {
   if (state_ == State::closed) return;
-  auto call = std::make_unique<RawCall>(RawCall{{}, std::move(done), late});
+  auto call = std::make_unique<RawCall>(RawCall{{}, std::move(done), late, false, script});
   const Reply down = down_reply_.cause == Cause::connecting ? unknown(Cause::not_connected) : down_reply_;
   if (!keeps_requests()) return answer_later({{}, down, down_text_, std::move(call)});
   if (!pipeline_.has_room_for_raw()) return answer_later({{}, unknown(Cause::backlog), {}, std::move(call)});

@@ -69,7 +69,7 @@ class Connection {
   void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
             core::Micros timeout_cap);
   void raw(std::string_view resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done,
-           LateAnswer late = LateAnswer::dropped);
+           LateAnswer late = LateAnswer::dropped, const redis::Script* script = nullptr);
   void end_votes() { pipeline_.end_votes(); }
   // The owner reports to it what checks find, and the verifications that it sends by raw().
   [[nodiscard]] core::VerificationSchedule& schedule() { return pipeline_.schedule(); }

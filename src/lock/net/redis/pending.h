@@ -15,6 +15,7 @@
 #include "lock/core/base/time.h"
 #include "lock/core/messages/request.h"
 #include "lock/net/link/raw_answer.h"
+#include "lock/redis/scripts.h"
 
 namespace redlock::net {
 
@@ -23,6 +24,11 @@ struct RawCall {
   std::function<void(RawAnswer)> done;  // empty after its last call
   LateAnswer late = LateAnswer::dropped;
   bool is_auth = false;  // see Pipeline::push_auth()
+  // Set if the call is a single EVAL of this script, which is then sent by its hash where possible. After
+  // NOSCRIPT it is repeated behind later requests, unless it has timed out. So send what must follow it only
+  // once `done` was called.
+  const redis::Script* script = nullptr;
+  std::string eval{};  // that command
 };
 
 struct Pending {
@@ -40,6 +46,7 @@ struct Pending {
   Kind kind = Kind::request;
   bool full_script = false;
   bool timed_out = false;
+  bool is_repeat = false;  // repeats.h
   int replies = 1;
   std::size_t batch = 1;  // how many requests, starting with this one, share one command and its reply
   std::size_t begin = 0, end = 0;  // for a request that is not sent yet: its bytes in Pipeline::out()
@@ -48,7 +55,7 @@ struct Pending {
   core::Micros sent{0};  // on the transport clock; 0: not sent yet
   core::Micros timeout{0};
   core::Instant asked;  // for a check: the time just before it was written
-  std::string key;      // set if the request uses a script, and may have to be sent again with its full text
+  std::string key;      // of a request, which may have to be repeated
   std::unique_ptr<RawCall> raw;
 
   [[nodiscard]] core::Micros deadline() const { return sent + timeout; }
@@ -61,22 +68,28 @@ class PendingRing {
   [[nodiscard]] bool empty() const { return size_ == 0; }
   Pending& operator[](std::size_t i) { return slots_[(head_ + i) & (slots_.size() - 1)]; }
   Pending& front() { return (*this)[0]; }
+  // How many requests have ever left the ring. Adding an index gives a number that stays with its request.
+  [[nodiscard]] std::uint64_t popped() const { return popped_; }
 
   // Returns the new last slot. The slot still has the values of an old request, so that the memory of its key
-  // is reused. Overwrite all of them.
+  // is reused. Overwrite all of them but `is_repeat`.
   Pending& push_back() {
     if (size_ == slots_.size()) grow();
     peak_ = std::max(peak_, size_ + 1);
-    return (*this)[size_++];
+    Pending& slot = (*this)[size_++];
+    slot.is_repeat = false;
+    return slot;
   }
   void pop_front() {
     head_ = (head_ + 1) & (slots_.size() - 1);
+    ++popped_;
     if (--size_ > 0) return;
     if (std::exchange(peak_, 0) <= kFirstSlots && slots_.size() > kKept) clear();
   }
   // Removes all requests, and frees the memory.
   void clear() {
     slots_ = std::vector<Pending>();
+    popped_ += size_;
     head_ = size_ = 0;
   }
 
@@ -96,6 +109,7 @@ class PendingRing {
   std::vector<Pending> slots_;
   std::size_t head_ = 0;
   std::size_t size_ = 0;
+  std::uint64_t popped_ = 0;
   std::size_t peak_ = 0;  // since the ring was last empty
 };
 

@@ -57,9 +57,9 @@ void Pipeline::push(const client::RequestTag& tag, const core::Request& request,
   pending.timeout = timeout_cap;  // the upper limit; sent() computes the timeout
   ++unsent_;
   if (core::is_vote(request)) note_vote(timeout_cap);
-  if (redis::script_of(request) != nullptr) pending.key.assign(key);
+  pending.key.assign(key);
   if (batch_.size() > 0 || may_batch(request)) return batch_.add(request, key, tag_);
-  encode(pending, key);
+  encode(pending);
 }
 
 // Before the first write, withdraw() must be able to cut out single votes.
@@ -72,13 +72,19 @@ bool Pipeline::may_batch(const core::Request& request) {
 }
 
 // The first request that uses a script on this connection sends its full text, and the server caches it.
-// Later requests send only the hash. If somebody has deleted the server's scripts, it replies NOSCRIPT, and
-// send_again() repeats the request.
-void Pipeline::encode(Pending& pending, std::string_view key) {
-  const redis::Script* script = redis::script_of(pending.request);
-  pending.full_script = script != nullptr && !note_script(script);
+// Later requests send only the hash.
+void Pipeline::encode(Pending& pending, bool needs_text) {
+  const bool is_raw = pending.kind == Pending::Kind::raw;
+  const redis::Script* script = is_raw ? pending.raw->script : redis::script_of(pending.request);
+  pending.full_script = script != nullptr && (!note_script(script) || needs_text);
   pending.begin = out_.size();
-  encoder_.append(pending.request, key, pending.full_script, out_, tag_, subscriber_);
+  if (!is_raw) {
+    encoder_.append(pending.request, pending.key, pending.full_script, out_, tag_, subscriber_);
+  } else if (pending.full_script) {
+    out_ += pending.raw->eval;
+  } else {
+    redis::append_by_hash(out_, pending.raw->eval, pending.raw->script->for_node(tag_));
+  }
   pending.end = out_.size();
 }
 
@@ -87,7 +93,7 @@ void Pipeline::end_batch() {
   Pending& first = pending_[pending_.size() - batch_.size()];
   first.batch = batch_.size();
   if (first.batch == 1) {
-    encode(first, first.key);
+    encode(first);
   } else {
     first.full_script = !note_script(&batch_.script());
     first.replies = 1;
@@ -128,6 +134,10 @@ void Pipeline::push_raw(std::string_view resp, int replies, Micros timeout, std:
   pending.timeout = timeout;
   pending.raw = std::move(call);
   ++unsent_;
+  if (pending.raw->script != nullptr) {
+    pending.raw->eval = resp;
+    return encode(pending);
+  }
   out_ += resp;
 }
 
@@ -217,53 +227,56 @@ void Pipeline::sent(Micros now) {
   has_sent_ = true;
 }
 
-// A request must not be sent again if its token was released in the meantime: it would be executed after the
-// release. An extension, for instance, would set the released key again.
-bool Pipeline::is_released_later(std::size_t place) {
-  const core::Request& request = pending_[place].request;
-  if (core::is_cleanup(request)) return false;
-  for (std::size_t i = place + 1; i < pending_.size(); ++i) {
-    const Pending& later = pending_[i];
-    if (later.kind == Pending::Kind::request && core::is_cleanup(later.request) &&
-        core::token_of(later.request) == core::token_of(request))
-      return true;
-  }
-  return false;
-}
-
 bool Pipeline::note_script(const redis::Script* script) {
   if (std::find(known_.begin(), known_.end(), script) != known_.end()) return true;
   known_.push_back(script);
   return false;
 }
 
-// Sends the oldest request again, after all others, because the server did not know its script or refused its
-// batch. Its timeout does not change.
-void Pipeline::send_again(bool full_script) {
+// Call this if the oldest request got NOSCRIPT. A server that has flushed or evicted one script has probably
+// lost the others too. Requests that were encoded before this was noticed tell nothing new.
+void Pipeline::forget_scripts() {
+  if (pending_.popped() < known_since_) return;
+  known_.clear();
+  known_since_ = pending_.popped() + pending_.size();
+}
+
+// Sends the oldest request again, after all others, unless repeats.h forbids that. Its timeout does not
+// change. If it lacks its script a second time, it gets the text: a proxy may use several servers.
+bool Pipeline::repeat(bool lacked_script) {
+  const bool is_raw = pending_.front().kind == Pending::Kind::raw;
+  if (is_raw ? pending_.front().timed_out : repeats_.would_undo_later_request(pending_)) return false;
   end_batch();
   Pending again;
   std::swap(again, pending_.front());
   pop();
-  again.full_script = full_script;
   again.batch = 1;
-  if (core::is_vote(again.request)) note_vote(again.timeout);
-  again.replies = redis::replies_expected(again.request);
+  if (!is_raw) {
+    // The server has executed the SET of an acquire, so only its script is sent again.
+    if (const auto* acquire = std::get_if<core::AcquireRequest>(&again.request); acquire && lacked_script)
+      again.request = redis::count_alone(*acquire);
+    if (core::is_vote(again.request)) note_vote(again.timeout);
+    again.replies = redis::replies_expected(again.request);
+  }
   Pending& back = pending_.push_back();
   std::swap(back, again);
   ++unsent_;
-  encoder_.append(back.request, back.key, full_script, out_, tag_, subscriber_);
+  encode(back, std::exchange(back.is_repeat, true) && lacked_script);
+  repeats_.on_repeated(pending_);
+  return true;
 }
 
 // Measures one round trip for each write. Requests that were written together have the same send time, so
 // only the first of them counts.
 void Pipeline::sample(const Pending& answered, Micros now) {
-  if (answered.full_script || answered.sent == last_sampled_) return;
+  if (answered.full_script || answered.is_repeat || answered.sent == last_sampled_) return;
   last_sampled_ = answered.sent;
   rtt_.sample(now - answered.sent);
 }
 
 void Pipeline::pop() {
   pending_.pop_front();
+  repeats_.on_popped(pending_);
   have_ = 0;
   is_lone_ = false;
   if (timed_out_ > 0) --timed_out_;
@@ -342,6 +355,7 @@ void Pipeline::clear() {
   unbatched_votes_ = 0;
   subscriber_ = core::kNobody;
   known_.clear();
+  repeats_.clear();
   out_ = {};
   batch_ = {};
   values_.assign(1, {});
@@ -405,17 +419,17 @@ void Pipeline::finish_request(Micros now) {
     problem_ = answer.text.empty() ? "unexpected reply type" : answer.text;
     return;
   }
-  if (answer.no_script && !front.full_script && !is_released_later(0)) {
-    // The server has executed the SET of an acquire, so only its script is sent again.
-    if (const auto* acquire = std::get_if<core::AcquireRequest>(&front.request))
-      front.request = redis::count_alone(*acquire);
-    return send_again(true);
+  if (answer.no_script) {
+    forget_scripts();
+    if (!front.full_script && repeat(true)) return;
   }
   sample(front, now);
   answer_oldest(answer);
 }
 
 void Pipeline::answer_oldest(const redis::Interpreted& answer) {
+  if (answer.reply.kind == core::ReplyKind::held && repeats_.has_overtaken_release(pending_) && repeat())
+    return;
   const Pending& front = pending_.front();
   const client::RequestTag tag = front.tag;
   // A redirected extension may still renew a vote (C8).
@@ -444,8 +458,8 @@ void Pipeline::finish_batch(Micros now) {
     problem_ = "unexpected reply to a batch of requests";
     return;
   }
-  if (values_.front().text.starts_with("NOSCRIPT")) {
-    known_.clear();
+  if (redis::is_no_script(values_.front())) {
+    forget_scripts();
   } else if (values_.front().type == redis::Value::Type::error) {
     unbatched_votes_ = kUnbatchedAfterRefusal;
   }
@@ -455,10 +469,8 @@ void Pipeline::finish_batch(Micros now) {
   for (std::size_t i = 0; i < size && awaits_answers(); ++i) {
     if (const redis::Interpreted* answer = results->next()) {
       answer_oldest(*answer);
-    } else if (is_released_later(0)) {
+    } else if (!repeat()) {
       answer_oldest({{core::ReplyKind::failed, Cause::other}, {}});
-    } else {
-      send_again(!note_script(redis::script_of(pending_.front().request)));
     }
   }
 }
@@ -516,6 +528,10 @@ void Pipeline::deliver_votes() {
 
 void Pipeline::finish_raw(Micros now) {
   if (pending_.front().raw->is_auth && !passes_barrier(values_[--have_])) return;
+  if (pending_.front().raw->script != nullptr && redis::is_no_script(values_.front())) {
+    forget_scripts();
+    if (!pending_.front().full_script && repeat(true)) return;
+  }
   const std::unique_ptr<RawCall> call = std::move(pending_.front().raw);
   sample(pending_.front(), now);
   call->answer.elapsed = now - pending_.front().sent;

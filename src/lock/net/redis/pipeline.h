@@ -13,6 +13,7 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -29,6 +30,7 @@
 #include "lock/net/link/node_link.h"
 #include "lock/net/link/raw_answer.h"
 #include "lock/net/redis/pending.h"
+#include "lock/net/redis/repeats.h"
 #include "lock/redis/batch.h"
 #include "lock/redis/codec.h"
 #include "lock/redis/verifier.h"
@@ -158,7 +160,7 @@ class Pipeline {
 
   Pending& add_pending();
   void note_vote(core::Micros timeout_cap);
-  void encode(Pending& pending, std::string_view key);
+  void encode(Pending& pending, bool needs_text = false);
   [[nodiscard]] bool needs_verification(core::Instant now);
   [[nodiscard]] bool may_batch(const core::Request& request);
   void end_batch();
@@ -175,9 +177,8 @@ class Pipeline {
   [[nodiscard]] std::optional<core::Verification> read_check();
   void expire_votes();
   void finish_raw(core::Micros now);
-  void send_again(bool full_script);
-  // Returns whether a later request removes the token of the request at index `place` of pending_.
-  [[nodiscard]] bool is_released_later(std::size_t place);
+  bool repeat(bool lacked_script = false);
+  void forget_scripts();
   // Returns whether this connection has sent the script's text before. Records that it has from now on.
   [[nodiscard]] bool note_script(const redis::Script* script);
   void sample(const Pending& answered, core::Micros now);
@@ -198,6 +199,8 @@ class Pipeline {
   std::string out_;
   redis::Batch batch_;                       // the last requests of pending_, which are not in out_ yet
   std::vector<const redis::Script*> known_;  // scripts that the server has cached
+  std::uint64_t known_since_ = 0;  // PendingRing::popped() of the first request that relies on known_
+  Repeats repeats_;
   redis::Sections sections_ = redis::Sections::apart;
   std::string check_commands_;  // encoded for the first check on this connection
   redis::Verifier verifier_;

@@ -240,7 +240,7 @@ void RedisNode::write_voters(const core::Voters::Write& write) {
 void RedisNode::trim(std::string_view key, const core::DeploymentSettings& ours) {
   std::string resp;
   redis::append_trim(resp, tag(), key, ours);
-  raw(resp, 1, core::Guard::kVerifyEvery, [](const RawAnswer&) {});
+  run_script(redis::kTrimScript, resp, core::Guard::kVerifyEvery, [](const RawAnswer&) {});
 }
 
 void RedisNode::note_holder(const core::HolderNote& note) {

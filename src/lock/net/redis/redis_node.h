@@ -46,6 +46,11 @@ class RedisNode final : public NodeLink {
   void raw(const std::string& resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done) {
     connection_.raw(resp, replies, timeout, std::move(done));
   }
+  // The same for one EVAL of `script`; see RawCall::script.
+  void run_script(const redis::Script& script, const std::string& eval, core::Micros timeout,
+                  std::function<void(RawAnswer)> done) {
+    connection_.raw(eval, 1, timeout, std::move(done), LateAnswer::dropped, &script);
+  }
   void drop_needless() override { connection_.drop_needless(); }
   [[nodiscard]] std::string delay() const override;
   [[nodiscard]] core::Naming naming() const { return connection_.naming(); }

@@ -168,4 +168,13 @@ void append_command(std::string& out, const std::vector<std::string_view>& argum
   for (const auto argument : arguments) append_argument(out, argument);
 }
 
+void append_by_hash(std::string& out, std::string_view eval, const Script& script) {
+  const std::size_t text = eval.find(script.text());
+  REDLOCK_ASSERT(text != std::string_view::npos);
+  out += eval.substr(0, eval.find('$'));  // the number of arguments
+  append_text(out, "EVALSHA");
+  append_text(out, script.sha1());
+  out += eval.substr(text + script.text().size() + 2);
+}
+
 }  // namespace redlock::redis

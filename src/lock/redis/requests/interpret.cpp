@@ -29,7 +29,7 @@ Interpreted granted_with_counter(const Value& value) {
   auto result = plain(ReplyKind::granted);
   if (value.type == Value::Type::error) {
     result.text = clean_text(value.text);
-    result.no_script = value.text.starts_with("NOSCRIPT");
+    result.no_script = is_no_script(value);
   } else if (value.type == Value::Type::array) {
     result.reply.fencing = value.items[0].integer;
     result.reply.skipped = static_cast<std::uint16_t>(value.items[1].integer);

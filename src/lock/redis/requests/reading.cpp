@@ -60,7 +60,7 @@ Interpreted protocol_error(const Value& value) {
 Interpreted refused(const Value& value, bool is_script) {
   auto result = plain(ReplyKind::failed, cause_of_error(value.text));
   result.text = clean_text(value.text);
-  result.no_script = is_script && value.text.starts_with("NOSCRIPT");
+  result.no_script = is_script && is_no_script(value);
   return result;
 }
 
