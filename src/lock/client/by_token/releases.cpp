@@ -78,7 +78,7 @@ void Releases::on_timer(std::uint32_t slot) {
   slots_.each_at(slot, [&](Entry& entry) {
     Backlog::Item& item = entry.value.item;
     if (item.is_throttled()) return;
-    if (entry.value.release.decided() && !context_.window.has_room()) {
+    if (entry.value.release.decided() && !context_.backlog.may_send(Send::follow_up)) {
       item = {Backlog::Item::Kind::release, slot};
       return context_.backlog.add(item);
     }

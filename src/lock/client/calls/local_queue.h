@@ -124,7 +124,7 @@ class LocalQueue {
   WaitCause cause;
   Group group;
   bool is_scheduled = false;  // for Admission::review()
-  bool has_turn = false;      // until then: it was created while the backlog let calls pass
+  bool has_turn = false;      // until then: it was created when a request could be sent in turn
 
  private:
   State state_ = State::idle;

@@ -179,7 +179,7 @@ void Sessions::on_timer(std::uint32_t slot, core::Instant now) {
 // Returns true if the session's next request must wait for room in the send window. A try without a deadline
 // needs its timer to end.
 bool Sessions::throttle(SessionSlot& slot) {
-  if (context_.window.has_room()) return false;
+  if (context_.backlog.may_send(Send::follow_up)) return false;
   if (slot.session.setup().mode == core::CallMode::try_lock &&
       (slot.call == nullptr || !slot.call->deadline.at()))
     return false;

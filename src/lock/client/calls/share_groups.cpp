@@ -81,7 +81,7 @@ void ShareGroups::admit_joiners(CallId id) {
   Call* call = first_joiner(*queue, context_.window.latency(), context_.scheduler.now());
   for (; call != nullptr && group.has(*call) && queue->joiners() < limit; call = call->following) {
     if (call->session != nullptr) continue;
-    if (queue->joiners() >= kUnthrottledJoiners && !context_.window.has_room()) return;
+    if (queue->joiners() >= kUnthrottledJoiners && !context_.backlog.may_send(Send::follow_up)) return;
     queue->add_joiner();
     // Without cohorts, a reader overtakes no writer that came before it.
     const bool has_position = group.arrival != core::kNoArrival &&

@@ -26,7 +26,7 @@ void Backlog::add(Item& item, const core::Deadline& deadline, std::uint64_t orde
   item.previous = std::exchange(ring.previous, &item);
   item.next = std::exchange(item.previous->next, &item);
   ++size_;
-  if (window_.has_room()) on_room();
+  if (may_send(Send::follow_up)) on_room();
   if (!at || key >= due_) return;
   due_ = key;
   scheduler_.set_timer(kTimer, *at + (core::Millis{key} - at->boot));
@@ -65,16 +65,16 @@ Backlog::Item& Backlog::choose(core::Instant now) {
 // A large window is filled over several loop iterations, so that the nodes work while the client does.
 void Backlog::serve(const Handler& resume) {
   constexpr int kMaxStarts = 64;
-  if (empty() || !window_.has_room()) return;
+  if (empty() || !may_send(Send::follow_up)) return;
   const core::Instant now = scheduler_.now();
   is_serving_ = true;
-  for (int starts = 0; starts < kMaxStarts && !empty() && window_.has_room(); ++starts) {
+  for (int starts = 0; starts < kMaxStarts && !empty() && may_send(Send::in_turn); ++starts) {
     Item& item = choose(now);
     remove(item);
     resume(item);
   }
   is_serving_ = false;
-  if (window_.has_room()) on_room();
+  if (may_send(Send::follow_up)) on_room();
 }
 
 void Backlog::on_timer(core::Instant now, const Handler& expire) {

@@ -20,6 +20,14 @@
 
 namespace redlock::client {
 
+// What asks for room in the send window, from the lowest priority to the highest.
+enum class Send : std::uint8_t {
+  new_call,   // it overtakes no item
+  in_turn,    // it may be the item that the backlog is serving
+  follow_up,  // it continues what has had its turn, such as a retry
+  urgent,     // it keeps other locks idle, so it may use the limit twice; thousands can get a lock at once
+};
+
 class Backlog {
  public:
   // It is a part of its owner, which must remove it before it ends.
@@ -42,8 +50,11 @@ class Backlog {
   void add(Item& item, const core::Deadline& deadline = {}, std::uint64_t order = 0);
   void remove(Item& item);  // it need not be throttled
   [[nodiscard]] bool empty() const { return size_ == 0; }
-  // Whether a request that starts now overtakes no item out of turn.
-  [[nodiscard]] bool lets_pass() const { return empty() || is_serving_; }
+  // Whether such a request may be sent now, after `ahead` others that are about to be sent.
+  [[nodiscard]] bool may_send(Send kind, int ahead = 0) const {
+    const bool has_turn = empty() || kind >= Send::follow_up || (kind == Send::in_turn && is_serving_);
+    return has_turn && ahead < window_.room() + (kind == Send::urgent ? window_.limit() : 0);
+  }
   [[nodiscard]] bool is_stale(const core::Deadline& deadline) const {
     return lanes_[lane_of(deadline)].is_stale;
   }

@@ -45,9 +45,7 @@ class SendWindow {
 
   [[nodiscard]] int limit() const { return limit_ ? static_cast<int>(*limit_) : initial_limit(); }
   [[nodiscard]] int room() const { return limit() - in_flight(); }
-  [[nodiscard]] bool has_room() const { return room() > 0; }
-  // Calls that keep other locks idle may use as much again. Thousands can get their first lock at once.
-  [[nodiscard]] bool has_urgent_room() const { return in_flight() < 2 * limit(); }
+  [[nodiscard]] bool has_room() const { return room() > 0; }  // the client asks Backlog::may_send()
   // Of the latest request that was measured.
   [[nodiscard]] core::Micros latency() const { return latency_; }
 
