@@ -5,9 +5,10 @@ import subprocess
 import urllib.error
 import urllib.request
 
-from support import LIMIT, Node, OwnNodesTest, eventually, free_port
+from support import LIMIT, Node, OwnNodesTest, free_port
 
 from shared import manual
+from shared.polling import poll
 
 WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
@@ -31,11 +32,14 @@ def get(address: str, path: str = "/ready") -> tuple[int, str]:
 
 
 def becomes(address: str, status: int, *facts: str, path: str = "/ready") -> None:
+    answer = (0, "")
+
     def is_so() -> bool:
+        nonlocal answer
         answer = get(address, path)
         return answer[0] == status and all(fact in answer[1] for fact in facts)
 
-    eventually(is_so, f"{path} says {status} {facts}")
+    assert poll(is_so), f"{path} never says {status} {facts}; its last answer is {answer}"
 
 
 class NewNodesTest(OwnNodesTest):

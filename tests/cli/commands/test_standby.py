@@ -12,7 +12,8 @@ from shared.relay import Relay
 from shared.stores import MariaDBStore, PostgreSQLStore, SQLiteStore
 
 JOB = ("job", "--", "sleep", "600")
-REFUSE, ACCEPT = (commands(f"CONFIG SET min-replicas-to-write {count}") for count in (1, 0))
+# Only the write check shows this fault. The guard sees missing replicas by itself, and may do so first.
+REFUSE, ACCEPT = (commands(f"CONFIG SET maxmemory {size}") for size in (1, 0))
 
 
 class StandbyTest(NewNodesTest):
@@ -79,6 +80,7 @@ class Changes(StandbyTest):
 
     def test_it_follows_the_majority_that_accepts_writes(self) -> None:
         address = self.ready_standby()
+        becomes(address, 200, "3 of 3")
         REFUSE(self.nodes[0])
         becomes(address, 200, "2 of 3")
         REFUSE(self.nodes[1])
@@ -131,7 +133,7 @@ class Failover(StandbyTest):
         relay = Relay(old.port)
         self.addCleanup(relay.close)
         address = self.ready_standby("--nodes", f"redis://127.0.0.1:{relay.port}")
-        REFUSE(old)
+        old.command("CONFIG", "SET", "min-replicas-to-write", 1)
         becomes(address, 503)
         relay.repoint(new.port)
         becomes(address, 200, "waiting")
