@@ -50,7 +50,9 @@ class Campaign(ElectionTest):
         leader = self.candidate("a")
         eventually(lambda: self.lines("terms"), "a host leads")
         standby = self.candidate("b", *standby_options)
-        eventually(lambda: self.cluster.nodes[0].command("EXISTS", "redlock:line:lock:boss"), "a host stands by")
+        # A queue begins with a record of 107 bytes. The leader may have waited too, and left an entry on a minority.
+        lengths = ("STRLEN", "redlock:line:lock:boss")
+        eventually(lambda: sum(node.command(*lengths) > 107 for node in self.cluster.nodes) >= 2, "a host stands by")
         return leader, standby
 
     def test_a_command_that_exits_ends_the_campaign(self) -> None:

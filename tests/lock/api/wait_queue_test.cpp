@@ -78,14 +78,17 @@ class WaitQueueTest : public FiveMasters {
   static std::int64_t number(int node, const std::vector<std::string>& arguments) {
     return std::stoll(servers()[node].command(arguments));
   }
-  // Returns whether each node has `count` queue entries and at least as many subscribers.
+  // Returns whether each node has `count` queue entries that ask for a message, and as many subscribers.
   static bool queued(int count) {
     return eventually([&] {
       for (int i = 0; i < servers().size(); ++i) {
         const auto subscribers = servers()[i].command({"CLIENT", "LIST", "TYPE", "pubsub"});
         // The value has one record of 107 bytes for the last owner, and then one for each queue entry.
-        if (std::max(number(i, {"STRLEN", "redlock:line:lock:a"}) / 107 - 1, std::int64_t{0}) != count)
-          return false;
+        const auto entries = servers()[i].command({"GETRANGE", "redlock:line:lock:a", "107", "-1"});
+        if (std::ssize(entries) / 107 != count) return false;
+        // An entry ends like this until its client has seen the subscription confirmed, and has entered
+        // again.
+        if (entries.find(" 2\n") != std::string::npos) return false;
         if (std::count(subscribers.begin(), subscribers.end(), '\n') < count) return false;
       }
       return true;
