@@ -77,7 +77,7 @@ class Pages(unittest.TestCase):
     def test_the_library_guide_lists_every_option_in_order_with_its_default(self) -> None:
         known = members()
         for struct in ("AcquireOptions", "ClientOptions"):
-            rows = manual.table("docs/use/library.md", f"`{struct}`")
+            rows = manual.table("docs/reference/library.md", f"`{struct}`")
             listed = {f"{struct}::{name}": default for names, default, _ in rows for name in re.findall(r"`(\w+)`", names)}
             self.assertEqual(list(listed), [name for name in known if re.fullmatch(rf"{struct}::[a-z_]+", name)])
             for name, default in listed.items():

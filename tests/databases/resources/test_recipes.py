@@ -177,6 +177,27 @@ class SqliteRecipes(unittest.TestCase):
             texts = [text.replace(":old", str(old)).replace(":new", str(new)) for text, old, new in calls]
             self.assertEqual([session.run(text.replace(":item", "42"), []) for text in texts], [1, 0, 1, 1, 0, 0, 1])
 
+    def test_a_transfer_is_refused_if_either_account_has_a_later_holder(self) -> None:
+        schema, begin, check, read, *writes = statements_of(manual.FENCED_TRANSFER.block().code)
+        with contextlib.closing(self.session()) as session:
+            session.run(schema, [])
+            session.run("INSERT INTO account (id, balance) VALUES (1, 100), (2, 100), (3, 100)", [])
+
+            def transfer(**values: int) -> bool:
+                def run(statement: str) -> int:
+                    return session.run(re.sub(r":(\w+)", lambda name: str(values[name[1]]), statement), [])
+
+                run(begin)
+                is_accepted = run(check) == 2 and run(read) >= values["amount"]
+                for statement in writes if is_accepted else ["ROLLBACK"]:
+                    run(statement)
+                return is_accepted
+
+            calls = ((2, 1, 2), (1, 3, 2), (1, 2, 3), (3, 1, 3), (4, 2, 3))
+            results = [transfer(token=token, payer=payer, payee=payee, amount=60) for token, payer, payee in calls]
+        self.assertEqual(results, [True, False, False, False, True])
+        self.assertEqual(self.database.query("SELECT balance FROM account ORDER BY id"), [["40"], ["100"], ["160"]])
+
     def test_it_oversells_unless_the_token_is_stored_before_the_read(self) -> None:
         schema, _, read, write = next(recipes(self.section))
         old, new = self.sellers([schema, read, write])

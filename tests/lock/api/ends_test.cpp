@@ -1,5 +1,5 @@
 // Unusual ends: static objects are destroyed after main, a forked child uses its copies of leases and
-// mutexes, and callbacks throw. docs/use/library.md says what must hold.
+// mutexes, and callbacks throw. docs/reference/library.md says what must hold.
 #include <gtest/gtest.h>
 #include <signal.h>
 #include <sys/wait.h>
