@@ -1,4 +1,4 @@
-"""Measures the table "What replicas cost" in docs/operate/runbook.md, and compares the results with it."""
+"""Measures the table "What replicas cost" in docs/operate/sentinel.md, and compares the results with it."""
 
 import asyncio
 import itertools
@@ -21,7 +21,7 @@ from .changing_replicas import syncs, wait_for_old_links, wait_recorded
 from .faults import master_crash, planned_failover, run_id
 from .node import TIMEOUT_S, SiteServer
 
-RUNBOOK = "docs/operate/runbook.md"
+PAGE = "docs/operate/sentinel.md"
 TTL_S = 30
 RESTART_S, ABSENCE_S, LOADING_S = 1, 45, 10
 MIN_GAP_S = 2  # a busy machine causes shorter gaps between grants
@@ -30,7 +30,7 @@ NOTICE_S = 3  # until clients have seen what a fault has left behind
 
 
 def documented(row: str, replicas: int) -> str:
-    (cells,) = re.findall(rf"^\| {re.escape(row)} \|(.*)\|$", manual.text(RUNBOOK), re.MULTILINE)
+    (cells,) = re.findall(rf"^\| {re.escape(row)} \|(.*)\|$", manual.text(PAGE), re.MULTILINE)
     return str(cells.split("|")[replicas].strip())
 
 
@@ -56,7 +56,7 @@ async def measured(c: Any, row: str, outage_s: float = 0) -> AsyncIterator[None]
     seconds = int(re.findall(r"\d+", cell)[0])
     expected_s = seconds + (outage_s if cell.startswith("+") else 0)
     if abs(pause_s - expected_s) > (TOLERANCE_S if expected_s else TOLERANCE_S / 4):
-        c.problem(f"locking paused for {pause_s:.0f} s, but the runbook says: {cell}")
+        c.problem(f"locking paused for {pause_s:.0f} s, but the manual says: {cell}")
 
 
 @fault("replica_restart", "a replica stops, and starts again from the snapshot of its shutdown")
@@ -144,7 +144,7 @@ async def back_up(c: Any) -> None:
 
 
 async def add_replica(c: Any) -> None:
-    """Afterwards, an operator removes it again as the runbook says."""
+    """Afterwards, an operator removes it again as the manual says."""
     (node,) = c.nodes
     count = len(node.replicas())
     async with measured(c, "a new replica loads its data", LOADING_S):

@@ -32,8 +32,9 @@ def password_of(user: str) -> str:
 
 
 def runbook_step(heading: str, number: int, beginning: str) -> list[list[str]]:
-    """Returns the words of each command that begins so in a numbered step of the runbook. There is at least one."""
-    section = manual.text("docs/operate/runbook.md").split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    """Returns the words of each command that begins so in a numbered step of a procedure. There is at least one."""
+    procedures = manual.text("docs/operate/runbook.md") + "\n" + manual.text("docs/operate/sentinel.md")
+    section = procedures.split(f"\n## {heading}\n")[1].split("\n## ")[0]
     (step,) = re.findall(rf"^{number}\. .*\n(?:   .*\n)*", section, re.MULTILINE)
     commands = [shlex.split(code) for code in re.findall(r"`([^`]+)`", step) if code.startswith(beginning)]
     assert commands, f"no {beginning} in: {step}"

@@ -68,7 +68,7 @@ class Failovers(DocumentedSentinelTest):
     def test_valkeys_coordinated_failover_works(self) -> None:
         if int(self.master.facts("INFO", "server").get("valkey_version", "0").split(".")[0]) < 9:
             self.skipTest("a coordinated failover needs Valkey 9")
-        (command,) = manual.inline("docs/operate/sentinel.md", "SENTINEL FAILOVER")
+        (command,) = manual.inline("docs/operate/sentinel.md", "SENTINEL FAILOVER locks COORDINATED")
         self.sentinels[0].call(*command.split())
         self.follow_failover()
         self.master.wait_for_replicas(*self.replicas)
