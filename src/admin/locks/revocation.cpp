@@ -148,6 +148,19 @@ void Revocation::conclude(const std::vector<bool>& deleted, core::Millis max_ttl
   }
 }
 
+void Revocation::require_deletion(const std::vector<bool>& deleted) {
+  std::size_t freed = 0;
+  for (std::size_t n = 0; n < deleted.size(); ++n) freed += result.nodes[n].broken && deleted[n] ? 1 : 0;
+  if (freed >= quorum() || result.expires_in == core::Millis{0}) return;
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(result.expires_in).count();
+  error = Error{
+      ErrorCode::no_quorum,
+      "the lock was revoked, but only " + std::to_string(freed) + " of " + std::to_string(deleted.size()) +
+          " nodes confirmed the deletion, so it may stay blocked for up to " + std::to_string(seconds) + " s",
+      {},
+      {}};
+}
+
 std::vector<NodeReport> Revocation::reports() const {
   std::vector<NodeReport> reports;
   for (const auto& [found, broken] : result.nodes) {

@@ -37,6 +37,8 @@ class Revocation {
   [[nodiscard]] bool has_kept_keys(const Inspection& seen) const;
   // `deleted` says for each node whether our key is certainly gone.
   void conclude(const std::vector<bool>& deleted, core::Millis max_ttl);
+  // After conclude(), sets `error` if our keys may still keep other clients from a quorum.
+  void require_deletion(const std::vector<bool>& deleted);
 
   const LockName& name;
   TakeOver request;

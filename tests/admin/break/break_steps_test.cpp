@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "tests/admin/break/break_driver.h"
+#include "tests/support/mentions.h"
 
 namespace redlock::admin {
 namespace {
@@ -257,6 +258,25 @@ TEST_F(BreakSteps, ANodeThatHangsDelaysOnlyOneBatch) {
     EXPECT_EQ(last.nodes[2].found.cause, from == 45ms ? Cause::none : Cause::timed_out);
     EXPECT_EQ(last.expires_in > 0ms, from == 45ms);
     EXPECT_TRUE(nodes[0].keys.empty());
+  }
+}
+
+TEST_F(BreakSteps, ALockIsBrokenOnlyIfAQuorumConfirmsTheDeletion) {
+  for (const bool majority_hangs : {false, true}) {
+    deploy(3);
+    hold("a", 10s);
+    call.now = true;
+    nodes[0].delay = 10ms;
+    at(25ms, [majority_hangs] {
+      nodes[1].hangs = majority_hangs;
+      nodes[2].hangs = true;
+    });
+    const auto result = break_one();
+    EXPECT_EQ(nodes[1].keys.empty(), !majority_hangs);
+    ASSERT_EQ(result.has_value(), !majority_hangs);
+    if (result) continue;
+    EXPECT_EQ(result.error().code, ErrorCode::no_quorum);
+    EXPECT_TRUE(test::mentions(result.error().detail, {"1 of 3", "deletion", "33 s"}));
   }
 }
 

@@ -44,6 +44,13 @@ class BreakMany(OwnNodesTest):
         self.assertEqual(self.results(1, "-y", "many:1", "many:2"), {"many:1": "nothing", "many:2": "nothing"})
         self.assert_held("other", token)
 
+    def test_the_scripts_are_not_uploaded_for_each_lock(self) -> None:
+        self.store(200)
+        node = self.cluster.nodes[0]
+        before = int(node.facts("INFO", "stats")["total_net_input_bytes"])
+        self.assertEqual(list(self.results(0, "-y", "--now", "--match", "many:*").values()), ["broken"] * 200)
+        self.assertLess(int(node.facts("INFO", "stats")["total_net_input_bytes"]) - before, 200 * 1000)
+
     def test_a_name_is_never_a_pattern(self) -> None:
         self.store(1)
         for names in (["many:*"], ["many:*", "free"]):
