@@ -29,14 +29,16 @@ void Batch::encode(const core::Request& request, std::string_view key, const Tag
 }
 
 const Script& Batch::script() const {
+  if (core::is_batch_of_shares(first_))
+    return std::holds_alternative<core::JoinRequest>(first_) ? kJoinBatchScript : kReleaseShareBatchScript;
   if (const auto* remove = std::get_if<core::RemoveRequest>(&first_))
     return remove->hand_over == core::HandOver::not_queued ? kRemoveBatchScript : kReleaseBatchScript;
   return std::holds_alternative<core::AcquireRequest>(first_) ? kAcquireBatchScript : kExtendBatchScript;
 }
 
-void Batch::append(bool full_script, std::string& out, const Tag& tag) const {
+void Batch::append(bool full_script, std::string& out, const Tag& tag, core::Waiter subscriber) const {
   REDLOCK_ASSERT(size_ > 1);
-  const Target to{out, tag, {}, full_script};
+  const Target to{out, tag, {}, full_script, subscriber};
   const auto append_all = [&](const auto&... arguments) { (append_argument(out, arguments), ...); };
   const auto call_with = [&](const auto&... arguments) {
     append_header(out, '*', 4 + size_ + sizeof...(arguments) + (fencing_tokens_.empty() ? 0 : size_));
@@ -53,9 +55,11 @@ void Batch::append(bool full_script, std::string& out, const Tag& tag) const {
       return call_with(Digits(extend->ttl), flag(extend->heal), ttl_limit_of(*extend));
     return call_with(Digits(extend->ttl), flag(extend->heal), ttl_limit_of(*extend), Digits(extend->max_ttl));
   }
+  if (const auto* join = std::get_if<core::JoinRequest>(&first_))
+    return call_with(Digits(join->ttl), Digits(join->sharing), Digits(join->proposal), Digits(join->max_ttl));
   const auto& remove = std::get<core::RemoveRequest>(first_);
   if (remove.hand_over == core::HandOver::not_queued) return call_with();
-  call_with(WaiterDigits(remove.waiter), Digits(remove.proposal), Digits(remove.max_ttl),
+  call_with(to.excluded(remove.waiter), Digits(remove.proposal), Digits(remove.max_ttl),
             digit_of(remove.hand_over));
 }
 
@@ -82,6 +86,7 @@ std::optional<BatchReply> BatchReply::read(const Value& reply, const core::Reque
   if (reply.type == Value::Type::error) return batch;
   const bool has_usual = std::holds_alternative<core::AcquireRequest>(first);
   if (reply.type != Value::Type::array || (reply.items.size() % 2 == 1) != has_usual) return std::nullopt;
+  if (core::is_batch_of_shares(first) && reply.items.size() != 2 * size) return std::nullopt;
   batch.usual_ = has_usual ? interpret_in_batch(first, reply.items.back()) : plain(core::ReplyKind::granted);
   if (batch.usual_->protocol_error) return std::nullopt;
 

@@ -16,14 +16,15 @@ namespace redlock::redis {
 class Batch {
  public:
   // Whether add() may be called for a batch that is not empty.
-  [[nodiscard]] bool takes(const core::Request& request) const {
-    return size_ < core::kMaxBatch && core::continues_batch(first_, request);
+  [[nodiscard]] bool takes(const core::Request& request, std::string_view key) const {
+    return size_ < core::kMaxBatch && core::continues_batch(first_, request) &&
+           (!core::is_batch_of_shares(first_) || key == first_key_);
   }
   void add(const core::Request& request, std::string_view key, const Tag& tag);
   [[nodiscard]] std::size_t size() const { return size_; }
   // Call these two only for two or more requests.
   [[nodiscard]] const Script& script() const;
-  void append(bool full_script, std::string& out, const Tag& tag) const;
+  void append(bool full_script, std::string& out, const Tag& tag, core::Waiter subscriber) const;
   void clear();
 
  private:

@@ -49,6 +49,7 @@ extern const Script &kCountScript, &kRaiseScript, &kExtendFencedScript;
 extern const Script &kAcquireBatchScript, &kExtendBatchScript, &kReleaseBatchScript, &kRemoveBatchScript;
 // The wait queue, and shared locks.
 extern const Script &kEnterScript, &kLookScript, &kJoinScript, &kExtendShareScript, &kReleaseShareScript;
+extern const Script &kJoinBatchScript, &kReleaseShareBatchScript;
 // The guard.
 extern const Script &kOrderScript, &kTrimScript, &kVotersScript, &kOtherDatabasesScript, &kErrorListScript;
 

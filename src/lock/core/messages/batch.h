@@ -20,9 +20,20 @@ inline bool is_batchable(const Request& request) {
   if (const auto* acquire = std::get_if<AcquireRequest>(&request))
     return acquire->proposal != kNoFencing && !acquire->want_time_left;
   if (const auto* extend = std::get_if<ExtendRequest>(&request)) return extend->share == Share::whole;
-  // A release that may hand the lock to this client can have a message in its reply.
+  if (std::holds_alternative<JoinRequest>(request)) return true;
+  // A release that may hand the lock to this client can have a message in its reply. A batch has room for
+  // one.
   const auto* remove = std::get_if<RemoveRequest>(&request);
-  return remove != nullptr && (remove->waiter != kNobody || remove->hand_over == HandOver::not_queued);
+  return remove != nullptr &&
+         (remove->waiter != kNobody || remove->hand_over == HandOver::not_queued || remove->has_share);
+}
+
+// Whether all requests of the batch that begins with `first` must be for the same lock. They then share one
+// read of its list of holders.
+inline bool is_batch_of_shares(const Request& first) {
+  const auto* remove = std::get_if<RemoveRequest>(&first);
+  return remove != nullptr ? remove->has_share && remove->hand_over != HandOver::not_queued
+                           : std::holds_alternative<JoinRequest>(first);
 }
 
 // Whether `next` can join the batch that begins with `first`. It may differ in its key and its tokens.
@@ -39,9 +50,15 @@ inline bool continues_batch(const Request& first, const Request& next) {
     if (other.fencing != kNoFencing && extend->fencing != kNoFencing) other.fencing = extend->fencing;
     return other == *extend;
   }
+  if (const auto* join = std::get_if<JoinRequest>(&first)) {
+    JoinRequest other = std::get<JoinRequest>(next);
+    other.token = join->token;
+    return other == *join;
+  }
   const auto& remove = std::get<RemoveRequest>(first);
   const auto& other = std::get<RemoveRequest>(next);
-  return other.hand_over == remove.hand_over && other.waiter == remove.waiter;
+  return other.hand_over == remove.hand_over && other.waiter == remove.waiter &&
+         is_batch_of_shares(next) == is_batch_of_shares(first);
 }
 
 }  // namespace redlock::core

@@ -66,7 +66,7 @@ class PendingRing {
  public:
   [[nodiscard]] std::size_t size() const { return size_; }
   [[nodiscard]] bool empty() const { return size_ == 0; }
-  Pending& operator[](std::size_t i) { return slots_[(head_ + i) & (slots_.size() - 1)]; }
+  Pending& operator[](std::size_t i) { return slots_[(head_ + i) & (capacity_ - 1)]; }
   Pending& front() { return (*this)[0]; }
   // How many requests have ever left the ring. Adding an index gives a number that stays with its request.
   [[nodiscard]] std::uint64_t popped() const { return popped_; }
@@ -74,23 +74,23 @@ class PendingRing {
   // Returns the new last slot. The slot still has the values of an old request, so that the memory of its key
   // is reused. Overwrite all of them but `is_repeat`.
   Pending& push_back() {
-    if (size_ == slots_.size()) grow();
+    if (size_ == capacity_) grow();
     peak_ = std::max(peak_, size_ + 1);
     Pending& slot = (*this)[size_++];
     slot.is_repeat = false;
     return slot;
   }
   void pop_front() {
-    head_ = (head_ + 1) & (slots_.size() - 1);
+    head_ = (head_ + 1) & (capacity_ - 1);
     ++popped_;
     if (--size_ > 0) return;
-    if (std::exchange(peak_, 0) <= kFirstSlots && slots_.size() > kKept) clear();
+    if (std::exchange(peak_, 0) <= kFirstSlots && capacity_ > kKept) clear();
   }
   // Removes all requests, and frees the memory.
   void clear() {
     slots_ = std::vector<Pending>();
     popped_ += size_;
-    head_ = size_ = 0;
+    capacity_ = head_ = size_ = 0;
   }
 
  private:
@@ -103,10 +103,12 @@ class PendingRing {
     std::vector<Pending> slots(slots_.empty() ? kFirstSlots : slots_.size() * 2);
     for (std::size_t i = 0; i < size_; ++i) slots[i] = std::move((*this)[i]);
     slots_.swap(slots);
+    capacity_ = slots_.size();
     head_ = 0;
   }
 
   std::vector<Pending> slots_;
+  std::size_t capacity_ = 0;  // slots_.size(), which would cost a division on each access
   std::size_t head_ = 0;
   std::size_t size_ = 0;
   std::uint64_t popped_ = 0;

@@ -45,7 +45,7 @@ Pending& Pipeline::add_pending() {
 
 void Pipeline::push(const client::RequestTag& tag, const core::Request& request, std::string_view key,
                     Micros timeout_cap) {
-  if (batch_.size() > 0 && !batch_.takes(request)) end_batch();
+  if (batch_.size() > 0 && !batch_.takes(request, key)) end_batch();
   Pending& pending = add_pending();
   pending.kind = Pending::Kind::request;
   pending.timed_out = false;
@@ -57,7 +57,8 @@ void Pipeline::push(const client::RequestTag& tag, const core::Request& request,
   pending.timeout = timeout_cap;  // the upper limit; sent() computes the timeout
   ++unsent_;
   if (core::is_vote(request)) note_vote(timeout_cap);
-  pending.key.assign(key);
+  pending.key.clear();
+  pending.key += key;  // costs half as much as an assignment, which allows for overlap
   if (batch_.size() > 0 || may_batch(request)) return batch_.add(request, key, tag_);
   encode(pending);
 }
@@ -97,7 +98,7 @@ void Pipeline::end_batch() {
   } else {
     first.full_script = !note_script(&batch_.script());
     first.replies = 1;
-    batch_.append(first.full_script, out_, tag_);
+    batch_.append(first.full_script, out_, tag_, subscriber_);
   }
   batch_.clear();
 }
@@ -438,7 +439,10 @@ void Pipeline::answer_oldest(const redis::Interpreted& answer) {
   const bool waits = !is_lone_ && core::is_vote(front.request) && may_count;
   pop();
   if (waits) {
-    votes_.push_back({tag, answer.reply, answer.text});
+    Vote& vote = votes_.emplace_back();
+    vote.tag = tag;
+    vote.reply = answer.reply;
+    if (!answer.text.empty()) vote.text = answer.text;  // copying even an empty string is costly
   } else {
     on_reply_(tag, answer.reply, answer.text);
   }
@@ -475,30 +479,24 @@ void Pipeline::finish_batch(Micros now) {
   }
 }
 
-// Reads the replies to the oldest check. Unless that was a full verification, only `reading` is set in the
-// result.
-std::optional<core::Verification> Pipeline::read_check() {
-  if (pending_.front().replies == redis::kVerificationReplies) return verifier_.read(check_values_.data());
-  auto reading = redis::read_check(check_values_.data(), sections_, check_memory_);
-  if (!reading) return std::nullopt;
-  return core::Verification{std::move(*reading), {}, false, {}};
+void Pipeline::finish_check() {
+  if (pending_.front().replies == redis::kVerificationReplies) {
+    if (auto found = verifier_.read(check_values_.data())) return report_check(found->reading, &*found);
+  } else if (auto reading = redis::read_check(check_values_.data(), sections_, check_memory_)) {
+    return report_check(*reading, nullptr);
+  }
+  problem_ = "unexpected reply type while checking the node for data loss";
 }
 
-void Pipeline::finish_check() {
-  auto found = read_check();
-  if (!found) {
-    problem_ = "unexpected reply type while checking the node for data loss";
-    return;
-  }
-  core::Reading& reading = found->reading;
+// `whole` is the verification that contains the reading, if there is one.
+void Pipeline::report_check(core::Reading& reading, const core::Verification* whole) {
   reading.sent = pending_.front().asked;
   reading.received = os::read_clocks();
-  const bool whole = pending_.front().replies == redis::kVerificationReplies;
   pop();
   // Empty votes_ before the callbacks run. A callback may end the connection, and fail_all() then answers
   // everything in votes_. The client would get a second answer for these votes.
   counting_.swap(votes_);
-  if (whole) on_verified_(*found);
+  if (whole != nullptr) on_verified_(*whole);
   on_check_(reading);
   deliver_votes();
 }

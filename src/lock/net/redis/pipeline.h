@@ -174,7 +174,7 @@ class Pipeline {
   void finish_barrier();
   [[nodiscard]] bool passes_barrier(const redis::Value& reply);
   void deliver_votes();
-  [[nodiscard]] std::optional<core::Verification> read_check();
+  void report_check(core::Reading& reading, const core::Verification* whole);
   void expire_votes();
   void finish_raw(core::Micros now);
   bool repeat(bool lacked_script = false);

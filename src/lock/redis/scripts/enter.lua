@@ -79,11 +79,11 @@ end
 local queue = {key = queue_key, stored = stored, records = stored}
 local shares = read_shares(owner, now)
 
-local mine = shares and string.find(shares, TOKEN, 1, true)
+local mine = shares and find_share(shares, TOKEN)
 local exchanges = PERMIT and shares and not (mine and share_at(shares, mine) == tonumber(PERMIT))
 if exchanges then
   --include lock/redis/scripts/parts/reservation.lua
-  if mine or string.find(shares, reservation_of(TOKEN), 1, true) then
+  if mine or find_share(shares, reservation_of(TOKEN)) then
     shares, mine = take_permit(shares, TOKEN, tonumber(PERMIT), now + TTL)
     if not mine then
       store_shares(shares, now)
@@ -180,7 +180,7 @@ if own_grant then return own_grant end
 local after = 0
 if owner then
   local last_handed = string.sub(records, TOKEN_FROM, TOKEN_TO)
-  local still_holds = last_handed == owner or shares and string.find(owner, last_handed, SHARES_FROM, true)
+  local still_holds = last_handed == owner or shares and find_share(owner, last_handed)
   if still_holds and string.sub(records, 1, ORDER_TO) < order then after = 1 end
 end
 holder = owner and (holder_of(owner) or 1) or 0

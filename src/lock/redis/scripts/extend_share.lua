@@ -43,7 +43,7 @@ if used or has_many_shares(owner, now_us) then
   if used then
     offset, record = find_record(TOKEN)
   else
-    local at = string.find(owner, TOKEN, SHARES_FROM, true)
+    local at = find_share(owner, TOKEN)
     if at then offset, record = at - 1, string.sub(owner, at, at + SHARE_SIZE - 1) end
   end
   local result = record and DONE or RESTORED
@@ -84,7 +84,7 @@ elseif owner and string.sub(owner, 1, SHARED_HEADER_SIZE) ~= SHARED_HEADER then
 end
 
 -- We may have got one permit on most nodes, and another one here. Only the votes for the first counted, so this one goes.
-local at = string.find(shares, TOKEN, 1, true)
+local at = find_share(shares, TOKEN)
 local is_wrong = at and wanted ~= ANY_SHARE and share_at(shares, at) ~= wanted
 if is_wrong then
   shares = cut_share(shares, at)

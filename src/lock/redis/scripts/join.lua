@@ -10,6 +10,8 @@ local PROPOSAL = ARGV[4]  -- for a fencing token; 0: we want none
 local MAX_TTL = ARGV[5]
 --include lock/redis/scripts/parts/share_ranges.lua
 
+local list = earlier_read  -- `shares` as they were then, and the table `taken` of free_share()
+earlier_read = nil
 local time = redis.call('TIME')
 local now_us = time[1] * 1000000 + time[2]
 local now, sharing = math.floor(now_us / 1000), tonumber(SHARING)
@@ -32,18 +34,24 @@ end
 local waits = (used or owner) and must_wait()
 if waits and sharing == READER then return {HELD, redis.call('PTTL', LOCK_KEY)} end
 
-local function share_beside(shares)
-  return not waits and not string.find(shares, TOKEN, 1, true) and free_share(shares, sharing, TOKEN)
+local function share_beside(shares, taken)
+  return not waits and not find_share(shares, TOKEN) and free_share(shares, sharing, TOKEN, taken)
 end
 
 local share
 if used then
   -- A repeated request takes the long way. If the first one stored no offset, a reader gets a second record, which expires.
   local sample = not redis.pcall('GET', OFFSET_PREFIX .. TOKEN) and read_sample(used, now_us)
-  share = sample and share_beside(sharing == READER and sample or read_range(SHARED_HEADER_SIZE, used - SHARED_HEADER_SIZE))
+  if sharing == READER then
+    share = sample and share_beside(sample)
+  elseif sample and not waits and used < SHARED_HEADER_SIZE + sharing * SHARE_SIZE then
+    list = list or {shares = read_range(SHARED_HEADER_SIZE, used - SHARED_HEADER_SIZE), taken = {}}
+    share = share_beside(list.shares, list.taken)
+  end
   if share then
     write_record(used, add_share('', TOKEN, now + TTL, share), now)
     redis.call('PEXPIRE', LOCK_KEY, ttl_at_least(TTL))
+    earlier_read = list
   else
     owner = redis.call('GET', LOCK_KEY)
   end

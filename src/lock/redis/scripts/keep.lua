@@ -13,12 +13,12 @@ if owner and not is_ours and string.sub(owner, 1, SHARED_HEADER_SIZE) == SHARED_
   local time = redis.call('TIME')
   local now = time[1] * 1000 + math.floor(time[2] / 1000)
   local shares = read_shares(owner, now)
-  local reserved = string.find(shares, reservation_of(TOKEN), 1, true)
+  local reserved = find_share(shares, reservation_of(TOKEN))
   if reserved then
     shares = set_expiry(shares, reserved, now + REST)
     store_shares(shares, now)
   end
-  local mine = string.find(shares, TOKEN, 1, true)
+  local mine = find_share(shares, TOKEN)
   if mine then
     store_shares(set_expiry(shares, mine, now + REST), now)
     result = DONE

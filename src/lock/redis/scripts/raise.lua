@@ -10,7 +10,7 @@ local MAX_TTL = ARGV[3]
 
 local owner = redis.call('GET', LOCK_KEY)
 local is_shared = owner and string.sub(owner, 1, SHARED_HEADER_SIZE) == SHARED_HEADER
-if owner ~= TOKEN and not (is_shared and string.find(owner, TOKEN, SHARES_FROM, true)) then
+if owner ~= TOKEN and not (is_shared and find_share(owner, TOKEN)) then
   return owner and HELD or MISSING
 end
 --include lock/redis/scripts/parts/fencing.lua

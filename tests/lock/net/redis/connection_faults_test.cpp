@@ -365,6 +365,8 @@ TEST(ConnectionFaults, NeitherExtensionNorEntryIsResentAfterItsRelease) {
     ASSERT_TRUE(transport.run_for_replies(2));
     EXPECT_EQ(asked, 3);
     for (const auto hand_over : {core::HandOver::ours_or_free, core::HandOver::ours}) {
+      transport.send(request, "k");  // the client believes again that the server has the script
+      ASSERT_TRUE(transport.run_for_replies(transport.replies.size() + 1));
       const int before = asked;
       const auto replies = transport.replies.size();
       const auto late = transport.send(request, "k");

@@ -41,7 +41,7 @@ local function hand_over(queue, owner, shares, sender, sender_waits, time, now_u
     -- The key lasts until the entry would have expired, but no longer than its client asked for.
     ttl = waiter and math.min(tonumber(ttl), expiry - now) or 0
     -- If the token has a share already, its client won the lock on other nodes, and its extension has set the share here.
-    if ttl < 1 or shares and string.find(shares, token, 1, true) then
+    if ttl < 1 or shares and find_share(shares, token) then
       cut_entry(queue, at)
     else
       local sharing, has_others = sharing_of(heartbeat), shares and shares ~= ''

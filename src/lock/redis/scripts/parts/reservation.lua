@@ -11,7 +11,7 @@ local function reservation_of(token)
 end
 
 local function without_record(shares, token)
-  local at = string.find(shares, token, 1, true)
+  local at = find_share(shares, token)
   return at and cut_share(shares, at) or shares
 end
 
@@ -26,7 +26,7 @@ local function take_permit(shares, token, permit, expiry)
   shares = without_record(shares, token)
   if share_at(shares, 1) == READER then return shares end
   local reservation = reservation_of(token)
-  local at = string.find(shares, reservation, 1, true)
+  local at = find_share(shares, reservation)
   if not at or share_at(shares, at) ~= permit then
     shares = without_record(shares, reservation)
     at = #shares + 1

@@ -9,6 +9,10 @@ local LONG_LIST_SIZE = SHARED_HEADER_SIZE + 48 * SHARE_SIZE
 local MAX_VACANT_SIZE = 8 * SHARE_SIZE
 local VACANT_SHARE = '00000000000000000000000000000000 0000000000000 65535\n'
 
+-- A request for a permit must see all records, and creating that string takes most of its time. So in a batch, each request
+-- passes what it has read on to the next. It clears this first, and sets it only once its shortcut has succeeded.
+local earlier_read
+
 local function may_run(...)
   return select(2, pcall(redis.acl_check_cmd, ...)) == true
 end
@@ -34,13 +38,14 @@ local function read_sample(used, now_us, ours)
   return expiry_at(sample, 1) * 1000 > now_us and sample
 end
 
--- Returns the offset of the token's record, and the record.
+-- Returns the offset of the token's record, and the record. If it had to read the key's value, it also returns that.
 local function find_record(token)
   local offset = tonumber(redis.pcall('GET', OFFSET_PREFIX .. token))
   local record = offset and read_range(offset, SHARE_SIZE)
   if record and string.sub(record, 1, TOKEN_SIZE) == token then return offset, record end
-  local at = string.find(redis.call('GET', LOCK_KEY), token, SHARES_FROM, true)
-  if at then return at - 1, read_range(at - 1, SHARE_SIZE) end
+  local value = redis.call('GET', LOCK_KEY)
+  local at = find_share(value, token)
+  if at then return at - 1, string.sub(value, at, at + SHARE_SIZE - 1), value end
 end
 
 local function write_record(offset, record, now)

@@ -45,6 +45,14 @@ local function share_at(shares, at)
   return tonumber(string.sub(shares, at + SHARE_NUMBER_FROM, at + SHARE_NUMBER_TO))
 end
 
+-- Returns where the token's record begins in `shares`, or in the key's value. A search stops at each occurrence of its first
+-- character, so one that begins with the preceding newline is several times faster.
+local function find_share(shares, token)
+  if string.sub(shares, 1, TOKEN_SIZE) == token then return 1 end
+  local at = string.find(shares, '\n' .. token, 1, true)
+  return at and at + 1
+end
+
 -- These three return the changed `shares`.
 local function cut_share(shares, at)
   return string.sub(shares, 1, at - 1) .. string.sub(shares, at + SHARE_SIZE)
@@ -77,8 +85,12 @@ end
 local function time_to_first_expiry(shares, now, max_ttl)
   local left = redis.call('PTTL', LOCK_KEY)
   if left > math.ceil(max_ttl * DRIFT_FACTOR) + DRIFT_MARGIN then return left end
-  for at = 1, #shares, SHARE_SIZE do left = math.min(left, expiry_at(shares, at) - now) end
-  return left
+  local sub, first = string.sub, string.format('%013.0f', now + left)
+  for at = 1, #shares, SHARE_SIZE do
+    local expiry = sub(shares, at + SHARE_EXPIRY_FROM, at + SHARE_EXPIRY_TO)
+    if expiry < first then first = expiry end
+  end
+  return first - now
 end
 
 -- Returns the key's value and its TTL.
@@ -102,19 +114,34 @@ end
 -- Returns the share that one more client can get, or nil. The search for a free permit begins at a number that depends on
 -- the token, so each client prefers the same permit on all nodes. If each node gave the lowest free permit, clients that ask
 -- at the same moment would get different permits on different nodes. Nobody would then have a majority for one permit.
+--
+-- To get several permits for the same `shares`, pass the same table `taken`, which is empty at first. The caller must then
+-- count them itself.
 local PREFERENCE_FROM = TOKEN_SIZE - 7
 local QUICK_SEARCHES = 16  -- about as costly as reading each record
-local function free_share(shares, sharing, token)
+local CODES_OF_ZERO = 48 * 11111
+local function free_share(shares, sharing, token, taken)
   local has_readers = shares ~= '' and share_at(shares, 1) == READER
   if sharing == READER then return (shares == '' or has_readers) and READER or nil end
   if has_readers or #shares >= sharing * SHARE_SIZE then return nil end
+  taken = taken or {}
   local free = tonumber(string.sub(token, PREFERENCE_FROM), 16) % sharing + 1
-  for _ = 1, QUICK_SEARCHES do
-    if not string.find(shares, string.format(' %05d\n', free), 1, true) then return free end
+  for searches = (taken.searches or 0) + 1, QUICK_SEARCHES do
+    taken.searches = searches
+    local is_free = not taken[free] and not string.find(shares, string.format(' %05d\n', free), 1, true)
+    taken[free] = true
+    if is_free then return free end
     free = free % sharing + 1
   end
-  local taken = {}
-  for at = 1, #shares, SHARE_SIZE do taken[share_at(shares, at)] = true end
+  if not taken.is_complete then
+    local byte = string.byte  -- twice as fast as share_at()
+    for at = 1, #shares, SHARE_SIZE do
+      local a, b, c, d, e = byte(shares, at + SHARE_NUMBER_FROM, at + SHARE_NUMBER_TO)
+      taken[a * 10000 + b * 1000 + c * 100 + d * 10 + e - CODES_OF_ZERO] = true
+    end
+    taken.is_complete = true
+  end
   while taken[free] do free = free % sharing + 1 end
+  taken[free] = true
   return free
 end

@@ -2,47 +2,17 @@
 #include "lock/redis/batch.h"
 
 #include <functional>
-#include <map>
 #include <random>
 #include <vector>
 
-#include "lock/net/redis/pipeline.h"
 #include "lock/redis/cluster/tag.h"
-#include "tests/lock/redis/scripts/queue_fixture.h"
+#include "tests/lock/redis/scripts/load/pipeline_fixture.h"
 
 namespace redlock::redis {
 namespace {
 
-using core::ReplyKind;
-
-class ServerBatch : public QueueFixture {
+class ServerBatch : public PipelineFixture {
  protected:
-  static std::string key(unsigned lock) { return "lock:" + std::to_string(lock); }
-  static Token token(unsigned lock) { return {9, lock}; }
-  void push(unsigned lock, const core::Request& request) {
-    pipeline_.push({.slot = lock}, request, key(lock), 10s);
-  }
-  void take(unsigned lock) { push(lock, core::AcquireRequest{.token = token(lock), .ttl = kLongTtl}); }
-  void give_back(unsigned lock) { push(lock, release(token(lock), kC)); }
-  std::string stored(const std::string& name) {
-    return wire_.command({"GET", pipeline_.tag().key(name)}).text;
-  }
-
-  // Sends everything, repetitions too, and returns the number of commands other than barriers.
-  int flush() {
-    int commands = 0;
-    while (pipeline_.size() > 0) {
-      pipeline_.sent(1us);
-      wire_.exchange(std::exchange(pipeline_.out(), {}), 0);
-      while (pipeline_.awaits_answers()) {
-        pipeline_.slot() = wire_.read();
-        if (!read_time(pipeline_.slot())) ++commands;
-        EXPECT_TRUE(pipeline_.accept(2us)) << pipeline_.problem();
-      }
-    }
-    return commands;
-  }
-
   // Releases locks in random states, and returns each reply with what the server stores afterwards.
   std::vector<std::string> release_random_locks(unsigned seed, bool batched) {
     constexpr unsigned kLocks = 40;
@@ -114,19 +84,6 @@ class ServerBatch : public QueueFixture {
     EXPECT_EQ(replies_, (Replies{{0, ReplyKind::granted}, {1, ReplyKind::failed}, {2, ReplyKind::granted}}));
     EXPECT_EQ(stored(key(0)) + stored(key(2)), "");
   }
-
-  using Replies = std::map<unsigned, ReplyKind>;
-  Replies replies_;  // the latest for each lock
-  std::map<unsigned, std::string> details_;
-  const core::Fencing proposal_ = clock();
-  Encoder encoder_;
-  net::Pipeline pipeline_{
-      encoder_, 10s, [this](const client::RequestTag& tag, const core::Reply& reply, std::string_view) {
-        replies_[tag.slot] = reply.kind;
-        details_[tag.slot] = std::to_string(reply.fencing) + '-' + std::to_string(reply.skipped) + ' ' +
-                             std::to_string(static_cast<int>(reply.cause)) + ' ' +
-                             std::to_string(reply.time_left / 300s);
-      }};
 };
 
 TEST_F(ServerBatch, HasTheEffectOfSingleReleases) {  // S4, L5

@@ -1,10 +1,8 @@
 // The shortcuts for locks with many holders must act like the simulator's model, which has none (rule S10).
-#include <algorithm>
-#include <map>
-#include <vector>
+#include <string>
+#include <utility>
 
-#include "admin/base/shared_lock.h"
-#include "tests/lock/redis/scripts/load/stopped_clock_fixture.h"
+#include "tests/lock/redis/scripts/load/shares_fixture.h"
 
 namespace redlock::redis {
 namespace {
@@ -13,18 +11,8 @@ using namespace std::chrono_literals;
 using core::Share;
 using core::Sharing;
 
-class ServerManyShares : public StoppedClockFixture {
+class ServerManyShares : public SharesFixture {
  protected:
-  // For each share, the tokens and expiry times of its valid records. Their order matters only for permits.
-  template <class Records>
-  auto by_share(const Records& records) const {
-    std::map<Share, std::vector<std::pair<Token, std::int64_t>>> all;
-    for (const auto& one : records)
-      if (one.ends + 1ms > now_) all[one.share].emplace_back(one.token, one.ends.count());
-    std::ranges::sort(all[Share::reader]);
-    return all;
-  }
-
   core::Reply ask(const core::Request& request) {
     move_clock(core::Micros{below(200)});
     const Interpreted got = (may_restrict_ && below(20) == 0 ? restricted_ : wire_).ask(request, "k");
@@ -39,14 +27,12 @@ class ServerManyShares : public StoppedClockFixture {
     EXPECT_GE(now_ + core::Millis{wire_.command({"PTTL", "k"}).integer}, entry.expires);
     return got.reply;
   }
-  Token new_token() { return {7, ++tokens_ << 32U | static_cast<std::uint64_t>(below(UINT32_MAX))}; }
   bool join(Sharing sharing, core::Millis ttl = 20s) {
     const Token token = new_token();
     const core::Reply reply = ask(core::JoinRequest{token, ttl, sharing, core::kNoFencing, 30s});
     if (reply.kind == core::ReplyKind::granted) holders_.push_back({token, {}, reply.share});
     return reply.kind == core::ReplyKind::granted;
   }
-  record::Holders::iterator any_holder() { return holders_.begin() + below(std::ssize(holders_)); }
   void extend(const record::Holder& holder, bool restores = true) {
     ask(core::ExtendRequest{.token = holder.token,
                             .ttl = 19s + core::Millis{below(3000)},
@@ -109,8 +95,6 @@ class ServerManyShares : public StoppedClockFixture {
     EXPECT_TRUE(wire_.command({"ACL", "LOG"}).items.empty());
   }
 
-  record::Holders holders_;
-  std::uint64_t tokens_ = 0;
   Wire restricted_{server_.port()};
   bool may_restrict_ = false;
 };
