@@ -80,6 +80,7 @@ class REDLOCK_API AsyncLease {
   // register on the token run on the loop. If the client is destroyed, they run inside its destructor,
   // because that ends all leases.
   [[nodiscard]] std::stop_token lost() const;
+  [[nodiscard]] std::optional<Error> why_lost() const;  // see Lease::why_lost()
 
   // Extends the lease to `ttl` from now, and never shortens it. If `ttl` is empty, the ttl with which the
   // lease was acquired is used. The result is the remaining validity or one of these errors:
@@ -128,6 +129,7 @@ class REDLOCK_API AsyncMultiLease {
   [[nodiscard]] std::optional<std::uint64_t> fencing_token() const { return lease_.fencing_token(); }
   [[nodiscard]] std::chrono::milliseconds valid_for() const { return lease_.valid_for(); }
   [[nodiscard]] std::stop_token lost() const { return lease_.lost(); }
+  [[nodiscard]] std::optional<Error> why_lost() const { return lease_.why_lost(); }
 
   expected<void, Error> extend(std::optional<std::chrono::milliseconds> ttl,
                                AsyncLease::ExtendCallback done) {

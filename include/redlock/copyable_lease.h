@@ -37,6 +37,8 @@
 #include <string>
 #include <utility>
 
+#include "redlock/error.h"
+
 namespace redlock {
 
 // L is Lease or AsyncLease.
@@ -81,6 +83,9 @@ class CopyableLease {
     return shared_ ? shared_->lease.valid_for() : std::chrono::milliseconds{0};
   }
   [[nodiscard]] std::stop_token lost() const { return shared_ ? shared_->lease.lost() : std::stop_token(); }
+  [[nodiscard]] std::optional<Error> why_lost() const {
+    return shared_ ? shared_->lease.why_lost() : std::nullopt;
+  }
 
  private:
   struct Shared {

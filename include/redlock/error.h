@@ -102,8 +102,11 @@ struct REDLOCK_API Error {
   // For `contended`: time until the holder's lock expires, unless the holder extends it. For `settling`: time
   // until enough nodes vote.
   std::optional<std::chrono::milliseconds> time_left;
+  // The lock that could not be acquired, or was lost. Of several locks, it is the one that caused the error,
+  // or else the first. Empty for other errors, and if the name is invalid or the client was already closed.
+  std::string lock{};
 
-  // One line for people: the meaning of the code, the detail, and the answer of each relevant node.
+  // One line for people: the lock, the meaning of the code, the detail, and the answer of each relevant node.
   [[nodiscard]] std::string message() const;
 
   // Prints message().

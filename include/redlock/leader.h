@@ -1,5 +1,5 @@
 // Finds and watches a leader, which is the client that holds a lock exclusively. A candidate publishes its
-// address as AcquireOptions::value.
+// address as AcquireOptions::value; see LockManager::campaign().
 //
 // The answer is advisory. The leader may have changed by the time you act on it, and a crashed leader is
 // reported until its lock expires. Use it to route requests. Only a Lease tells a process that it leads.

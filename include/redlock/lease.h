@@ -1,7 +1,8 @@
 // A lock that is held. Destroying a Lease releases the lock. A Lease can be moved but not copied; to share
 // it, use a CopyableLease (copyable_lease.h).
 //
-// Threads: use a Lease from one thread at a time, except that any thread may call `lost()` and `valid_for()`.
+// Threads: use a Lease from one thread at a time, except that any thread may call `lost()`, `why_lost()` and
+// `valid_for()`.
 // fork: in a child process, a copy of the lease neither extends nor releases the lock.
 #pragma once
 
@@ -79,6 +80,9 @@ class REDLOCK_API Lease {
   // clock. No callback starts after you call release(), detach() or the destructor. A callback that is
   // already running may still finish on the loop thread. Destroying its std::stop_callback waits for it.
   [[nodiscard]] std::stop_token lost() const;
+  // Has a value once lost() reports a loss: the error `lost`, with the reason. If you see an expiry before
+  // the manager does, as after a pause, the error does not have the nodes' answers yet.
+  [[nodiscard]] std::optional<Error> why_lost() const;
 
   // Returns a stop token that fires when you release, detach or destroy the lease, on the thread that does
   // so. Use it to stop waiting for lost().

@@ -22,8 +22,10 @@
 
 #include <chrono>
 #include <functional>
+#include <initializer_list>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -109,12 +111,40 @@ class REDLOCK_API LockManager {
   // Calls fn(const Lease&) while it holds the lock, and then releases the lock as Lease::release() does. If
   // fn throws, the lock is released in the same way, and the exception propagates.
   //
-  // Value: what fn returned. Errors: those of acquire, and `lost` if the lease ended before fn returned.
-  // After `lost`, another client may have held the lock while fn was still running. fn has returned then, and
-  // may have committed its work. To keep its result, let it assign that to a variable that it captures.
+  // Returns an `expected` of what fn returned. Errors: those of acquire, and `lost` if the lease ended before
+  // fn returned. After `lost`, another client may have held the lock while fn was still running. fn has
+  // returned then, and may have committed its work. To keep its result, let it assign that to a variable that
+  // it captures.
   template <class Fn>
-  auto with_lock(std::string_view name, AcquireOptions options, Fn&& fn)
-      -> expected<std::invoke_result_t<Fn, const Lease&>, Error>;
+  auto with_lock(std::string_view name, AcquireOptions options, Fn&& fn) {
+    return run_under(acquire(name, std::move(options)), std::forward<Fn>(fn));
+  }
+  // The same for several locks, as with acquire_all(). Calls fn(const MultiLease&).
+  template <class Fn>
+  auto with_lock(const std::vector<std::string>& names, AcquireOptions options, Fn&& fn) {
+    return run_under(acquire_all(names, std::move(options)), std::forward<Fn>(fn));
+  }
+  // Without this overload, {"a", "b"} would also match the two iterators of a std::string_view.
+  template <class Fn>
+  auto with_lock(std::initializer_list<std::string_view> names, AcquireOptions options, Fn&& fn) {
+    return with_lock(std::vector<std::string>(names.begin(), names.end()), std::move(options),
+                     std::forward<Fn>(fn));
+  }
+
+  // Leader election. Waits for the lock, and calls `work` on this thread while it holds it. The stop token of
+  // `work` fires when the lease is lost or options.stop fires, and `work` should then return soon. Its
+  // callbacks must not block. After a loss, the call campaigns again. Like any stored token, this one fires
+  // late after a pause, so also check the lease's lost() before each write.
+  //
+  // The lock is released only after `work` has returned or thrown, and is extended until then. Do not destroy
+  // the manager earlier, since that releases all locks. An exception propagates. options.wait is ignored.
+  //
+  // Succeeds when options.stop has fired, or when `work` has returned by itself while the lease was valid.
+  // Errors: closed, wrong_thread, and `invalid` at the first attempt. Other failures are retried once a
+  // second, and appear in the log or on stderr.
+  [[nodiscard]] expected<void, Error> campaign(
+      std::string_view name, AcquireOptions options,
+      const std::function<void(const Lease&, std::stop_token)>& work);
 
   using AcquireCallback = std::function<void(expected<Lease, Error>)>;
   using AcquireAllCallback = std::function<void(expected<MultiLease, Error>)>;
@@ -146,6 +176,9 @@ class REDLOCK_API LockManager {
   static expected<Lease, Error> acquire_from(const std::shared_ptr<detail::ManagerCore>& core,
                                              std::string_view name, AcquireOptions&& options,
                                              const detail::LockMode& mode);
+  template <class Held, class Fn>
+  static auto run_under(expected<Held, Error> lease, Fn&& fn)
+      -> expected<std::invoke_result_t<Fn, const Held&>, Error>;
   expected<void, Error> start_acquire(std::string_view name, AcquireOptions&& options,
                                       const detail::LockMode& mode, AcquireCallback done);
   // Returns a function for Mutex, SharedMutex and Semaphore. Each call of it tries to acquire the lock. Its
@@ -156,28 +189,24 @@ class REDLOCK_API LockManager {
   std::shared_ptr<detail::ManagerCore> core_;
 };
 
-template <class Fn>
-auto LockManager::with_lock(std::string_view name, AcquireOptions options, Fn&& fn)
-    -> expected<std::invoke_result_t<Fn, const Lease&>, Error> {
-  using Value = std::invoke_result_t<Fn, const Lease&>;
-  auto lease = acquire(name, std::move(options));
+template <class Held, class Fn>
+auto LockManager::run_under(expected<Held, Error> lease, Fn&& fn)
+    -> expected<std::invoke_result_t<Fn, const Held&>, Error> {
+  using Value = std::invoke_result_t<Fn, const Held&>;
   if (!lease) return unexpected<Error>(std::move(lease.error()));
   struct Release {
-    Lease& held;
+    Held& held;
     ~Release() {
       if (held.valid_for().count() > 0) held.release();
     }
   } const at_exit{*lease};
-  const auto over = [&] {
-    return Error{ErrorCode::lost, "the lease ended before the work under it did", {}, {}};
-  };
   if constexpr (std::is_void_v<Value>) {
     std::forward<Fn>(fn)(std::as_const(*lease));
-    if (lease->valid_for().count() == 0) return unexpected<Error>(over());
+    if (auto why = lease->why_lost()) return unexpected<Error>(std::move(*why));
     return {};
   } else {
     Value value = std::forward<Fn>(fn)(std::as_const(*lease));
-    if (lease->valid_for().count() == 0) return unexpected<Error>(over());
+    if (auto why = lease->why_lost()) return unexpected<Error>(std::move(*why));
     return value;
   }
 }

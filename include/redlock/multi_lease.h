@@ -62,6 +62,7 @@ class REDLOCK_API MultiLease {
   [[nodiscard]] std::chrono::milliseconds valid_for() const { return lease_.valid_for(); }
   // Returns a stop token that fires when the first of the locks is lost; see Lease::lost().
   [[nodiscard]] std::stop_token lost() const { return lease_.lost(); }
+  [[nodiscard]] std::optional<Error> why_lost() const { return lease_.why_lost(); }
   [[nodiscard]] std::stop_token given_up() const { return lease_.given_up(); }
   // What each node answered about the first of the locks, names()[0], when the lease was granted.
   [[nodiscard]] const std::vector<NodeReport>& nodes() const { return lease_.nodes(); }

@@ -106,9 +106,10 @@ struct ClientOptions {
   std::size_t max_pending_calls = 100000;    // calls of this client that wait for any lock
 
   // Called for every log line, on the client's loop thread. It must neither block nor throw. Log lines never
-  // contain a password. Without this function, the client writes one kind of line to stderr, at most once a
-  // minute: why calls without a time limit wait although nobody holds the lock, such as a misspelled host. It
-  // also reports once that a thread waits for its own lock, and settings that can give a lock two holders.
+  // contain a password. Without this function, the client writes two kinds of line to stderr, each at most
+  // once a minute: why a lease was lost, and why calls without a time limit wait although nobody holds the
+  // lock, such as a misspelled host. It also reports once that a thread waits for its own lock, and settings
+  // that can give a lock two holders.
   std::function<void(LogLevel, std::string_view)> log{};
   // The least important lines that `log` gets. With `trace`, it gets one for each step of each lock, which
   // takes longer than the lock itself.

@@ -10,7 +10,8 @@
 //
 // Link the CMake target redlock::testing. Leases are granted, extended and ended as with real nodes that
 // answer at once. So a lease is valid for a little less than its ttl. Tokens and fencing tokens are
-// consecutive numbers, and Lease::nodes() is empty. It passes the same contract tests as every kind of node.
+// consecutive numbers, and Lease::nodes() and Error::nodes are empty. It passes the same contract tests as
+// every kind of node.
 //
 // Waiting:
 // - In a single-threaded process, a blocking call moves the clock until it gets its lock or times out, so it
@@ -77,6 +78,10 @@ class REDLOCK_API World {
   //   min_node_timeout. Only release_async() answers at once.
   // Calls that still wait at restore() succeed, and all releases take effect then.
   void hang();
+  // Quarantines the nodes for `duration`, as if they were new or had lost their data. They grant and extend
+  // no locks, but accept releases. Calls wait, or fail with `settling` and the remaining time. Mutex::lock()
+  // waits unless its patience is shorter than the default. restore() ends the quarantine early.
+  void quarantine(std::chrono::milliseconds duration = ClientOptions().max_ttl);
   void restore();
   // Deletes the keys of a lock, as FLUSHALL does. If a call waits for the lock, it gets the lock at once,
   // although the former holder still relies on it. The former holder's next extension then reports the loss.

@@ -13,6 +13,11 @@ bool Held::wants(const std::string& lock) const {
   return std::ranges::any_of(request.names(), [&](const LockName& one) { return one.str() == lock; });
 }
 
+Error Held::blame(std::size_t index, Error why) const {
+  if (!request.all.empty()) why.detail = core::detail_for_lock(name(index), why.detail);
+  return core::about(name(index), std::move(why));
+}
+
 std::size_t Model::waiting(const std::string& name) const {
   const Lock lock = enter();
   return count_waiters(name);
@@ -23,19 +28,30 @@ std::size_t Model::count_waiters(const std::string& name) const {
       waiters_, [&](const HeldPtr& waiter) { return !waiter->is_stall && waiter->wants(name); }));
 }
 
-void Model::cut_off(std::optional<ErrorCode> why, bool hangs) {
+void Model::cut_off(std::optional<ErrorCode> why, bool hangs, Millis quarantine) {
   Lock lock = enter();
-  const bool changes = cut_off_.has_value() != why.has_value();
-  cut_off_ = why;
-  for (const HeldPtr& call : waiters_)
-    if (changes && call->request.patient) set_deadline(*call);
-  if (std::exchange(hangs_, hangs) && !hangs) resume();
+  set_outage(why, hangs, quarantine);
   serve();
   await_callbacks(lock);
 }
 
+void Model::set_outage(std::optional<ErrorCode> why, bool hangs, Millis quarantine) {
+  const bool changes = cut_off_.has_value() != why.has_value();
+  cut_off_ = why;
+  quarantine_ends_ = quarantine > Millis{0} ? std::optional(now_ + quarantine) : std::nullopt;
+  for (const HeldPtr& call : waiters_)
+    if (changes && call->request.patient) set_deadline(*call);
+  if (std::exchange(hangs_, hangs) && !hangs) resume();
+}
+
+Error Model::outage(const Held& call) const {
+  Error error = error_of(cut_off_.value());
+  if (quarantine_ends_) error.time_left = std::chrono::ceil<Millis>(*quarantine_ends_ - now_);
+  return call.blame(0, std::move(error));
+}
+
 std::shared_ptr<SimulatedLease> Model::prepare(ManagerId id, const core::LockRequest& request,
-                                               std::function<void()> on_lost) {
+                                               std::function<void(Error)> on_lost) {
   return std::make_shared<Held>(id, request, std::move(on_lost));
 }
 
@@ -79,12 +95,14 @@ void Model::start(Held& call) {
   auto& silent_since = managers_[call.manager].silent_since;
   if (hangs_ && !silent_since && !is_held_locally(call)) silent_since = now_;
   if (hangs_ && once) return start_on_hung_nodes(call);
-  if (cut_off_ && (once || *cut_off_ == ErrorCode::denied)) return answer(call, error_of(*cut_off_));
+  if (cut_off_ && (once || (*cut_off_ == ErrorCode::denied && !call.request.retries)))
+    return answer(call, outage(call));
   if (call.request.adopted) return answer(call, adopt(call));
-  if (!cut_off_ && is_free(call) && !must_wait(call)) return answer(call, grant(call));
+  if (!cut_off_ && !busy_lock(call) && !must_wait(call)) return answer(call, grant(call));
   if (once) return answer(call, refusal(call, options.want_time_left));
-  if (count_waiters(call.name()) >= managers_[call.manager].max_waiters)
-    return answer(call, error_of(ErrorCode::overloaded));
+  if (call.request.all.empty() && count_waiters(call.name()) >= managers_[call.manager].max_waiters)
+    return answer(call, core::error(ErrorCode::overloaded,
+                                    "too many callers are waiting for this lock (max_waiters_per_name)"));
   set_deadline(call);
   waiters_.push_back(call.shared_from_this());
   changed_.notify_all();
@@ -96,7 +114,7 @@ void Model::start_on_hung_nodes(Held& call) {
   const Micros timeout =
       call.request.adopted ? core::wait_basis(core::ttl_of(options)) / 2 : core::try_timeout(options);
   if (is_held_locally(call)) return answer(call, refusal(call, false));
-  if (now_ - *managers_[call.manager].silent_since >= timeout) return answer(call, error_of(*cut_off_));
+  if (now_ - *managers_[call.manager].silent_since >= timeout) return answer(call, outage(call));
   call.deadline = {instant(), timeout};
   waiters_.push_back(call.shared_from_this());
   changed_.notify_all();
@@ -137,8 +155,9 @@ void Model::set_deadline(Held& call) const {
 
 void Model::expire(Held& call) {
   const bool nodes_fail = cut_off_ && !(hangs_ && is_held_locally(call));
-  if (!call.deadline.ends_call(nodes_fail, instant())) return;
-  answer(call, nodes_fail ? error_of(*cut_off_) : refusal(call, true));
+  const bool awaits_quarantine = quarantine_ends_ && call.deadline.has_default_timeout();
+  if (!call.deadline.ends_call(nodes_fail && !awaits_quarantine, instant())) return;
+  answer(call, nodes_fail ? outage(call) : refusal(call, true));
 }
 
 // A client knows without the nodes that one of its own callers has the lock.
@@ -190,7 +209,7 @@ void Model::serve() {
   std::set<std::string> blocked;
   for (auto next = waiters_.begin(); next != waiters_.end();) {
     const HeldPtr call = *next++;
-    if (!blocked.contains(call->name()) && is_free(*call)) {
+    if (!blocked.contains(call->name()) && !busy_lock(*call)) {
       answer(*call, grant(*call));
     } else if (call->request.names().size() == 1) {
       blocked.insert(call->name());

@@ -42,7 +42,7 @@ bool Model::has_all_keys(const Held& lease) const {
 
 // A released lock stays taken for its minimum hold, a lost one does not.
 void Model::remove_keys(const Held& lease) {
-  if (cut_off_) return;
+  if (is_unreachable()) return;
   if (lease.valid_until <= now_ || lease.keep_until <= now_) return erase_keys(lease);
   for (std::size_t i = 0; i < lease.tokens.size(); ++i)
     if (Key* key = find_key(lease, i)) key->expires = lease.keep_until;
@@ -67,11 +67,11 @@ bool Model::fits(const std::string& name, core::Share share) const {
          });
 }
 
-// Whether another client has taken the place of a key that the nodes forgot.
-bool Model::is_taken(const Held& lease) const {
+// Finds a lock whose key the nodes forgot, and which another client has taken.
+std::optional<std::size_t> Model::taken_lock(const Held& lease) const {
   for (std::size_t i = 0; i < lease.tokens.size(); ++i)
-    if (!has_key(lease, i) && !fits(lease.name(i), lease.share)) return true;
-  return false;
+    if (!has_key(lease, i) && !fits(lease.name(i), lease.share)) return i;
+  return std::nullopt;
 }
 
 // ---- room for a call
@@ -88,10 +88,10 @@ std::optional<core::Share> Model::free_share(const std::string& name, core::Shar
   return std::nullopt;
 }
 
-bool Model::is_free(const Held& call) const {
-  return std::ranges::all_of(call.request.names(), [&](const LockName& name) {
-    return free_share(name.str(), call.request.sharing).has_value();
-  });
+std::optional<std::size_t> Model::busy_lock(const Held& call) const {
+  for (std::size_t i = 0; i < call.request.names().size(); ++i)
+    if (!free_share(call.name(i), call.request.sharing)) return i;
+  return std::nullopt;
 }
 
 // Returns whether a new call must wait because of earlier waiting calls, even if its own share is free. A
@@ -108,8 +108,9 @@ bool Model::must_wait(const Held& call) const {
 // Makes the error `contended`. With `with_time`, it has the time until the last holder's key expires or, for
 // a permit, the first holder's.
 Error Model::refusal(const Held& call, bool with_time) const {
-  Error error = error_of(ErrorCode::contended);
-  const auto keys = keys_.find(call.name());
+  const std::size_t busy = busy_lock(call).value_or(0);
+  Error error = call.blame(busy, core::error(ErrorCode::contended));
+  const auto keys = keys_.find(call.name(busy));
   if (!with_time || keys == keys_.end()) return error;
   const auto [first, last] =
       std::minmax_element(keys->second.begin(), keys->second.end(),

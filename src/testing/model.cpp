@@ -45,7 +45,7 @@ void Model::move_to(Micros target, Lock& lock) {
 }
 
 std::optional<Micros> Model::next_event() const {
-  std::optional<Micros> first;
+  std::optional<Micros> first = quarantine_ends_;
   for (const HeldPtr& lease : held_) {
     keep_earliest(first, lease->valid_until);
     if (will_be_extended(*lease)) keep_earliest(first, lease->extend_at);
@@ -58,7 +58,7 @@ std::optional<Micros> Model::next_event() const {
 
 // Like next_event(), but skips routine extensions, which go on for ever and end no wait.
 std::optional<Micros> Model::next_change() const {
-  std::optional<Micros> first;
+  std::optional<Micros> first = quarantine_ends_;
   std::set<std::pair<std::uint64_t, std::uint64_t>> extended;  // tokens
   for (const HeldPtr& lease : held_) {
     if (cut_off_ || !will_be_extended(*lease) || lease->valid_until <= lease->extend_at) {
@@ -79,6 +79,7 @@ std::optional<Micros> Model::next_change() const {
 // Handles all events that are due now. Leases come first: a holder must learn that it lost the lock before
 // another client gets it.
 void Model::due(Lock& lock) {
+  if (quarantine_ends_ && *quarantine_ends_ <= now_) set_outage(std::nullopt, false, Millis{0});
   const auto leases = held_;
   for (const HeldPtr& lease : leases) {
     if (!lease->live) continue;
@@ -88,7 +89,7 @@ void Model::due(Lock& lock) {
     } else if (options.watchdog && lease->extend_at <= now_) {
       if (cut_off_) {
         lease->extend_at = now_ + std::max(Micros{core::ttl_of(options)} / 20, Micros{5000});
-      } else if (is_taken(*lease)) {
+      } else if (taken_lock(*lease)) {
         lose(*lease, lock);
       } else {
         confirm(*lease, core::ttl_of(options));
@@ -144,12 +145,28 @@ void Model::end_lease(Held& lease) {
 void Model::lose(Held& lease, Lock& lock) {
   const HeldPtr alive = lease.shared_from_this();  // the holder's callback may destroy the Lease
   end_lease(lease);
+  lease.loss = why_lost(lease);
   const bool is_early = lease.valid_until > now_ && !managers_[lease.manager].closed;
   lease.keeps_keys = is_early;
   lease.valid_until = std::min(lease.valid_until, now_);
   tell_holder(lease, lock);
   if (!is_early) remove_keys(lease);
   serve();
+}
+
+Error Model::why_lost(const Held& lease) const {
+  const auto taken = taken_lock(lease);
+  std::string why;  // LeaseRecord explains a plain expiry
+  if (managers_[lease.manager].closed) {
+    why = "its client was destroyed";
+  } else if (taken) {
+    why = "the nodes forgot its key, and another client has the lock";
+  } else if (lease.valid_until == lease.hold_ends) {
+    why = "it reached its maximum hold time (max_hold)";
+  } else if (cut_off_ && lease.request.options.watchdog) {
+    why = "it could not be extended (" + std::string(to_string(*cut_off_)) + ", simulated by the test)";
+  }
+  return lease.blame(taken.value_or(0), core::error(ErrorCode::lost, std::move(why)));
 }
 
 Millis Model::valid_for(const SimulatedLease& granted) const {
@@ -167,12 +184,12 @@ std::optional<Error> Model::extend(SimulatedLease& granted, std::optional<Millis
   const Millis wanted = ttl.value_or(own);
   const Micros timeout = std::min(core::wait_basis(std::max(wanted, own)) / 2, wanted - core::drift(wanted));
   if (lease.live) stall(lease, std::min(timeout, lease.valid_until - now_), lock);
-  if (!lease.live) return error_of(ErrorCode::lost);
-  if (cut_off_) return error_of(*cut_off_);
-  if (is_taken(lease)) {
+  if (!lease.live) return lease.loss;
+  if (cut_off_) return outage(lease);
+  if (taken_lock(lease)) {
     lose(lease, lock);
     await_callbacks(lock);
-    return error_of(ErrorCode::lost);
+    return lease.loss;
   }
   confirm(lease, ttl.value_or(core::ttl_of(lease.request.options)));
   return std::nullopt;
@@ -192,7 +209,7 @@ Released Model::release(SimulatedLease& granted, bool at_once, Micros timeout) {
   const bool had_keys = has_all_keys(lease);
   if (hangs_) late_releases_.push_back(lease.shared_from_this());
   stall(lease, std::min(timeout, core::wait_basis(core::ttl_of(lease.request.options)) / 4), lock);
-  if (cut_off_) return Released::unknown;
+  if (is_unreachable()) return Released::unknown;
   remove_keys(lease);
   serve();
   await_callbacks(lock);

@@ -43,11 +43,13 @@ using redlock::detail::Simulation;
 
 // A call for one or several locks, and then its lease.
 struct Held : SimulatedLease, std::enable_shared_from_this<Held> {
-  Held(Simulation::ManagerId owner, core::LockRequest wanted, std::function<void()> lost)
+  Held(Simulation::ManagerId owner, core::LockRequest wanted, std::function<void(Error)> lost)
       : manager(owner), request(std::move(wanted)), on_lost(std::move(lost)) {}
 
   [[nodiscard]] const std::string& name(std::size_t index = 0) const { return request.names()[index].str(); }
   [[nodiscard]] bool wants(const std::string& lock) const;
+  // Names the lock `index` as the cause of an error.
+  [[nodiscard]] Error blame(std::size_t index, Error why) const;
   [[nodiscard]] bool waits_for_holders() const {
     return request.options.wait != Millis{0} && !request.adopted;
   }
@@ -57,7 +59,7 @@ struct Held : SimulatedLease, std::enable_shared_from_this<Held> {
 
   const Simulation::ManagerId manager;
   const core::LockRequest request;
-  const std::function<void()> on_lost;
+  const std::function<void(Error)> on_lost;
 
   // ---- the call
   Simulation::AcquireCallback done;  // empty if a thread blocks instead
@@ -69,7 +71,8 @@ struct Held : SimulatedLease, std::enable_shared_from_this<Held> {
   std::optional<Error> error;
 
   // ---- the lease
-  bool live = false;        // until it is released, detached or lost
+  bool live = false;  // until it is released, detached or lost
+  Error loss = core::error(ErrorCode::lost);
   bool keeps_keys = false;  // it was lost before its end, and is not released yet
   core::Share share = core::Share::whole;
   Micros valid_until{0};
@@ -85,7 +88,7 @@ class Model final : public Simulation, public std::enable_shared_from_this<Model
   void advance(Millis by);
   [[nodiscard]] Millis now() const;
   void ignore_other_threads();
-  void cut_off(std::optional<ErrorCode> why, bool hangs = false);
+  void cut_off(std::optional<ErrorCode> why, bool hangs = false, Millis quarantine = Millis{0});
   void forget(const std::string& name);
   [[nodiscard]] std::optional<Token> owner(const std::string& name) const;
   [[nodiscard]] std::size_t waiting(const std::string& name) const;
@@ -96,7 +99,7 @@ class Model final : public Simulation, public std::enable_shared_from_this<Model
   bool post(ManagerId id, std::function<void()> callback) override;
   [[nodiscard]] bool in_callback() const override;
   std::shared_ptr<SimulatedLease> prepare(ManagerId id, const core::LockRequest& request,
-                                          std::function<void()> on_lost) override;
+                                          std::function<void(Error)> on_lost) override;
   std::optional<Error> acquire(SimulatedLease& prepared) override;
   bool acquire_async(SimulatedLease& prepared, AcquireCallback done) override;
   void cancel(SimulatedLease& prepared) override;
@@ -122,6 +125,7 @@ class Model final : public Simulation, public std::enable_shared_from_this<Model
   using Lock = std::unique_lock<std::mutex>;
 
   [[nodiscard]] core::Instant instant() const { return {now_, now_}; }
+  [[nodiscard]] bool is_unreachable() const { return cut_off_ && !quarantine_ends_; }
   // Locks the mutex, and notes that the test is active.
   [[nodiscard]] Lock enter() const;
 
@@ -134,8 +138,11 @@ class Model final : public Simulation, public std::enable_shared_from_this<Model
   bool confirm(Held& lease, Millis ttl);
   void end_lease(Held& lease);
   void lose(Held& lease, Lock& lock);
+  [[nodiscard]] Error why_lost(const Held& lease) const;
 
   // ---- calls.cpp
+  void set_outage(std::optional<ErrorCode> why, bool hangs, Millis quarantine);
+  [[nodiscard]] Error outage(const Held& call) const;
   void start(Held& call);
   std::optional<Error> grant(Held& call);
   std::optional<Error> adopt(Held& call);
@@ -156,9 +163,9 @@ class Model final : public Simulation, public std::enable_shared_from_this<Model
   void remove_keys(const Held& lease);
   void erase_keys(const Held& lease);
   [[nodiscard]] bool fits(const std::string& name, core::Share share) const;
-  [[nodiscard]] bool is_taken(const Held& lease) const;
+  [[nodiscard]] std::optional<std::size_t> taken_lock(const Held& lease) const;
   [[nodiscard]] std::optional<core::Share> free_share(const std::string& name, core::Sharing sharing) const;
-  [[nodiscard]] bool is_free(const Held& call) const;
+  [[nodiscard]] std::optional<std::size_t> busy_lock(const Held& call) const;
   [[nodiscard]] bool must_wait(const Held& call) const;
   [[nodiscard]] Error refusal(const Held& call, bool with_time) const;
 
@@ -177,8 +184,9 @@ class Model final : public Simulation, public std::enable_shared_from_this<Model
   std::condition_variable changed_;
   Micros now_{0};
   std::optional<ErrorCode> cut_off_;
-  bool hangs_ = false;                  // only with `cut_off_`
-  std::vector<HeldPtr> late_releases_;  // which the nodes execute when they stop hanging
+  bool hangs_ = false;                     // only with `cut_off_`
+  std::optional<Micros> quarantine_ends_;  // likewise
+  std::vector<HeldPtr> late_releases_;     // which the nodes execute when they stop hanging
   std::uint64_t tokens_ = 0;
   std::deque<Manager> managers_;                  // by ManagerId
   std::map<std::string, std::vector<Key>> keys_;  // for each lock that is held, who holds it

@@ -137,7 +137,7 @@ void Model::await_callbacks(Lock& lock) {
 void Model::tell_holder(const Held& lease, Lock& lock) {
   lock.unlock();
   ++callbacks_running;
-  lease.on_lost();
+  lease.on_lost(lease.loss);
   --callbacks_running;
   lock.lock();
 }

@@ -33,6 +33,10 @@ void World::hang() {
   model_->cut_off(ErrorCode::too_slow, true);
 }
 
+void World::quarantine(std::chrono::milliseconds duration) {
+  model_->cut_off(duration.count() > 0 ? std::optional(ErrorCode::settling) : std::nullopt, false, duration);
+}
+
 void World::restore() {
   model_->cut_off(std::nullopt);
 }

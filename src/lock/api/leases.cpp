@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "lock/core/base/failure.h"
+#include "lock/os/descriptors.h"
 
 namespace redlock::detail {
 
@@ -39,6 +40,30 @@ std::stop_token LeaseRecord::lost_token(std::chrono::milliseconds valid_for, boo
   return expired.get_token();
 }
 
+void LeaseRecord::set_loss(Error&& why) {
+  const std::lock_guard lock(mutex_);
+  loss = std::make_unique<const Error>(std::move(why));
+}
+
+Error LeaseRecord::why_lost(bool in_own_process) const {
+  Error why = core::error(ErrorCode::lost);
+  if (!in_own_process) {
+    why.detail = "it belongs to the parent process";
+  } else if (const std::lock_guard lock(mutex_); loss) {
+    why = *loss;
+  } else if (over_) {
+    why.detail = "its client was destroyed";
+  }
+  const bool has_reason =
+      (!why.detail.empty() && why.detail != core::detail_for_lock(why.lock)) ||
+      std::ranges::any_of(why.nodes, [](const NodeReport& node) { return node.cause != Cause::none; });
+  if (!has_reason)
+    why.detail =
+        "it expired without being extended, as happens if the process is paused, the nodes are slow or the "
+        "watchdog is off";
+  return core::about(name.str(), std::move(why));
+}
+
 void HeldLeases::add(LeaseRecord& lease, client::Granted&& grant) {
   lease.grant = std::move(grant);
   lease.lost = std::stop_source();
@@ -68,6 +93,17 @@ void HeldLeases::end(LeaseRecord& lease) {
   remove(lease);
   const std::lock_guard lock(lease.mutex_);
   lease.over_ = true;
+}
+
+// With a log function, the client logs every loss.
+void HeldLeases::lose(LeaseRecord& lease, Error&& why) {
+  lease.set_loss(std::move(why));
+  end(lease);
+  const core::Instant now = os::read_clocks();
+  if (has_log_ || lease.given_up || !core::passed(next_report_, now)) return;
+  next_report_ = now + core::Millis{60000};
+  os::print_in_background("redlock: " + lease.why_lost(true).message() +
+                          "; without a log function, at most one loss per minute is reported\n");
 }
 
 void HeldLeases::close() {

@@ -62,6 +62,8 @@ class LeaseRecord : public ListItem<LeaseRecord> {
   // The token for a holder that has just read `valid_for`. After a pause, the loop has yet to signal `lost`.
   // In the last millisecond of the lease, this waits for that millisecond to pass.
   [[nodiscard]] std::stop_token lost_token(std::chrono::milliseconds valid_for, bool has_loop) const;
+  // For a lease that is over.
+  [[nodiscard]] Error why_lost(bool in_own_process) const;
   // Call this before the holder gets any token. From now on, the lease does not pass to another caller.
   [[nodiscard]] Token reveal_token() const {
     revealed_.store(true, std::memory_order_relaxed);
@@ -83,7 +85,8 @@ class LeaseRecord : public ListItem<LeaseRecord> {
 
   // ---- only for the thread that runs the loop
   client::CallId call;
-  std::optional<Error> loss;  // why the lease was lost
+  std::unique_ptr<const Error> loss;  // as the client reported it; others may read it under the mutex
+  void set_loss(Error&& why);
 
  private:
   friend class HeldLeases;
@@ -105,6 +108,8 @@ class LeaseRecord : public ListItem<LeaseRecord> {
 // it.
 class HeldLeases {
  public:
+  explicit HeldLeases(const ClientOptions& options) : has_log_(static_cast<bool>(options.log)) {}
+
   // Returns the events to pass to Client::acquire(). After a loss, `on_lost` must see to
   // LeaseRecord::tell_holder().
   template <class Lease, class OnLost>
@@ -114,8 +119,7 @@ class HeldLeases {
     // `keys` owns the record. Without a copy of that pointer, this function needs no allocation.
     events.extended = [&record = *lease](core::Instant until) { static_cast<void>(extend(record, until)); };
     events.lost = [this, lease, on_lost](Error why) {
-      lease->loss = std::move(why);
-      end(*lease);
+      lose(*lease, std::move(why));
       on_lost(lease);
     };
     return events;
@@ -135,7 +139,10 @@ class HeldLeases {
 
  private:
   void end(LeaseRecord& lease);
+  void lose(LeaseRecord& lease, Error&& why);
 
+  const bool has_log_;
+  core::Instant next_report_;  // of a loss on stderr
   LinkedList<LeaseRecord> list_;
   bool closed_ = false;
 };

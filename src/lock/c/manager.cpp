@@ -81,6 +81,7 @@ void Manager::abandon() {
   is_abandoning_ = true;
   for (auto& [number, entry] : locks_) {
     if (!entry.lease) continue;
+    entry.on_loss.reset();  // it reads the lease
     std::visit([](auto& lease) { static_cast<void>(lease.detach()); }, *entry.lease);
     has_abandoned_locks_ = true;
   }
@@ -137,8 +138,10 @@ void Manager::on_answer(redlock_lock lock, expected<Held, Error> result, EventQu
   entry.lease = std::move(*result);
   receiver.push(std::move(granted));
   if (!entry.has_events) return;
-  entry.on_loss.emplace(lost, [this, lock, tag = entry.tag] {
-    events_.push(event_of(REDLOCK_EVENT_LOST, lock, tag, REDLOCK_LOST));
+  entry.on_loss.emplace(lost, [this, lock, tag = entry.tag, &held = std::get<Held>(*entry.lease)] {
+    Event loss = event_of(REDLOCK_EVENT_LOST, lock, tag, REDLOCK_LOST);
+    if (const auto why = held.why_lost()) loss.text = why->message();
+    events_.push(std::move(loss));
   });
 }
 

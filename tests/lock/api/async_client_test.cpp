@@ -272,6 +272,7 @@ TEST_F(AsyncClientTest, EndingTheClientFailsWaitingCallsAndEndsLeases) {
   held.in_call = waits.in_call = begun.in_call = false;
   EXPECT_TRUE(lost.stop_requested());
   EXPECT_EQ(held.lease->valid_for(), 0ms);
+  EXPECT_NE(held.lease->why_lost().value().detail.find("destroyed"), std::string::npos);
   const Error why = held.lease->extend({}, [](const auto&) { FAIL(); }).error();
   EXPECT_EQ(why.code, ErrorCode::closed);
   const Error refused = held.lease->release([](Released) { FAIL(); }).error();
@@ -280,6 +281,7 @@ TEST_F(AsyncClientTest, EndingTheClientFailsWaitingCallsAndEndsLeases) {
   loop_.drain();
   EXPECT_EQ(waits.count, 1);
   EXPECT_EQ(waits.error->code, ErrorCode::closed);
+  EXPECT_EQ(waits.error->lock, "a");
   EXPECT_EQ(begun.count, 1);
   EXPECT_TRUE(begun.lease || begun.error->code == ErrorCode::closed);
   EXPECT_EQ(extensions, 1);

@@ -15,6 +15,8 @@
 
 #include "redlock/lock_manager.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 #include "tests/support/timed.h"
 
 namespace redlock::test {
@@ -109,6 +111,54 @@ TEST_F(LeaseLostTest, TheWatchdogFindsTheLossToo) {
   ASSERT_TRUE(eventually([] { return copies("a") == 5; }));
   for (int i = 0; i < 3; ++i) servers()[i].command({"SET", "lock:a", "another", "PX", "30000"});
   EXPECT_TRUE(eventually([&] { return lease->lost().stop_requested(); }));
+}
+
+// A suite of its own, so that no line of an earlier test is still being written.
+using LossReportTest = LeaseLostTest;
+
+TEST_F(LossReportTest, TheReasonGoesToTheHolderAndOnceToStderrIfThereIsNoLog) {
+  leaves_keys();
+  ClientOptions with_log = options();
+  with_log.log = [](LogLevel, std::string_view) {};
+  auto logging = manager(with_log);
+  auto silent = manager();
+  const auto lose = [](LockManager& locks, const std::string& name) {
+    auto lease = locks.acquire(name, {.ttl = 30s}).value();
+    EXPECT_FALSE(lease.why_lost());
+    for (int i = 0; i < 5; ++i) servers()[i].command({"SET", "lock:" + name, "another"});
+    EXPECT_FALSE(lease.extend());
+    EXPECT_TRUE(eventually([&] { return lease.why_lost().has_value(); }));
+    EXPECT_TRUE(mentions(lease.why_lost().value_or(Error{}).message(), {name, "another token"}));
+  };
+  ::testing::internal::CaptureStderr();  // into a file
+  lose(logging, "logged");
+  lose(silent, "earlier");
+  EXPECT_TRUE(eventually([] { return lseek(STDERR_FILENO, 0, SEEK_CUR) > 0; }));
+  lose(silent, "later");
+  const std::string printed = ::testing::internal::GetCapturedStderr();
+  EXPECT_TRUE(mentions(printed, {"earlier", "another token"}));
+  EXPECT_EQ(std::ranges::count(printed, '\n'), 1) << printed;
+}
+
+TEST_F(LeaseLostTest, ACampaignRetriesAFailedCall) {
+  std::atomic<int> refusals = 0;
+  ClientOptions limited = options();
+  limited.max_pending_calls = 1;
+  limited.log_level = LogLevel::trace;
+  limited.log = [&](LogLevel, std::string_view line) {
+    refusals += has_substr(line, "max_pending_calls") ? 1 : 0;
+  };
+  auto locks = manager(limited);
+  auto leader = locks.acquire("a").value();
+  ASSERT_TRUE(locks.acquire_async("a", {}, [](auto) {}));
+  const std::jthread hands_over([&] {
+    EXPECT_TRUE(eventually([&] { return refusals >= 2; }));
+    leader.release();
+  });
+  int terms = 0;
+  EXPECT_TRUE(locks.campaign("a", {}, [&](const auto&...) { ++terms; }));
+  EXPECT_EQ(terms, 1);
+  leaves_keys();  // of the wait queue
 }
 
 TEST_F(LeaseLostTimed, MissingKeysAreSetAgain) {

@@ -54,6 +54,7 @@ TEST_F(MultiLeaseTest, TakesAllLocksOrNone) {
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::contended);
   EXPECT_EQ(refused.error().detail, "'b'");
+  EXPECT_EQ(refused.error().lock, "b");
   EXPECT_TRUE(eventually([] { return copies("a") == 0; }));
   const auto earlier = *b->fencing_token();
   std::jthread release([&] { b->release(); });

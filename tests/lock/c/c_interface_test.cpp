@@ -136,6 +136,7 @@ TEST_F(CInterface, ALossIsAnEventAndStillNeedsARelease) {
   const redlock_event held = acquire(ours, {"a"}, with([](auto& options) { options.max_hold_ms = 300; }));
   const redlock_event lost = next(ours);
   EXPECT_EQ(std::pair(lost.kind, lost.lock), std::pair(std::int32_t{REDLOCK_EVENT_LOST}, held.lock));
+  EXPECT_THAT(redlock_message(), HasSubstr("'a'"));
   std::int64_t left = 1;
   EXPECT_EQ(redlock_valid_for(ours, held.lock, &left), REDLOCK_OK);
   EXPECT_EQ(left, 0);

@@ -86,6 +86,11 @@ std::stop_token AsyncLease::lost() const {
   return state_ ? state_->lost_token(valid_for(), !state_->core->closing()) : std::stop_token{};
 }
 
+std::optional<Error> AsyncLease::why_lost() const {
+  if (!lost().stop_requested()) return std::nullopt;
+  return state_->why_lost(state_->core->in_own_process());
+}
+
 expected<void, Error> AsyncLease::extend(std::optional<std::chrono::milliseconds> ttl, ExtendCallback done) {
   if (!state_) return detail::empty_lease();
   return state_->core->extend(state_, ttl, std::move(done));

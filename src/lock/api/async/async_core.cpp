@@ -29,7 +29,7 @@ struct AsyncCore::Waiting final : client::Ticket {
     return core.leases_.events_for(lease, [](const auto& lost) { lost->tell_holder(); });
   }
   void answer(std::unique_ptr<Ticket> /*self*/, expected<client::Granted, Error>&& result) override {
-    if (!result) return done(unexpected<Error>(std::move(result.error())));
+    if (!result) return done(unexpected<Error>(core::about(lock_name().text, std::move(result.error()))));
     core.leases_.add(*lease, std::move(*result));
     done(make_lease(std::move(lease)));
   }
@@ -42,7 +42,8 @@ struct AsyncCore::Waiting final : client::Ticket {
 AsyncCore::AsyncCore(uv_loop_t* loop, ClientOptions options, net::Configuration configuration)
     : process_(os::process_id()),
       options_(options::with_default_ttl(std::move(options))),
-      host_(loop, std::move(configuration)) {}
+      host_(loop, std::move(configuration)),
+      leases_(options_) {}
 
 std::shared_ptr<AsyncCore> AsyncCore::start(uv_loop_t* loop, ClientOptions options,
                                             net::Configuration configuration) {
@@ -82,7 +83,7 @@ expected<AsyncCall, Error> AsyncCore::begin(core::LockRequest&& request, AsyncCl
       std::make_unique<Waiting>(std::move(request), *this, std::move(done));
   client::Ticket& ticket = *owned;
   auto call = host_.client().submit(owned);
-  if (!call) return unexpected<Error>(std::move(call.error()));
+  if (!call) return unexpected<Error>(core::about(ticket.lock_name().text, std::move(call.error())));
   const AsyncCall id{call->slot, call->generation};
   ticket.on_stop([this, id] { cancel(id); });
   return id;

@@ -36,7 +36,8 @@ class AsyncCore : public std::enable_shared_from_this<AsyncCore> {
 
   [[nodiscard]] const ClientOptions& options() const { return options_; }
   // Also true in a child after fork: the child must not use its copy of the parent's client.
-  [[nodiscard]] bool closing() const { return leases_.is_closed() || os::process_id() != process_; }
+  [[nodiscard]] bool closing() const { return leases_.is_closed() || !in_own_process(); }
+  [[nodiscard]] bool in_own_process() const { return os::process_id() == process_; }
 
   expected<AsyncCall, Error> acquire(std::string_view name, AcquireOptions&& options, const LockMode& mode,
                                      AsyncClient::AcquireCallback done);

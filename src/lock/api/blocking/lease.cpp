@@ -75,6 +75,11 @@ std::stop_token Lease::lost() const {
   return state_ ? state_->lost_token(valid_for(), state_->core->in_own_process()) : std::stop_token{};
 }
 
+std::optional<Error> Lease::why_lost() const {
+  if (valid_for().count() > 0 || !lost().stop_requested()) return std::nullopt;
+  return state_->why_lost(state_->core->in_own_process());
+}
+
 std::stop_token Lease::given_up() const {
   if (!state_) return {};
   if (!state_->on_give_up.stop_possible()) state_->on_give_up = std::stop_source();

@@ -26,9 +26,8 @@ expected<std::shared_ptr<detail::LeaseState>, Error> await_lease(
   request->may_be_reentrant = latest.name_hash == name_hash;
   call.request = &*request;
   call.command.lease = lease;
-  if (auto refused = lease->core->ask(call, request->options.stop))
-    return unexpected<Error>(std::move(*refused));
-  if (call.error) return unexpected<Error>(std::move(*call.error));
+  if (auto refused = lease->core->ask(call, request->options.stop)) call.error = std::move(refused);
+  if (call.error) return unexpected<Error>(core::about(lease->name.str(), std::move(*call.error)));
   latest = {lease.get(), name_hash};
   return lease;
 }

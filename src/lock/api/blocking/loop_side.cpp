@@ -48,7 +48,8 @@ LoopSide::LoopSide(std::unique_ptr<net::Engine> engine, LoopCore& manager)
       client_(engine_->host().client()),
       manager_(manager),
       lends_(can_lend(manager.options())),
-      warnings_(warnings(manager.options())) {}
+      warnings_(warnings(manager.options())),
+      leases_(manager.options()) {}
 
 LoopSide::~LoopSide() {
   manager_.has_commands_.unwatch();

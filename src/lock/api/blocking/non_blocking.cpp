@@ -23,7 +23,7 @@ struct PendingAcquire final : detail::QueuedAcquire {
   static void operator delete(void* block) { pool.deallocate(block); }
 
   void finish(std::optional<Error>&& error) noexcept override {
-    error ? done(unexpected<Error>(std::move(*error))) : done(make(lease));
+    error ? done(unexpected<Error>(core::about(lock_name().text, std::move(*error)))) : done(make(lease));
   }
 
   static inline constinit detail::BlockPool pool;

@@ -78,8 +78,11 @@ class SimulatedCore final : public ManagerCore {
  private:
   SimulatedLease& prepare(const std::shared_ptr<LeaseState>& lease, const core::LockRequest& request) {
     lease->lost = std::stop_source();
-    lease->simulated = simulation_->prepare(id_, request, [weak = std::weak_ptr(lease)] {
-      if (const auto lost = weak.lock()) lost->tell_holder();
+    lease->simulated = simulation_->prepare(id_, request, [weak = std::weak_ptr(lease)](Error why) {
+      const auto lost = weak.lock();
+      if (!lost) return;
+      lost->set_loss(std::move(why));
+      lost->tell_holder();
     });
     return *lease->simulated;
   }

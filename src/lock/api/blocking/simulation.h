@@ -50,7 +50,7 @@ class Simulation {
   // ---- calls
   // Creates a call without starting it. The caller watches request.options.stop, and calls cancel().
   virtual std::shared_ptr<SimulatedLease> prepare(ManagerId manager, const core::LockRequest& request,
-                                                  std::function<void()> on_lost) = 0;
+                                                  std::function<void(Error)> on_lost) = 0;
   virtual std::optional<Error> acquire(SimulatedLease& call) = 0;
   // The result and the thread of `done` are as for post().
   virtual bool acquire_async(SimulatedLease& call, AcquireCallback done) = 0;

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "lock/core/api/lock_request.h"
 #include "lock/core/base/duration_text.h"
 #include "redlock/name.h"
 
@@ -307,7 +308,8 @@ std::string all_answers(const std::vector<NodeReport>& nodes) {
 }  // namespace
 
 std::string Error::message() const {
-  std::string line(headline(*this));
+  const bool adds_lock = !lock.empty() && !detail.starts_with(core::detail_for_lock(lock));
+  std::string line = (adds_lock ? core::detail_for_lock(lock) + ": " : "") + std::string(headline(*this));
   if (time_left) {
     line += for_another(*time_left);
     if (code == ErrorCode::contended && *time_left <= kMaxExactTime) line += " at most, unless extended";

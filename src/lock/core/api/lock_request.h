@@ -32,6 +32,7 @@ struct LockMode {
   bool shared = false;
   std::optional<int> permits{};
   bool patient = false;  // see LockRequest
+  bool retries = false;  // likewise
 };
 
 }  // namespace redlock::detail
@@ -56,6 +57,7 @@ struct LockRequest {
   std::optional<Instant> called_at{};  // if the call has waited for the event loop; deadlines count from then
   bool may_be_reentrant = false;       // its thread has acquired this lock, and has not released it itself
   bool is_excess = false;  // max_pending_calls were pending when it began to wait for the event loop
+  bool retries = false;    // the caller would repeat a denied call, so simulated nodes let it wait instead
   // Only for one lock. Unless it is 0, it replaces the first 32 bits of the call's tokens.
   std::uint32_t token_prefix = 0;
 
@@ -120,12 +122,18 @@ inline expected<LockRequest, Error> make_request(std::string_view name, AcquireO
     options.wait.reset();
   }
   adapt_options(options, client);
-  if (auto error = validate(options, client)) return unexpected<Error>(std::move(*error));
+  const auto refused = [name](Error&& why) { return unexpected<Error>(about(name, std::move(why))); };
+  if (auto error = validate(options, client)) return refused(std::move(*error));
   auto sharing = sharing_of(mode.shared, mode.permits);
-  if (!sharing) return unexpected<Error>(std::move(sharing.error()));
+  if (!sharing) return refused(std::move(sharing.error()));
   if (options.stop.stop_requested())
-    return failure(ErrorCode::cancelled, "a stop was requested before the call started");
-  return LockRequest{std::move(*lock_name), std::move(options), *sharing, mode.patient, adopted};
+    return refused(error(ErrorCode::cancelled, "a stop was requested before the call started"));
+  return LockRequest{.name = std::move(*lock_name),
+                     .options = std::move(options),
+                     .sharing = *sharing,
+                     .patient = mode.patient,
+                     .adopted = adopted,
+                     .retries = mode.retries};
 }
 
 // The same for a list of names. If only one distinct name remains, the result is an ordinary request for one
