@@ -15,6 +15,12 @@ foreach(database IN LISTS redlock_drivers)
   target_link_libraries(bench_redlock PRIVATE redlock::${database} PkgConfig::redlock_${redlock_${database}_client})
 endforeach()
 
+add_executable(bench_growth growth.cpp)
+target_link_libraries(bench_growth PRIVATE redlock::redlock redlock_flags)
+if(TARGET redlock_shared)
+  add_dependencies(bench_growth redlock_shared) # for the .NET driver
+endif()
+
 add_executable(bench_delay_proxy delay_proxy.cpp)
 target_link_libraries(bench_delay_proxy PRIVATE redlock_external::libuv redlock_flags)
 
@@ -29,7 +35,7 @@ if(benchmark_FOUND)
   target_link_libraries(bench_latency PRIVATE bench_common redlock::redlock benchmark::benchmark)
 
   add_custom_target(benchmarks)
-  add_dependencies(benchmarks bench_redlock bench_delay_proxy bench_core bench_latency redlock_program)
+  add_dependencies(benchmarks bench_redlock bench_growth bench_delay_proxy bench_core bench_latency redlock_program)
 else()
   message(STATUS "bench_core and bench_latency are left out: Google Benchmark is missing (scripts/setup bench)")
 endif()
@@ -39,7 +45,7 @@ if(REDLOCK_BUILD_TESTS AND benchmark_FOUND AND NOT REDLOCK_SANITIZE)
   foreach(part tests/test_figures tests/test_processes tests/test_run report/tests/test_make report/tests/test_browser)
     string(REGEX REPLACE ".*test_" "bench_" name "${part}")
     redlock_python_test(${name} GROUP tools DEBIAN FILE ${part}.py
-      NEEDS bench_redlock bench_delay_proxy bench_core bench_latency redlock_program
+      NEEDS bench_redlock bench_growth bench_delay_proxy bench_core bench_latency redlock_program
       ENVIRONMENT "BENCH_BUILD=${PROJECT_BINARY_DIR}")
   endforeach()
 endif()

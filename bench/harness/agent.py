@@ -9,7 +9,7 @@ from shared.processes import Process, output
 
 from .clients import Peer, by_turns, ready, settle, summary
 from .cpu import Metered, cpu_us
-from .processes import directory
+from .processes import TIMEOUT_S, directory
 from .table import table
 
 PAIRS = 200
@@ -19,16 +19,24 @@ class Agent:
     def __init__(self, program, nodes):
         place = directory()
         self.path = f"{place}/agent.sock"
-        urls = ",".join(server.url() for server in nodes.servers)
-        self._server = Process([program, "--nodes", urls, "agent", "--listen", f"unix:{self.path}"], place / "agent.log")
+        self._server = Process([program, "--nodes", nodes.urls(), "agent", "--listen", f"unix:{self.path}"], place / "agent.log")
         self._server.start()
         self._server.wait_ready(self._grants, "redlock agent gives no lock")
+        self.pid = self._server.process.pid
+
+    def connect(self) -> socket.socket:
+        client = socket.socket(socket.AF_UNIX)
+        client.settimeout(TIMEOUT_S)
+        try:
+            client.connect(self.path)
+        except OSError:
+            client.close()
+            raise
+        return client
 
     def _grants(self):
         try:
-            with socket.socket(socket.AF_UNIX) as client:
-                client.settimeout(10)
-                client.connect(self.path)
+            with self.connect() as client:
                 client.sendall(b"SET ready v NX PX 100\r\n")
                 return client.recv(100) == b"+OK\r\n"
         except OSError:
@@ -59,10 +67,10 @@ def dotnet(run):
     if run.brief:
         return {}
     if not shutil.which("dotnet"):
-        run.say("without RedLock.net: there is no dotnet")
+        run.say("without the clients for .NET: there is no dotnet")
         return {}
     project = Path(__file__).resolve().parents[1] / "peers/dotnet/Peer.csproj"
-    place = run.programs["bench_redlock"].parents[1] / "bench-dotnet"
+    place = run.build / "bench-dotnet"
     output(["dotnet", "build", project, "-c", "Release", "--nologo", "-p:RestoreLockedMode=true", "--artifacts-path", place,
             "--disable-build-servers"], timeout=300)
     return {"redlocknet": Peer("redlocknet", "NuGet: RedLock.net", ["dotnet", place / "bin/Peer/release/Peer.dll"], jit=True)}

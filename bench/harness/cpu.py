@@ -11,11 +11,17 @@ from shared.processes import Failed, Process
 _libc = ctypes.CDLL(None)
 
 
-def cpu_us(server: Process) -> float:
+def process_cpu_us(pid: int) -> float:
     clock = ctypes.c_int()
-    if server.process is None or _libc.clock_getcpuclockid(server.process.pid, ctypes.byref(clock)) != 0:
-        raise Failed(f"a server exited during the measurement; see {server.log}")
+    if _libc.clock_getcpuclockid(pid, ctypes.byref(clock)) != 0:
+        raise Failed(f"process {pid} exited during the measurement")
     return time.clock_gettime(clock.value) * 1e6
+
+
+def cpu_us(server: Process) -> float:
+    if server.process is None or not server.up:
+        raise Failed(f"a server exited during the measurement; see {server.log}")
+    return process_cpu_us(server.process.pid)
 
 
 class Metered:

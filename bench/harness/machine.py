@@ -44,12 +44,13 @@ def commit(root):
         return None  # the source has no git history, for example because it comes from an archive
 
 
-def facts(root, build):
-    version = re.findall(r"define REDLOCK_VERSION_\w+ (\d+)", (root / "include/redlock/version.h").read_text(encoding="utf-8"))
+def facts(root, build, prefix=None):
+    header = (prefix or root) / "include/redlock/version.h"
+    version = re.findall(r"define REDLOCK_VERSION_\w+ (\d+)", header.read_text(encoding="utf-8"))
+    origin = {"build": f"installed in {prefix}"} if prefix else {"commit": commit(root), **build_facts(build)}
     return {
         "machine": {"processor": cpu_model(), "cores": len(os.sched_getaffinity(0)), "memory_gib": round(memory_gib(), 1),
                     "kernel": platform.release(), "system": system_name(),
                     "load_before": round(os.getloadavg()[0], 2)},
-        "versions": {"redlock": ".".join(version), "commit": commit(root), "redis": redis_version(),
-                     **build_facts(build)},
+        "versions": {"redlock": ".".join(version), "redis": redis_version(), **origin},
     }

@@ -15,6 +15,7 @@ from shared.processes import STOPS, Failed, need, output
 from shared.resp import RedisError
 
 from . import machine
+from .growth.features import FEATURES
 from .nodes import Nodes
 from .peers import Npm, loop_peers
 from .processes import end_all
@@ -27,6 +28,7 @@ PROGRAMS = {
     "bench_redlock": "bench/bench_redlock",
     "bench_delay_proxy": "bench/bench_delay_proxy",
     "bench_core": "bench/bench_core",
+    "bench_growth": "bench/bench_growth",
     "bench_latency": "bench/bench_latency",
     "redlock": "src/cli/redlock",
 }
@@ -37,7 +39,7 @@ WITH_PEERS = {"overview", "latency", "throughput", "handover", "contention", "ov
 class Run:
     """What all sets of measurements need: the clients, and the amount of work."""
 
-    def __init__(self, args, programs, npm, progress, out):
+    def __init__(self, args, build, programs, npm, progress, out):
         self.programs, self.npm, self.out = programs, npm, out
         # The node timeout is long in a brief run, which must succeed even if the machine stalls for a second.
         self.timeout_ms = 2000 if args.brief else 0
@@ -46,7 +48,8 @@ class Run:
         self.brief = args.brief
         self.scale = 0.02 if args.brief else 1  # factor for the amount of work
         self.most = 2 if args.brief else None  # maximum number of cases in each set
-        self.only = args.only
+        self.only, self.feature = args.only, args.feature
+        self.build, self.prefix = build, args.prefix
         self.say, self.progress = progress.say, progress.of
         self.rounds = 1
 
@@ -75,6 +78,9 @@ def arguments(argv):
     parser.add_argument("--build", type=Path, metavar="DIR", help="where the programs were built (build/release)")
     parser.add_argument("--json", action="store_true", help="the results on standard output, too")
     parser.add_argument("--only", choices=PROMISES, help="of the promises, this one")
+    parser.add_argument("--feature", choices=[one.name for one in FEATURES], help="of the features of growth, this one")
+    parser.add_argument("--prefix", type=lambda path: Path(path).resolve(), metavar="DIR",
+                        help="for growth: measure what is installed there, instead of a build")
     parser.add_argument("--no-npm", action="store_true", help="leave the clients from npm out")
     parser.add_argument("--brief", action="store_true", help="tiny counts: shows that everything runs, and measures nothing")
     args = parser.parse_args(argv)
@@ -84,13 +90,19 @@ def arguments(argv):
         parser.error("--rounds: at least one")
     if args.set and args.only and "promises" not in names_of(args.set):
         parser.error(f"--only: {args.set} measures no promises; bench/run promises --only {args.only}")
+    if args.set and args.set != "growth" and (args.feature or args.prefix):
+        parser.error(f"--feature and --prefix are only for the set growth, not for {args.set}")
+    if args.prefix and not (args.prefix / "bin/redlock").exists():
+        parser.error(f"--prefix: {args.prefix} has no bin/redlock")
     if args.out and args.out.exists() and not args.out.is_dir():
         parser.error(f"--out: {args.out} is not a directory")
     return args
 
 
-def find_programs(build):
+def find_programs(build, prefix=None):
     found = {name: build / path for name, path in PROGRAMS.items()}
+    if prefix:
+        return {**found, "redlock": prefix / "bin/redlock"}
     for name, path in found.items():
         if not path.exists():
             raise Failed(
@@ -109,7 +121,7 @@ def measure(args):
     for program in ("redis-server", "setpriv", "openssl"):
         need(program, "'scripts/setup bench' installs it")
     build = args.build or ROOT / "build" / "release"
-    programs, progress = find_programs(build.resolve()), Progress()
+    programs, progress = find_programs(build.resolve(), args.prefix), Progress()
     names = names_of(args.set)
     npm = Npm(ROOT / "bench", build / "bench-npm", wanted=not args.no_npm and set(names) & WITH_PEERS)
     if npm.missing:
@@ -117,16 +129,16 @@ def measure(args):
     began = datetime.datetime.now(datetime.timezone.utc)
     out = args.out or ROOT / "build" / "bench" / f"{began:%Y%m%dT%H%M%S}-{args.set}"
     out.mkdir(parents=True, exist_ok=True)
-    run = Run(args, programs, npm, progress, out)
+    run = Run(args, build.resolve(), programs, npm, progress, out)
     record = {
         "format": 1,
         "began": f"{began:%Y-%m-%dT%H:%M:%SZ}",
         "command": shlex.join(["bench/run", *sys.argv[1:]]),
-        **machine.facts(ROOT, build),
+        **machine.facts(ROOT, build, args.prefix),
         "brief": args.brief,
         "sets": {},
     }
-    if record["versions"]["build"] != "Release":
+    if not args.prefix and record["versions"]["build"] != "Release":
         progress.say(f"this build is {record['versions']['build']}: its times are not those of a release")
     for name in names:
         title, how, usual = SETS[name]

@@ -44,6 +44,17 @@ class Nodes:
         scheme, tls = ("rediss", ["--tls-ca", self.ca]) if self.ca else ("redis", [])
         initialize(program, ",".join(f"{scheme}://127.0.0.1:{port}" for port in self.ports), *tls, *options)
 
+    def urls(self) -> str:
+        return ",".join(server.url() for server in self.servers)
+
+    def flush(self) -> None:
+        for server in self.servers:
+            server.call("FLUSHALL")
+
+    def received(self) -> int:
+        """Returns how many bytes all nodes have received."""
+        return sum(int(server.facts("INFO", "stats")["total_net_input_bytes"]) for server in self.servers)
+
     def start_again(self, i):
         start_all([self.servers[i]])
 

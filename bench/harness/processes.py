@@ -33,7 +33,7 @@ class Talker:
         self.name = os.path.basename(str(argv[0]))
         self._process = start(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0,
                               env={**os.environ, **(env or {})})
-        self._rest = b""
+        self.pid, self._rest = self._process.pid, b""
 
     def fileno(self):
         return self._process.stdout.fileno()

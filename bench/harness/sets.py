@@ -4,6 +4,7 @@ from .choosing import choosing
 from .contention import contention
 from .core import core
 from .dotnet import package
+from .growth import growth
 from .handover import handover
 from .holding import holding
 from .idle import idle
@@ -32,6 +33,7 @@ SETS = {
     "idle": ("5 000 clients that have nothing to do, and the CPU time of the nodes", idle, 1),
     "storm": ("2 000 clients lose their connections, and all want a lock at once", storm, 1),
     "names": ("100 000 leases; list, top and doctor with a million locks", names, 1),
+    "growth": ("each feature through each interface, at two sizes: CPU time, memory, bytes sent", growth, 1),
     "choosing": ("a lock in Redis, etcd and databases, compared with bare statements; docs/reference/performance.md", choosing, 20),
     "start": ("redlock run x -- true as a whole process, compared with etcdctl lock", start, 30),
     "agent": ("clients of other languages, with the nodes themselves and through redlock agent", agent, 15),

@@ -13,7 +13,7 @@ from xml.etree import ElementTree
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 # pylint: disable=wrong-import-position
-from harness import clients, figures, hot, main, overload  # noqa: E402
+from harness import clients, figures, growth, hot, main, overload  # noqa: E402
 from harness.chart import chart, curves  # noqa: E402
 from harness.table import table, waits  # noqa: E402
 
@@ -184,6 +184,16 @@ class Arguments(unittest.TestCase):
         self.refused("promises", "--only", "world")
         self.refused("quick", "--only", "threads")
         self.refused("core", "--out", __file__)
+        self.refused("core", "--feature", "locks")
+        self.refused("growth", "--feature", "world")
+        self.refused("growth", "--prefix", "/nowhere")
+
+    def test_growth_shows_the_larger_cost_and_its_factor_in_80_columns(self):
+        usual = {"cpu_us": 500_000, "node_cpu_us": 13_000, "memory_bytes": 4096, "sent_bytes": 1_830_000}
+        large = {"cpu_us": 13_200_000, "node_cpu_us": 130_000, "memory_bytes": 700_000, "sent_bytes": 18_300_000}
+        text = growth.line({"feature": "find-leader", "interface": "agent", "size": 2000, "usual": usual, "large": large})
+        self.assertEqual(text.split()[2:], ["20000", "13,200", "×26.4", "130", "×10", "0.7", "-", "18,300", "×10"])
+        self.assertEqual(len(text), 80)
 
     def test_missing_build_is_reported(self):
         said = io.StringIO()

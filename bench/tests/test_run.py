@@ -43,8 +43,8 @@ class Run(unittest.TestCase):
         os.mkdir(self.tmp)
         os.chmod(self.directory, 0o755)  # PostgreSQL runs as another user if this user is root
 
-    def start(self, *arguments):
-        return subprocess.Popen([sys.executable, "-B", RUN, *arguments, "--build", BUILD, "--out", self.out, "--no-npm", "--brief"],
+    def start(self, *arguments, build=BUILD):
+        return subprocess.Popen([sys.executable, "-B", RUN, *arguments, "--build", build, "--out", self.out, "--no-npm", "--brief"],
                                 env={**os.environ, "TMPDIR": self.tmp, MARK: self.mark}, stdout=subprocess.PIPE,
                                 stderr=subprocess.PIPE, text=True, start_new_session=True)
 
@@ -91,6 +91,9 @@ class Run(unittest.TestCase):
         self.assertGreater(held["extensions"], 100)
         self.assertGreater(sets["names"]["node_bytes_per_lock"], 32)  # a token alone has so many
         self.assertEqual(len(sets["names"]["commands"]), 7)
+        rows = sets["growth"]["rows"]
+        self.assertEqual({row["interface"] for row in rows}, {"C++", "C", "CLI", "agent"})
+        self.assert_measured(rows, err)
         self.assertGreater(sets["start"]["commands"][0]["ms"], 0)
         waiting = sets["waiting"]["cases"][0]
         self.assertEqual(waiting["waiters"], 20, waiting)  # all calls are still waiting at the end
@@ -105,6 +108,27 @@ class Run(unittest.TestCase):
         self.assertEqual([row["name"] for row in sets["promises"]["rows"]],
                          ["delay", "threads", "hot", "alone", "guard", "guard_delay", "fault", "fault_p99",
                           "agent_hung", "cluster", "cluster_far"])
+
+    def assert_measured(self, rows, table):
+        for row in rows:
+            self.assertNotIn("failed", row)
+            self.assertGreater(row["large"]["cpu_us"], 0, row)
+            self.assertGreater(row["large"]["sent_bytes"], 100, row)  # more than the runner's own INFO
+            self.assertRegex(table, rf"\n{row['feature']} +{re.escape(row['interface'])} +10( +[\d,.]+ +(×[\d,.]+|-)){{4}}\n")
+
+    @unittest.skipUnless(os.path.exists(os.path.join(BUILD, "libredlock.so")), "needs the shared library")
+    def test_growth_of_an_installation_needs_no_build(self):
+        prefix = os.path.join(self.directory, "prefix")
+        os.makedirs(os.path.join(prefix, "bin"))
+        os.symlink(os.path.join(BUILD, "src/cli/redlock"), os.path.join(prefix, "bin/redlock"))
+        os.symlink(BUILD, os.path.join(prefix, "lib"))
+        os.symlink(os.path.join(os.path.dirname(RUN), "../include"), os.path.join(prefix, "include"))
+        run = self.start("growth", "--prefix", prefix, "--feature", "locks", "--json", build="/nowhere")
+        out, err = run.communicate(timeout=300)
+        self.assertEqual(run.returncode, 0, err)
+        rows = json.loads(out)["sets"]["growth"]["rows"]
+        self.assertEqual([row["interface"] for row in rows], ["C++", "C", "CLI", "agent"])
+        self.assert_measured(rows, err)
 
     def test_google_benchmark(self):
         # The long node timeout lets the run survive a stall of the machine.

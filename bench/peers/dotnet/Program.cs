@@ -10,6 +10,11 @@ using RedLockNet.SERedis;
 using RedLockNet.SERedis.Configuration;
 using StackExchange.Redis;
 
+if (args is ["growth", var library, var urls])
+{
+    await Growth.RunAsync(library, urls);
+    return;
+}
 var options = new Dictionary<string, string>
 {
     ["workers"] = "1", ["prefix"] = "k", ["ttl"] = "10000", ["warm"] = "50", ["ports"] = "", ["node"] = "",
