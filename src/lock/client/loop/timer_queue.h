@@ -31,30 +31,23 @@ template <core::Micros core::Instant::*kClock>
 class TimerHeap {
  public:
   void set(TimerKey key, core::Micros at) {
-    std::size_t& position = position_of(key);
+    if (key.slot >= positions_of(key).size()) positions_of(key).resize(key.slot + 1, kNotSet);
+    const std::uint32_t position = positions_of(key)[key.slot];
     if (position == kNotSet) {
-      position = heap_.size();
-      heap_.push_back({at, key});
-      up(heap_.size() - 1);
+      heap_.emplace_back();
+      sift({at, key}, heap_.size() - 1);
     } else if (heap_[position].at != at) {
-      heap_[position].at = at;
-      down(up(position));
+      sift({at, key}, position);
     }
   }
 
   void clear(TimerKey key) {
-    std::size_t& position = position_of(key);
-    if (position == kNotSet) return;
-    const std::size_t hole = position;
-    position = kNotSet;
-    if (hole + 1 != heap_.size()) {
-      heap_[hole] = heap_.back();
-      position_of(heap_[hole].key) = hole;
-      heap_.pop_back();
-      down(up(hole));
-    } else {
-      heap_.pop_back();
-    }
+    if (key.slot >= positions_of(key).size()) return;
+    const std::uint32_t hole = std::exchange(positions_of(key)[key.slot], kNotSet);
+    if (hole == kNotSet) return;
+    const Timer last = heap_.back();
+    heap_.pop_back();
+    if (hole < heap_.size()) sift(last, hole);
   }
 
   [[nodiscard]] bool empty() const { return heap_.empty(); }
@@ -69,43 +62,31 @@ class TimerHeap {
     core::Micros at;
     TimerKey key;
   };
-  static constexpr std::size_t kNotSet = std::numeric_limits<std::size_t>::max();
+  static constexpr std::uint32_t kNotSet = std::numeric_limits<std::uint32_t>::max();
 
-  std::size_t& position_of(TimerKey key) {
-    auto& positions = positions_[static_cast<std::size_t>(key.machine)];
-    if (key.slot >= positions.size()) positions.resize(key.slot + 1, kNotSet);
-    return positions[key.slot];
+  std::vector<std::uint32_t>& positions_of(TimerKey key) {
+    return positions_[static_cast<std::size_t>(key.machine)];
   }
 
-  [[nodiscard]] bool before(std::size_t a, std::size_t b) const { return heap_[a].at < heap_[b].at; }
-
-  void exchange(std::size_t a, std::size_t b) {
-    std::swap(heap_[a], heap_[b]);
-    position_of(heap_[a].key) = a;
-    position_of(heap_[b].key) = b;
+  void store(Timer timer, std::size_t position) {
+    heap_[position] = timer;
+    positions_of(timer.key)[timer.key.slot] = static_cast<std::uint32_t>(position);
   }
 
-  std::size_t up(std::size_t i) {
-    while (i > 0 && before(i, (i - 1) / 2)) {
-      exchange(i, (i - 1) / 2);
-      i = (i - 1) / 2;
+  // Moves the hole up or down until the timer fits into it.
+  void sift(Timer timer, std::size_t hole) {
+    for (; hole > 0 && timer.at < heap_[(hole - 1) / 2].at; hole = (hole - 1) / 2)
+      store(heap_[(hole - 1) / 2], hole);
+    for (std::size_t child = 2 * hole + 1; child < heap_.size(); child = 2 * hole + 1) {
+      if (child + 1 < heap_.size() && heap_[child + 1].at < heap_[child].at) ++child;
+      if (heap_[child].at >= timer.at) break;
+      store(heap_[child], std::exchange(hole, child));
     }
-    return i;
-  }
-
-  void down(std::size_t i) {
-    for (;;) {
-      std::size_t least = i;
-      for (const std::size_t child : {2 * i + 1, 2 * i + 2})
-        if (child < heap_.size() && before(child, least)) least = child;
-      if (least == i) return;
-      exchange(i, least);
-      i = least;
-    }
+    store(timer, hole);
   }
 
   std::vector<Timer> heap_;
-  std::vector<std::size_t> positions_[kMachines];  // indexed by machine type and slot
+  std::vector<std::uint32_t> positions_[kMachines];  // indexed by machine type and slot
 };
 
 class TimerQueue {
