@@ -28,8 +28,8 @@ void note(Messages& messages, core::Node node, const core::Reply& reply, std::st
 class Reports {
  public:
   Reports() = default;
-  Reports(std::shared_ptr<const Labels> labels, const core::Votes& votes, Messages messages)
-      : labels_(std::move(labels)), votes_(votes), messages_(std::move(messages)) {}
+  Reports(std::shared_ptr<const Labels> labels, core::Votes votes, Messages messages)
+      : labels_(std::move(labels)), votes_(std::move(votes)), messages_(std::move(messages)) {}
 
   [[nodiscard]] std::vector<NodeReport> list() const;
   operator std::vector<NodeReport>() const { return list(); }  // NOLINT: implicit, so callers get the list

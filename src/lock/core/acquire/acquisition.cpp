@@ -149,7 +149,8 @@ Finding Acquisition::finding() const {
   const auto seen = obstacle();
   if (seen && seen->is_stall) return {silent, seen->code};
   const Votes& first_round = state_ == State::attempting ? running<Attempt>().votes() : votes();
-  if (first_round.alike().nodes.count() >= quorum_of(setup_.nodes)) return {free};
+  const auto is_majority = [this](NodeSet nodes) { return nodes.count() >= quorum_of(setup_.nodes); };
+  if (is_majority(first_round.tally().granted()) && is_majority(first_round.alike().nodes)) return {free};
   if (!seen) return {nothing};
   if (seen->code != ErrorCode::contended) return {fault, seen->code};
   const bool is_refused = votes().tally().verdict() == Verdict::lost;
@@ -159,9 +160,11 @@ Finding Acquisition::finding() const {
 // A round that is not decided yet may already show that another client has the lock. The keys of a minority
 // do not show that while the other nodes are late.
 std::optional<Obstacle> Acquisition::obstacle_in(const Votes& votes) {
+  const bool is_lost = votes.tally().verdict() == Verdict::lost;
+  if (!is_lost && !votes.is_answered()) return std::nullopt;
   const ErrorCode why = votes.reason();
   if (why == ErrorCode::contended && votes.is_answered()) return Obstacle{};
-  if (votes.tally().verdict() != Verdict::lost) return std::nullopt;
+  if (!is_lost) return std::nullopt;
   if (!votes.awaits_late_nodes()) return Obstacle{why};
   return Obstacle{why == ErrorCode::contended ? ErrorCode::too_slow : why, true};
 }
@@ -226,7 +229,7 @@ LiveVotes Acquisition::live_votes() const {
   const bool is_extended = extension().round() >= claim_.first;
   if (claim_.queued && !is_extended) return claim_.wait->live_votes();
   const Votes& won_by = is_extended ? extension().votes() : latest<Attempt>().votes();
-  return {won_by.alike().nodes, VoteEnds(vote_end(won_by.t0(), setup_.ttl))};
+  return {won_by.alike().nodes, vote_end(won_by.t0(), setup_.ttl)};
 }
 
 void Acquisition::fail(ErrorCode why, Instant now, Actions& out) {

@@ -113,9 +113,9 @@ class Acquisition {
   [[nodiscard]] const Extend& extension() const { return latest<Extend>(); }
   // Creates the lease. Call it once, in state `won`. Do not use the acquisition afterwards.
   [[nodiscard]] HeldLease take_lease(Instant now) {
-    const Votes granted_by = votes();
-    const LiveVotes live = live_votes();
-    return {setup_, std::move(claim_), term_, granted_by, extension(), now, live};
+    Votes granted_by = votes();
+    LiveVotes live = live_votes();
+    return {setup_, std::move(claim_), term_, std::move(granted_by), extension(), now, std::move(live)};
   }
 
   template <class V>

@@ -22,14 +22,14 @@ Instant begin_min_hold(const SessionSetup& setup, LeaseTerm& term, Instant now) 
 
 }  // namespace
 
-HeldLease::HeldLease(const SessionSetup& setup, Claim claim, const LeaseTerm& term, const Votes& votes,
-                     const Extend& extension, Instant now, const LiveVotes& live_votes)
+HeldLease::HeldLease(const SessionSetup& setup, Claim claim, const LeaseTerm& term, Votes votes,
+                     Extend extension, Instant now, LiveVotes live_votes)
     : setup_(setup),
       claim_(std::move(claim)),
       term_(term),
-      votes_(votes),
-      extension_(extension),
-      live_votes_(live_votes) {
+      votes_(std::move(votes)),
+      extension_(std::move(extension)),
+      live_votes_(std::move(live_votes)) {
   if (setup.min_hold > Millis{0}) keep_until_ = begin_min_hold(setup_, term_, now);
 }
 

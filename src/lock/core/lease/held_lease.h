@@ -52,8 +52,8 @@ class HeldLease {
 
   // The lease was granted at `now` by `votes`. `extension` is the extension that adopted the lease, or that
   // confirmed it after a hand-over. It is empty if there was none.
-  HeldLease(const SessionSetup& setup, Claim claim, const LeaseTerm& term, const Votes& votes,
-            const Extend& extension, Instant now, const LiveVotes& live_votes = {});
+  HeldLease(const SessionSetup& setup, Claim claim, const LeaseTerm& term, Votes votes, Extend extension,
+            Instant now, LiveVotes live_votes = {});
 
   void step(const Event& event, Instant now, Actions& out);
   void join(const CommonLease& common, Instant now);

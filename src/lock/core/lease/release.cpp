@@ -166,9 +166,7 @@ void Release::decide(bool timed_out, Actions& out) {
 }
 
 bool Release::done() const {
-  bool all_done = decided_;
-  all().each([&](Node node) { all_done = all_done && at(node).state == State::done; });
-  return all_done;
+  return decided_ && all().where([&](Node node) { return at(node).state != State::done; }).empty();
 }
 
 std::optional<Instant> Release::deadline(Instant now) const {

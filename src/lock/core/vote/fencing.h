@@ -19,6 +19,7 @@
 #include <array>
 
 #include "lock/core/base/assert.h"
+#include "lock/core/base/compact_per_node.h"
 #include "lock/core/messages/request.h"
 
 namespace redlock::core {
@@ -54,57 +55,63 @@ struct FencingRange {
 class Counters {
  public:
   // Records that the node granted the lock, and that its counter now has this value. See Reply::skipped.
-  constexpr void counted(Node node, Fencing value, std::uint16_t skipped = 0) {
+  void counted(Node node, Fencing value, std::uint16_t skipped = 0) {
     REDLOCK_ASSERT(usable(value));
     counted_.add(node);
-    values_[node] = value;
+    values_[node].counted = value;
     skipped_[node] = std::min(skipped, kMaxSkipped);
-    stored_[node] = std::max(stored_[node], value);
+    confirmed(node, value);
   }
   // Records that the node has our key, and that its counter has at least this value.
-  constexpr void confirmed(Node node, Fencing value) { stored_[node] = std::max(stored_[node], value); }
+  void confirmed(Node node, Fencing value) { values_[node].stored = std::max(values_[node].stored, value); }
   // Forgets the values of a node whose vote no longer counts: the node may have lost its counter.
-  constexpr void forget(Node node) {
+  void forget(Node node) {
     counted_.remove(node);
-    values_[node] = stored_[node] = kNoFencing;
+    values_[node] = Values{};
     skipped_[node] = 0;
   }
 
   // The lock's fencing token: the q-th smallest counter value. Further grants can only lower it.
-  [[nodiscard]] constexpr Fencing token(int q) const {
-    return kth_smallest(q, [this](Node node) { return values_[node]; });
+  [[nodiscard]] Fencing token(int q) const {
+    return kth_smallest(q, [this](Node node) { return values_[node].counted; });
   }
   // The smallest token that is certainly larger than all former ones. It is at most token().
-  [[nodiscard]] constexpr Fencing first_unused(int q) const {
-    return kth_smallest(q,
-                        [this](Node node) { return std::max(values_[node] - skipped_[node], Fencing{1}); });
+  [[nodiscard]] Fencing first_unused(int q) const {
+    return kth_smallest(
+        q, [this](Node node) { return std::max(values_[node].counted - skipped_[node], Fencing{1}); });
   }
   // The nodes that are known to have stored a value of at least `token`.
-  [[nodiscard]] constexpr NodeSet reached(Fencing token) const {
+  [[nodiscard]] NodeSet reached(Fencing token) const {
     NodeSet nodes;
     NodeSet::first(kMaxNodes).each([&](Node node) {
-      if (stored_[node] >= token) nodes.add(node);
+      if (values_[node].stored >= token) nodes.add(node);
     });
     return nodes;
   }
 
   template <class V>
-  constexpr void visit(V&& v) {
+  void visit(V&& v) {
     v(counted_);
     NodeSet::first(kMaxNodes).each([&](Node node) {
       visit_node(v, node, [&] {
-        v(values_[node]);
-        v(stored_[node]);
+        v(values_[node].counted);
+        v(values_[node].stored);
         v(skipped_[node]);
       });
     });
   }
 
-  friend constexpr bool operator==(const Counters&, const Counters&) = default;
+  friend bool operator==(const Counters&, const Counters&) = default;
 
  private:
+  struct Values {
+    Fencing counted = kNoFencing;
+    Fencing stored = kNoFencing;
+    friend bool operator==(const Values&, const Values&) = default;
+  };
+
   template <class Fn>
-  [[nodiscard]] constexpr Fencing kth_smallest(int k, Fn&& value_of) const {
+  [[nodiscard]] Fencing kth_smallest(int k, Fn&& value_of) const {
     REDLOCK_ASSERT(k >= 1 && counted_.count() >= k);
     std::array<Fencing, kMaxNodes> sorted{};
     std::size_t n = 0;
@@ -115,8 +122,7 @@ class Counters {
 
   NodeSet counted_;
   PerNode<std::uint16_t> skipped_{};
-  PerNode<Fencing> values_{};
-  PerNode<Fencing> stored_{};
+  CompactPerNode<Values> values_;
 };
 
 }  // namespace redlock::core

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <optional>
+#include <utility>
 
 #include "lock/core/vote/judge.h"
 #include "lock/core/vote/quorum.h"
@@ -17,7 +18,11 @@ namespace redlock::core {
 class LiveVotes {
  public:
   LiveVotes() = default;
-  LiveVotes(NodeSet nodes, const VoteEnds& ends) : nodes_(nodes), ends_(ends) {}
+  LiveVotes(NodeSet nodes, VoteEnds ends) : nodes_(nodes), ends_(std::move(ends)) {}
+  // For votes that answer the same request. They all expire at the same time.
+  LiveVotes(NodeSet nodes, Instant end) : nodes_(nodes) {
+    nodes.each([&](Node node) { ends_.set(node, end); });
+  }
 
   // Records `reply` if it is a grant that counts. The caller makes sure that it is for the lease's share.
   void record(Node node, const Reply& reply, Instant end, Instant now) {

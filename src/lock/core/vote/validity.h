@@ -7,6 +7,7 @@
 #include <chrono>
 
 #include "lock/core/base/assert.h"
+#include "lock/core/base/compact_per_node.h"
 #include "lock/core/base/time.h"
 #include "lock/core/messages/request.h"
 
@@ -49,14 +50,10 @@ constexpr Instant vote_end(Instant t0, Millis ttl) {
 // because until then at least q nodes have the key.
 class VoteEnds {
  public:
-  constexpr VoteEnds() = default;
-  // For votes that answer the same request. They all expire at the same time.
-  constexpr explicit VoteEnds(Instant end) { ends_.fill(end); }
+  void set(Node node, Instant end) { ends_[node] = end; }
+  [[nodiscard]] Instant of(Node node) const { return ends_[node]; }
 
-  constexpr void set(Node node, Instant end) { ends_[node] = end; }
-  [[nodiscard]] constexpr Instant of(Node node) const { return ends_[node]; }
-
-  [[nodiscard]] constexpr Instant kth_largest(NodeSet counted, int k, Instant now) const {
+  [[nodiscard]] Instant kth_largest(NodeSet counted, int k, Instant now) const {
     REDLOCK_ASSERT(k >= 1 && counted.count() >= k);
     std::array<Instant, kMaxNodes> sorted{};
     std::size_t n = 0;
@@ -68,14 +65,14 @@ class VoteEnds {
 
   // Visits only the entries of `nodes`. The other entries are not used.
   template <class V>
-  constexpr void visit(NodeSet nodes, V&& v) {
+  void visit(NodeSet nodes, V&& v) {
     nodes.each([&](Node node) { visit_node(v, node, [&] { v(ends_[node]); }); });
   }
 
-  friend constexpr bool operator==(const VoteEnds&, const VoteEnds&) = default;
+  friend bool operator==(const VoteEnds&, const VoteEnds&) = default;
 
  private:
-  PerNode<Instant> ends_{};
+  CompactPerNode<Instant> ends_;
 };
 
 }  // namespace redlock::core

@@ -13,8 +13,8 @@ void Votes::record(Node node, const Reply& reply, bool is_grant, Instant now) {
 void Votes::store(Node node, const Reply& reply, bool is_grant, Instant now) {
   Cause& cause = causes_[node];
   cause = is_grant ? Cause::none : reply.cause;
-  time_left_[node] = TimeLeft(std::min<Millis>(reply.time_left, TimeLeft::max()));
-  elapsed_[node] = Elapsed(std::clamp(elapsed(t0_, now), Micros{0}, Micros{Elapsed::max()}));
+  times_[node] = {TimeLeft(std::min<Millis>(reply.time_left, TimeLeft::max())),
+                  Elapsed(std::clamp(elapsed(t0_, now), Micros{0}, Micros{Elapsed::max()}))};
   if (is_grant) {
     tally_.grant(node);
     shares_.set(node, reply.share);
@@ -33,8 +33,7 @@ Votes Votes::again(NodeSet nodes, Round round) const {
   nodes.each([&](Node node) {
     second.tally_.reopen(node);
     second.causes_[node] = Cause::none;
-    second.time_left_[node] = TimeLeft{kNoTimeLeft};
-    second.elapsed_[node] = Elapsed{0};
+    second.times_[node] = Times{};
   });
   return second;
 }

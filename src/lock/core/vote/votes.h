@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstdint>
 
+#include "lock/core/base/compact_per_node.h"
 #include "lock/core/base/time.h"
 #include "lock/core/messages/request.h"
 #include "lock/core/vote/quorum.h"
@@ -32,7 +33,7 @@ class Votes {
   // together.
   [[nodiscard]] Shares::Group alike() const { return shares_.largest(tally_.granted()); }
   [[nodiscard]] NodeAnswer answer(Node node) const {
-    return {causes_[node], time_left_[node], elapsed_[node]};
+    return {causes_[node], times_[node].left, times_[node].elapsed};
   }
 
   // Counts a reply. `is_grant` says whether the caller accepts it as a grant.
@@ -81,7 +82,7 @@ class Votes {
     NodeSet::first(tally_.nodes()).each([&](Node node) {
       visit_node(v, node, [&] {
         v(causes_[node]);
-        v(time_left_[node]);
+        v(times_[node].left);
       });
     });
     shares_.visit(tally_.granted(), v);
@@ -93,21 +94,20 @@ class Votes {
   void store(Node node, const Reply& reply, bool is_grant, Instant now);
   using TimeLeft = std::chrono::duration<std::int32_t, std::milli>;
   using Elapsed = std::chrono::duration<std::uint32_t, std::micro>;
-  static constexpr PerNode<TimeLeft> unknown_times() {
-    PerNode<TimeLeft> times{};
-    times.fill(TimeLeft{kNoTimeLeft});
-    return times;
-  }
+  // Small types save memory, since every lease stores three rounds of votes. A value that is too large for
+  // its type is stored as the largest possible one.
+  struct Times {
+    TimeLeft left{kNoTimeLeft};
+    Elapsed elapsed{0};
+    friend bool operator==(const Times&, const Times&) = default;
+  };
 
   Tally tally_;
   Round round_{};
   Instant t0_;
   Shares shares_;
-  // Separate arrays of small types save memory: every lease stores two rounds of votes for 15 nodes. A value
-  // that is too large for its type is stored as the largest possible one.
   PerNode<Cause> causes_{};
-  PerNode<TimeLeft> time_left_ = unknown_times();
-  PerNode<Elapsed> elapsed_{};
+  CompactPerNode<Times> times_;
 };
 
 }  // namespace redlock::core

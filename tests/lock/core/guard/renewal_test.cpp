@@ -124,7 +124,7 @@ TEST_F(GuardRenewal, AVoteOfAServerWithTwoAddressesIsNotRenewedByItsSuccessor) {
 }
 
 TEST(LiveVotes, OnlyAValidVoteOfTheSameNodeIsRenewed) {
-  const LiveVotes votes(NodeSet::of(node_at(0)), VoteEnds(kStart + 1s));
+  const LiveVotes votes(NodeSet::of(node_at(0)), kStart + 1s);
   Reply reply = test::renewable();
   EXPECT_TRUE(votes.with_renewal(node_at(0), reply, kStart).counted());
   EXPECT_FALSE(votes.with_renewal(node_at(0), reply, kStart + 1s).counted());

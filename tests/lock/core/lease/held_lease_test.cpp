@@ -24,7 +24,7 @@ class HeldLeaseTest : public testing::Test {
     const Instant end = vote_end(at(0us), setup.ttl);
     now = 1ms;
     lease.emplace(setup, claim, LeaseTerm{end, at(Micros{setup.ttl} / 3), {}}, Votes(3, claim.first, at(0us)),
-                  extension, at(now), LiveVotes(nodes({0, 1}), VoteEnds(end)));
+                  extension, at(now), LiveVotes(nodes({0, 1}), end));
   }
   Lines step(const Event& event) {
     out.clear();

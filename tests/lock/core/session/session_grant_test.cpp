@@ -39,7 +39,7 @@ void hand_over_after(WaitingCall& call, Micros delay) {
 }
 
 LiveVotes live_until(NodeSet nodes, Micros end) {
-  return {nodes, VoteEnds(at(end))};
+  return {nodes, at(end)};
 }
 
 TEST(SessionGrant, AnAttemptPassesItsPermitAndVotesToTheLease) {  // S10

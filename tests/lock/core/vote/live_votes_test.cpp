@@ -21,7 +21,7 @@ TEST(RenewableVotes, OnlyACountedGrantIsRecorded) {
 }
 
 TEST(RenewableVotes, ANodeKeepsTheLatestEndOfItsOwnVotes) {
-  LiveVotes votes(nodes({0}), VoteEnds(at(5s)));
+  LiveVotes votes(nodes({0}), at(5s));
   for (const Node node : {kA, kB}) votes.record(node, granted(), at(2s), at(0s));
   EXPECT_TRUE(votes.is_valid(kA, at(5s - 1us)));
   EXPECT_FALSE(votes.is_valid(kB, at(2s)));
@@ -30,7 +30,7 @@ TEST(RenewableVotes, ANodeKeepsTheLatestEndOfItsOwnVotes) {
 }
 
 TEST(RenewableVotes, ARenewalIsAnOrdinaryGrantAndNeedsTheConsentOfTheGuard) {
-  const LiveVotes votes(nodes({0}), VoteEnds(at(1s)));
+  const LiveVotes votes(nodes({0}), at(1s));
   Reply settling{.kind = ReplyKind::granted,
                  .cause = Cause::settling,
                  .time_left = 9s,
