@@ -224,7 +224,7 @@ void Sessions::on_reply(core::Node node, RequestTag tag, const core::Reply& repl
   if (reply.node_time != core::Micros{0})
     if (const auto t0 = slot.session.t0_of(tag.round))
       node_clocks_.sample(node, *t0, scheduler_.now(), reply.node_time);
-  if (awaits(tag)) note(slot.messages, node, reply, text);
+  if (!(text.empty() && slot.messages.empty()) && awaits(tag)) note(slot.messages, node, reply, text);
   core::Event event;
   event.kind = EventKind::reply;
   event.node = node;

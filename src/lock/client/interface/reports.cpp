@@ -16,9 +16,9 @@ void note(Messages& messages, core::Node node, std::string_view text) {
 }
 
 void note(Messages& messages, core::Node node, const core::Reply& reply, std::string_view text) {
-  if (reply.kind != core::ReplyKind::unknown && reply.kind != core::ReplyKind::failed)
+  if (reply.is_vote() && !messages.empty())
     std::erase_if(messages, [&](const auto& item) { return item.first == node; });
-  note(messages, node, text);
+  if (!text.empty()) note(messages, node, text);
 }
 
 std::vector<NodeReport> Reports::list() const {
