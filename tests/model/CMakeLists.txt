@@ -60,6 +60,7 @@ endforeach()
 redlock_simulation(sim_contention 40 --contention)
 redlock_simulation(sim_overload 300 --overload)
 redlock_simulation(sim_flood 30 --flood)
+redlock_simulation(sim_flood_newcomer 1 --flood --from 1799436447000361) # an unthrottled client's queue outlasts its calls
 redlock_simulation(sim_routine 300 --routine)
 redlock_simulation(sim_routine_agents 100 --routine --agents)
 redlock_simulation(sim_upkeep 100 --upkeep)

@@ -1,7 +1,6 @@
 #include "lock/client/flow/send_window.h"
 
 #include <algorithm>
-#include <cstdint>
 
 namespace redlock::client {
 namespace {
@@ -23,6 +22,7 @@ void SendWindow::expect(std::optional<core::Micros> wait) {
 }
 
 void SendWindow::protect(core::Millis ttl, core::Instant now) {
+  if (ttl < 4 * round_trip_.value_or(latency_)) return;  // no limit would meet W4, and all calls would pay
   if (ttl > shortest_ttl_ && !core::passed(protected_until_, now)) return;
   shortest_ttl_ = ttl;
   protected_until_ = now + ttl;
@@ -46,7 +46,7 @@ core::Micros SendWindow::target(bool is_limited) const {
   const core::Micros ttl = shortest_ttl_;
   const core::Micros budget = std::min(wait, ttl / 2);
   const core::Micros strict = std::clamp(2 * foreign_latency_, budget / 3, budget * 2 / 3);
-  const core::Micros lenient = round_trip_.value_or(core::Micros{0}) + std::max(wait, kNetworkRise);
+  const core::Micros lenient = std::max(wait, round_trip_.value_or(core::Micros{0}) + kNetworkRise);
   return is_limited ? strict : std::max(strict, std::min(lenient, ttl / 4));
 }
 

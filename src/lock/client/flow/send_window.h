@@ -7,8 +7,8 @@
 //   W2  All calls share one limit, from 1 to kMax. They are throttled only while it is reached.
 //   W3  Beyond the initial limit, only a node's answer raises the limit, and at most to twice a load that the
 //       nodes have served. A failure never raises it.
-//   W4  A latency above a quarter of the shortest TTL lowers the limit. If our own load is known not to
-//       cause it, that threshold is a third. The limit falls below kFew only if calls have reached it.
+//   W4  A latency above a quarter of the shortest protected TTL lowers the limit. If our own load is known
+//       not to cause it, that threshold is a third. The limit falls below kFew only if calls have reached it.
 #pragma once
 
 #include <cstdint>

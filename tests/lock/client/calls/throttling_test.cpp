@@ -134,6 +134,18 @@ TEST_F(Throttling, ADeadlineCountsFromTheCall) {
   EXPECT_TRUE(nodes->sent.empty());
 }
 
+TEST_F(Throttling, ATtlThatIsTooShortForTheNetworkFailsNoOtherCall) {
+  std::vector<const Caller*> others;
+  for (int round = 0; round < 20; ++round) {
+    if (round % 5 == 1) burst(1, {.ttl = 100ms, .wait = 0s, .watchdog = false});
+    burst(20, {.wait = 100ms});
+    for (auto one = callers.end() - 20; one != callers.end(); ++one) others.push_back(one->get());
+    nodes->advance(40ms);
+    answer_round();
+  }
+  EXPECT_EQ(std::ranges::count_if(others, [](const Caller* one) { return !one->lease; }), 0);
+}
+
 TEST_F(Throttling, OnlyAcquisitionsTakeAndMakeRoom) {
   get("a").extend();
   fill_window();
@@ -270,7 +282,8 @@ TEST_F(Throttling, AThrottledCallKeepsAllOfItsOptions) {
     void answer(std::unique_ptr<Ticket> /*self*/, expected<Granted, Error>&& /*result*/) override {}
   };
   const auto fields = [](const core::LockRequest& one) {
-    const auto& [name, options, sharing, patient, adopted, all, called_at, reentrant, excess, prefix] = one;
+    const auto& [name, options, sharing, patient, adopted, all, called_at, reentrant, excess, retries,
+                 prefix] = one;
     const auto& [ttl, wait, least, most, watchdog, time_left, fencing, stop, hold, note, value, id, tries] =
         options;
     return std::tuple(name, sharing, patient, adopted->token, adopted->fencing, all, called_at, excess,

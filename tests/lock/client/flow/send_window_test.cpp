@@ -174,6 +174,33 @@ TEST_F(SendWindowTest, AShortTtlLowersTheTarget) {
   EXPECT_NEAR(window.limit(), 10, 1);
 }
 
+TEST_F(SendWindowTest, ATtlOfLessThanFourRoundTripsIsIgnored) {
+  send(1);
+  serve(1, 40ms);
+  window.protect(159ms, host.time);
+  EXPECT_EQ(window.limit(), kInitial);
+  host.advance(1s);
+  send(1);  // after an idle period, the round trip is measured anew
+  window.protect(159ms, host.time);
+  EXPECT_EQ(window.limit(), kInitial);
+  window.protect(160ms, host.time);
+  EXPECT_EQ(window.limit(), 32);
+}
+
+TEST_F(SendWindowTest, ALatencyBeyondTheWaitLowersTheLimitAlthoughNoCallIsThrottled) {
+  send(50);
+  serve(1, 200ms);  // the round trip
+  // The queue grows by one request, or 4 ms, in each step.
+  while (window.latency() <= wait) {
+    ASSERT_GE(window.limit(), kInitial);
+    for (int i = 0; i < 4; ++i) {
+      send(i == 0 ? 2 : 1);
+      serve(1, 4ms);
+    }
+  }
+  EXPECT_LT(window.limit(), 160);
+}
+
 TEST_F(SendWindowTest, AFewCallsOnAVerySlowNetworkAreNotThrottled) {
   send(3);
   for (int round = 0; round < 10; ++round) {
