@@ -89,11 +89,7 @@ CallId Entrance::keep(std::unique_ptr<Ticket> ticket) {
 
 CallId Entrance::throttle(std::unique_ptr<Ticket> ticket) {
   if (!ticket->called_at) ticket->called_at = context_.scheduler.now();
-  ticket->limit_try();
-  const auto timeout = ticket->timeout();
-  context_.backlog.add(ticket->item,
-                       timeout ? core::Deadline(*ticket->called_at, *timeout) : core::Deadline(),
-                       ticket->receipt.order);
+  context_.backlog.add(ticket->item, ticket->fix_deadline(), ticket->receipt.order);
   if (!ticket->is_for_several()) by_name_.add(*ticket);
   context_.unstarted_calls += ticket->name_count();
   return keep(std::move(ticket));

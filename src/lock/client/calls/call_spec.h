@@ -29,6 +29,7 @@ struct CallSpec {
   core::CallMode mode = core::CallMode::wait;
   core::Sharing sharing = core::Sharing::exclusive;
   core::Deadline deadline{};
+  std::optional<core::Instant> called_at{};  // empty: in this loop iteration
   core::Arrival arrival = core::kNoArrival;  // its position in the nodes' queues, if it has one of its own
   bool is_held = false;                      // another client is known to have the lock
   // If it has less time left than it needs after the grant, later calls go first.

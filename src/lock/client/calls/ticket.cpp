@@ -33,10 +33,11 @@ Ticket::Ticket(core::LockRequest&& request)
       options.try_timeout, options.max_hold, request.token_prefix, request.patient});
 }
 
-void Ticket::limit_try() {
-  if (wait_ != core::Millis{0}) return;
+core::Deadline Ticket::fix_deadline() {
+  if (wait_ != core::Millis{0}) return wait_ ? core::Deadline(*called_at, *wait_) : core::Deadline();
   if (!details_) details_ = std::make_unique<Details>();
   details_->try_timeout = std::chrono::ceil<core::Millis>(core::try_timeout(request().options));
+  return {*called_at, *details_->try_timeout};
 }
 
 // A throttled call has no holder in this client, so `may_be_reentrant` would have no effect.

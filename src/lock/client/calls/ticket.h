@@ -50,8 +50,8 @@ class Ticket {
   [[nodiscard]] std::optional<core::Millis> timeout() const {
     return wait_ != core::Millis{0} ? wait_ : details_ ? details_->try_timeout : std::nullopt;
   }
-  // A try is limited by its request, so one that has to wait for that needs a limit of its own.
-  void limit_try();
+  // For a call that is throttled. A try keeps this deadline when it starts.
+  [[nodiscard]] core::Deadline fix_deadline();
   [[nodiscard]] bool is_stopped() const { return stop_.stop_requested(); }
   template <class Fn>
   void on_stop(Fn&& cancel) {

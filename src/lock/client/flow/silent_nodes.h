@@ -43,9 +43,9 @@ class SilentNodes {
 
   [[nodiscard]] bool empty() const { return !outage_; }
   // Returns the error for a try that would wait for `timeout`, if the nodes have been silent for that long.
-  [[nodiscard]] std::optional<Error> refusal(core::Micros timeout, core::Instant now) {
+  [[nodiscard]] std::optional<Error> refusal(core::Micros timeout) {
     if (!outage_ || silent_among(outage_->nodes).count() <= outage_->tolerated) return std::nullopt;
-    if (!core::passed(outage_->since + timeout, now)) return std::nullopt;
+    if (!core::passed(outage_->since + timeout, scheduler_.now())) return std::nullopt;
     outage_->has_refused = true;
     return outage_->why;
   }

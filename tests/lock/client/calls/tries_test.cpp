@@ -39,6 +39,18 @@ TEST_F(Tries, ATryForSeveralLocksWaitsForTheRequestAheadOfIt) {
   EXPECT_EQ(error_of(both), ErrorCode::contended);
 }
 
+TEST_F(Tries, TheDefaultTimeoutBehindAnotherCallCountsFromTheCallToo) {
+  start("x");
+  core::LockRequest request = request_for("x", {.ttl = 400ms, .wait = 0s});
+  request.called_at = nodes->time;
+  nodes->advance(100ms);
+  const Caller& behind = call(request);
+  nodes->advance(199ms);
+  EXPECT_EQ(behind.answers, 0);
+  nodes->advance(1ms);
+  EXPECT_EQ(error_of(behind), ErrorCode::too_slow);
+}
+
 TEST_F(Tries, TheTimeoutCountsFromTheCall) {
   start("x");
   Caller behind(*nodes);
