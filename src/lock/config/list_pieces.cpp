@@ -4,6 +4,7 @@
 #include <cstddef>
 
 #include "lock/config/redis_string.h"
+#include "lock/config/text/url_parts.h"
 #include "lock/config/text_file.h"
 
 namespace redlock::options {
@@ -62,6 +63,33 @@ std::vector<std::string_view> outer_pieces(std::string_view list) {
   }
 }
 
+// The bracket of an IPv6 address opens no list.
+bool opens_list(std::string_view text) {
+  if (text.find_first_of("[({") != 0) return false;
+  const auto address = text.substr(1, text.find_first_of("%]") - 1);
+  return address.find_first_not_of("0123456789abcdefABCDEF:.") != kNowhere ||
+         std::ranges::count(address, ':') < 2;
+}
+
+// A backslash within a URL stays: some formats put a space in its place, and would read two nodes.
+std::string without_line_marks(std::string_view list) {
+  const auto lines = split_at(list, '\n');
+  std::string text;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    auto line = lines[i];
+    if (list.starts_with("- ") && trimmed(line).starts_with("- ")) line = trimmed(line).substr(2);
+    if (i + 1 < lines.size() && trimmed(line).ends_with('\\')) {
+      const auto before = line.substr(0, line.rfind('\\'));
+      const auto next = trimmed(lines[i + 1]);
+      if (before.find_last_of(",; \t\"'[(") == before.size() - 1 || next.find_first_of(",])") == 0 ||
+          next.find("://") < next.find_first_of(kGap))
+        line = before;
+    }
+    (text += i > 0 ? "\n" : "") += line;
+  }
+  return text;
+}
+
 }  // namespace
 
 // Quotes may also enclose a list, so each piece is split again.
@@ -79,14 +107,43 @@ std::vector<std::string_view> list_pieces(std::string_view list) {
   return pieces;
 }
 
-bool is_list_of_quoted(std::string_view list) {
+std::size_t count_quoted(std::string_view list) {
   std::size_t count = 0;
   for (; !list.empty(); ++count) {
     const auto quote = closing_quote(list);
-    if (quote == kNowhere) return false;
+    if (quote == kNowhere) return 0;
     list.remove_prefix(std::min(list.find_first_not_of(kGap, quote + 1), list.size()));
   }
-  return count > 1;
+  return count;
+}
+
+std::string plain_list(std::string_view list) {
+  auto text = trimmed(list);
+  for (const std::string_view quote : {"\"\"\"", "'''", "\"", "'"}) {
+    if (text.size() <= 2 * quote.size() || !text.starts_with(quote) || !text.ends_with(quote)) continue;
+    const auto inner = trimmed(text.substr(quote.size(), text.size() - 2 * quote.size()));
+    if (quote.size() > 1 || opens_list(inner)) text = inner;
+  }
+  std::string plain = without_line_marks(text);
+  if (!opens_list(plain) || plain.find('\\') != kNowhere ||
+      !has_term("[] () {}", std::string{plain.front(), plain.back()}))
+    return plain == trimmed(list) ? std::string(list) : plain;
+  const auto inner = trimmed(std::string_view(plain).substr(1, plain.size() - 2));
+  if (inner.find_first_of("\"'") == kNowhere) return std::string(inner);
+  // Among quoted entries, a word such as null is no host. A final comma cannot come from an unset variable.
+  return count_quoted(inner) > 0 ? std::string(inner.substr(0, inner.size() - (inner.ends_with(',') ? 1 : 0)))
+                                 : plain;
+}
+
+std::string with_syntax_advice(std::string error, std::string_view list) {
+  const std::string plain = plain_list(list);
+  if (opens_list(trimmed(plain)))
+    return "a list in brackets must end with the closing bracket, and contain only URLs, all or none of them "
+           "in quotes, without backslashes";
+  if (plain.find('\\') != kNowhere) error += "; a backslash can only continue a line between two nodes";
+  if (trimmed(list).find_first_of("-|>") == 0 || plain.find(" #") != kNowhere)
+    error += "; in a YAML or multi-line list, put one full URL on each line, and no comments or other marks";
+  return error;
 }
 
 }  // namespace redlock::options

@@ -254,7 +254,8 @@ std::vector<ListEntry> url_entries(std::string_view list, Split split) {
 
 }  // namespace
 
-std::vector<ListEntry> list_entries(std::string_view list, Split split) {
+std::vector<ListEntry> list_entries(std::string_view written, Split split) {
+  const std::string list = plain_list(written);
   auto urls = url_entries(list, split);
   const auto is_valid = [](const ListEntry& entry) { return is_url(entry.text); };
   if (kDatabaseUrls.is_connection_string(unquoted(list)) || std::all_of(urls.begin(), urls.end(), is_valid))
@@ -285,10 +286,12 @@ ClientOptions with_split_nodes(ClientOptions options) {
   const auto is_node = [](const ListEntry& part) {
     return !scheme_of(part.text).empty() || parse_node_url(part.text);
   };
-  for (std::string& entry : std::exchange(options.nodes, {})) {
+  for (const std::string& written : std::exchange(options.nodes, {})) {
+    std::string entry = plain_list(written);
     // A valid entry is one node, whatever separators its password or path contains.
     auto parts = parse_node_url(entry) ? std::vector<ListEntry>{} : list_entries(entry, Split::always);
-    if (parts.size() < 2 || !std::ranges::all_of(parts, is_node)) parts = {{std::move(entry)}};
+    if (parts.size() < (entry == written ? 2U : 1U) || !std::ranges::all_of(parts, is_node))
+      parts = {{std::move(entry)}};
     for (ListEntry& part : parts) options.nodes.push_back(std::move(part.text));
   }
   if (mode_of(options) != Mode::standard) options.guard.enabled = false;

@@ -8,6 +8,7 @@
 
 #include "lock/config/check.h"
 #include "lock/config/database_urls.h"
+#include "lock/config/list_pieces.h"
 #include "lock/config/node_mode.h"
 #include "lock/config/node_parameters.h"
 #include "lock/config/node_url_list.h"
@@ -84,7 +85,7 @@ Urls check_nodes(const ClientOptions& options, const SettingNames& name, std::ve
     const auto url = parse_node_url(node);
     seen.emplace_back();
     if (!url) {
-      errors.push_back(place + url.error());
+      errors.push_back(place + options::with_syntax_advice(url.error(), node));
       continue;
     }
     if (url->is_database())
@@ -96,8 +97,8 @@ Urls check_nodes(const ClientOptions& options, const SettingNames& name, std::ve
         !options.password_file && !options.credentials)
       errors.push_back(
           place + url->label() +
-          " has a user but no password; to log in without a password, put a colon after the user name, as "
-          "in user:@host");
+          " has a user but no password; if the text before the @ is the password, put a colon before it, as "
+          "in :password@host. Otherwise write user:password@host, or user:@host if the user needs none");
     auto names = endpoints(*url);
     const auto shared = [&names](const std::vector<std::string>& other) {
       return std::find_first_of(other.begin(), other.end(), names.begin(), names.end()) != other.end();

@@ -1,10 +1,27 @@
 #include "lock/config/text_file.h"
 
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
 
 #include "lock/config/text/visible_text.h"
+#include "lock/os/files.h"
 
 namespace redlock::options {
+
+expected<std::string, std::string> read_file(const std::string& path, std::size_t max_bytes) {
+  std::string bytes(max_bytes + 1, '\0');
+  std::FILE* const file = os::open_to_read(path);
+  if (file == nullptr) return unexpected<std::string>(std::strerror(errno));
+  bytes.resize(std::fread(bytes.data(), 1, bytes.size(), file));
+  const int error = std::ferror(file) != 0 ? errno : 0;
+  std::fclose(file);
+  if (error == EISDIR) return unexpected<std::string>("it is a directory, not a file");
+  if (error != 0) return unexpected<std::string>(std::strerror(error));
+  if (bytes.size() <= max_bytes) return bytes;
+  return unexpected<std::string>("the file is larger than " + std::to_string(max_bytes / 1024) +
+                                 " KiB; check the path");
+}
 
 std::string_view trimmed(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(kWhitespace), text.size()));

@@ -104,7 +104,8 @@ TEST(ClientOptions, InvalidNodesAreNotReportedAsDuplicates) {
 TEST(ClientOptions, AUserNeedsAPassword) {
   auto options = good();
   options.nodes[1] = "redis://joe@b";
-  EXPECT_TRUE(mentions(errors(options), {"node 2", "b:6379", "password", "user:@host"}));
+  EXPECT_TRUE(
+      mentions(errors(options), {"node 2", "b:6379", "colon before", ":password@host", "user:@host"}));
   options.password = "pw";
   EXPECT_EQ(errors(options), "");
   options = good();

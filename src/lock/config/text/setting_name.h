@@ -20,7 +20,7 @@ inline std::string setting_name(std::string_view field) {
 
 // Says that certificates are not verified. The CLI's option is the negation of the field.
 inline std::string no_verify_text(const SettingNames& name, const char* state = " is false") {
-  return name("tls.verify") + (program_setting_name != nullptr ? " is set" : state);
+  return name("tls.verify") + (name("tls.verify") != "tls.verify" ? " is set" : state);
 }
 
 }  // namespace redlock::options

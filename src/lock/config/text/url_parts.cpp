@@ -26,7 +26,7 @@ ParseError parse_host(std::string_view text, bool bracketed, std::string& host) 
   if (host.empty()) return "missing host";
   if (host.size() > kMaxHostBytes) return "the host name is longer than 253 bytes";
   const auto bad = [](char c) {
-    return c <= ' ' || c > '~' || std::string_view("/@[]?#&=\\\"").find(c) != std::string_view::npos;
+    return c <= ' ' || c > '~' || std::string_view("/@[](){}?#&=\\\"").find(c) != std::string_view::npos;
   };
   if (std::any_of(host.begin(), host.end(), bad)) return "invalid character in the host";
   if (bracketed) return is_ipv6(host) ? ParseError{} : "invalid IPv6 address in brackets";
