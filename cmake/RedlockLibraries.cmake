@@ -18,7 +18,7 @@ foreach(driver IN LISTS redlock_drivers)
 endforeach()
 list(APPEND redlock_mariadb_needs OpenSSL::Crypto)
 
-set(redlock_lock_layers core config client redis os net api c)
+set(redlock_lock_layers core config settings client redis os net api c)
 set(redlock_all_layers ${redlock_lock_layers})
 foreach(layer storage storage_redis record url sql rules admin databases)
   if(TARGET redlock_${layer})

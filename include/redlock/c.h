@@ -64,6 +64,16 @@ typedef struct redlock_setting {
 REDLOCK_C_API redlock_status redlock_open(const redlock_setting* settings, size_t count,
                                           redlock_manager* manager);
 
+// Like redlock_open(), but reads the configuration file and the environment first, as load_config() does
+// (config.h). With a null `file`, it searches like the CLI. `settings` override both, and may be null if
+// `count` is 0.
+REDLOCK_C_API redlock_status redlock_open_config(const char* file, const redlock_setting* settings,
+                                                 size_t count, redlock_manager* manager);
+
+// Puts the value of "prefix", "max_ttl" or "default_ttl" in redlock_message(). A time has the form "30000ms",
+// or is empty if it is not set.
+REDLOCK_C_API redlock_status redlock_get_setting(redlock_manager manager, const char* name);
+
 // Cancels all calls, releases all locks, and waits briefly for the nodes. Stop the work under these locks
 // first: there are no further events, and threads in redlock_next_event() get REDLOCK_CLOSED. If a program
 // exits without this call, its locks expire after their TTL. For exit handlers, see docs/use/c.md.
@@ -130,7 +140,7 @@ enum {
   REDLOCK_EVENT_CREDENTIALS = 6
 };
 
-// Ignore events of a kind that you do not know. redlock_message() has the text of a failure or a log line.
+// Ignore events of a kind that you do not know. redlock_message() describes a failure, loss or log line.
 typedef struct redlock_event {
   uint32_t size;
   int32_t kind;

@@ -4,6 +4,7 @@
 
 #include "redlock/export.h"  // must come first: checks for C++20
 
+#include "redlock/config.h"           // IWYU pragma: export
 #include "redlock/copyable_lease.h"   // IWYU pragma: export
 #include "redlock/credentials.h"      // IWYU pragma: export
 #include "redlock/detached.h"         // IWYU pragma: export

@@ -12,12 +12,11 @@
 
 #include "cli/output/log.h"
 #include "cli/parse/client_options.h"
-#include "cli/parse/environment.h"
 #include "cli/parse/grammar.h"
 #include "cli/parse/pasted_text.h"
 #include "cli/parse/typed_options.h"
-#include "cli/settings/config_file.h"
 #include "cli/settings/option_text.h"
+#include "cli/settings/settings.h"
 #include "cli/system/advice.h"
 #include "cli/system/standard_error.h"
 #include "lock/config/check.h"
@@ -25,6 +24,8 @@
 #include "lock/config/node_url_list.h"
 #include "lock/config/password_file.h"
 #include "lock/config/text/setting_name.h"
+#include "lock/settings/client_settings.h"
+#include "lock/settings/environment.h"
 #include "redlock/name.h"
 
 namespace redlock::cli {
@@ -47,11 +48,6 @@ void set_color(Output& output, const std::optional<Given>& given) {
   output.color = given->text == "always"  ? Color::always
                  : given->text == "never" ? Color::never
                                           : Color::automatic;
-}
-
-void check_value(OptionName option, const std::optional<Given>& given) {
-  if (const auto error = given ? value_error(*option, given->where, given->text) : std::nullopt)
-    reject(*error);
 }
 
 // An empty value usually comes from an unset variable, and must not pass for a missing option.
@@ -85,13 +81,15 @@ ParseResult read_command_line(const std::vector<std::string>& arguments, Output&
   // that follow.
   if (starts_program && !has_dashes && line.repeated.size() > 1) {
     for (auto at = arguments.begin(); at != dashes && *at != line.repeated.front(); ++at)
-      if (const auto error = flock_option_error(*at); !error.empty()) reject(error);
+      if (const auto error = flock_option_error({at, dashes}, line); !error.empty()) reject(error);
     reject(fmt::format("{}: '--' is missing before the command; usage: {}", line.command,
                        with_missing_dashes(arguments, line)));
   }
   if (!parsed.error.empty()) reject(parsed.error);
   if (parsed.command->needs == Needs::nothing) return parsed;
-  if (line.text("color")) check_value("color", color);
+  if (const auto error =
+          line.text("color") ? value_error(*OptionName("color"), color->where, color->text) : std::nullopt)
+    reject(*error);
   if (starts_program && line.program.empty())
     reject(fmt::format("{0}: the command is missing; usage: redlock {0} NAME -- CMD [ARG...]", line.command));
   if (output.quiet && line.count("verbose") > 0) reject("-v and -q cannot be used together");
@@ -106,15 +104,14 @@ void prepare_command(const Command& command, const CommandLine& line, Invocation
   Settings settings(line, file);
   if (command.needs >= Needs::settings) {
     std::vector<std::string>& warnings = invocation.warnings;
-    warnings = unknown_variables(command.name);
-    file = or_reject(load_config(line.text("config")));
+    warnings = unknown_variables(kOptions, command.name);
+    file = or_reject(find_config(line.text("config"), "--config"));
     if (file) warnings.insert(warnings.end(), file->warnings.begin(), file->warnings.end());
     if (auto warning = pasted_name_warning(line)) warnings.push_back(std::move(*warning));
     if (file) invocation.config_file = file->path;
     set_color(output, settings.find("color"));
-    for (const Option& option : kOptions)
-      if (option.in_file) check_value(option, settings.find(option));
-    reject_ignored_variables(line, settings);
+    check_values(settings);
+    reject_ignored_variables(settings, kOptions, line.command);
     const auto log_format = settings.find("log-format");
     invocation.json_log = log_format && log_format->text == "json";
     invocation.verbosity = line.count("verbose");

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "cli/cli.h"
-#include "cli/settings/secrets.h"
+#include "cli/settings/settings.h"
 #include "cli/system/standard_error.h"
 #include "lock/os/descriptors.h"
 #include "lock/os/thread.h"

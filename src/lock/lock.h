@@ -9,6 +9,7 @@
 //   net      connections, TLS, Sentinel and Cluster, on libuv
 //   api      LockManager and AsyncClient, and their leases
 //   config   options and node URLs
+//   settings the configuration file and the environment, which the CLI reads through it as well
 //   os       all that differs between Linux, Windows and macOS
 //   c        the C interface, on top of LockManager
 //

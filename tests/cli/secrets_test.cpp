@@ -1,5 +1,5 @@
 // Finds passwords in URLs inside any text, even if the URL is invalid.
-#include "cli/settings/secrets.h"
+#include "cli/settings/settings.h"
 
 #include <gtest/gtest.h>
 

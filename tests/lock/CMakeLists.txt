@@ -13,6 +13,7 @@ redlock_test(core_test GROUP quick LABELS computes FOLDERS core/* client client/
   ../admin/rules LINK redlock_client redlock_rules redlock_verify)
 redlock_test(threads_test GROUP quick LABELS threads FOLDERS os net api/blocking LINK redlock::lock redlock_external::hiredis)
 redlock_test(unit_test GROUP quick FOLDERS config redis LINK redlock::redlock redlock_external::hiredis)
+redlock_test(settings_test GROUP quick FOLDERS settings LINK redlock_fixtures redlock_external::libuv)
 redlock_test(no_databases_test GROUP quick FOLDERS config/no_databases LINK redlock::lock)
 # It replaces operator new to count allocations.
 redlock_test(memory_test GROUP quick OPTIMISED LABELS computes extra FOLDERS redis/memory LINK redlock_redis)

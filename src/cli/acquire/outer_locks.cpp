@@ -18,14 +18,14 @@ namespace redlock::cli {
 
 std::vector<OuterLock> outer_locks() {
   std::vector<OuterLock> locks;
-  const char* others = environment("REDLOCK_OUTER");
-  for (const std::string_view entry : split(others != nullptr ? others : "", ' '))
+  const std::string others = environment("REDLOCK_OUTER").value_or("");
+  for (const std::string_view entry : split(others, ' '))
     if (const auto colon = entry.find(':'); colon != std::string_view::npos)
       if (auto name = core::percent_decoded(entry.substr(colon + 1)))
         locks.push_back({std::move(*name), std::string(entry.substr(0, colon))});
-  const char* name = environment("REDLOCK_NAME");
-  const char* token = environment("REDLOCK_TOKEN");
-  if (name != nullptr && token != nullptr) locks.push_back({name, token});
+  const auto name = environment("REDLOCK_NAME");
+  const auto token = environment("REDLOCK_TOKEN");
+  if (name && token) locks.push_back({*name, *token});
   return locks;
 }
 

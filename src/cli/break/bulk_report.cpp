@@ -13,7 +13,7 @@
 #include "cli/display/table.h"
 #include "cli/list/list_text.h"
 #include "cli/output/json.h"
-#include "cli/settings/secrets.h"
+#include "cli/settings/settings.h"
 #include "cli/system/advice.h"
 #include "cli/system/name_text.h"
 #include "cli/system/text.h"

@@ -3,9 +3,8 @@
 
 #include "cli/agent/agent.h"
 #include "cli/parse/command.h"
-#include "cli/settings/node_list.h"
 #include "cli/settings/port_access.h"
-#include "cli/settings/secrets.h"
+#include "cli/settings/settings.h"
 #include "lock/config/password_file.h"
 #include "redlock/duration.h"
 #include "redlock/name.h"

@@ -10,10 +10,10 @@
 #include "cli/output/json.h"
 #include "cli/parse/command.h"
 #include "cli/password/password_command.h"
-#include "cli/settings/node_list.h"
-#include "cli/settings/secrets.h"
+#include "cli/settings/settings.h"
 #include "cli/system/text.h"
 #include "lock/config/default_ttl.h"
+#include "lock/settings/client_settings.h"
 #include "redlock/duration.h"
 #include "redlock/name.h"
 
@@ -130,7 +130,7 @@ EffectiveConfig effective(const Settings& settings, std::chrono::milliseconds tt
   password.name = "password";
   password.source = "default";
   const auto password_file = settings.find("password-file");
-  if (environment("REDLOCK_PASSWORD") != nullptr && !uses_password_command(settings) &&
+  if (environment("REDLOCK_PASSWORD") && !uses_password_command(settings) &&
       (!password_file || password_file->source != Source::command_line)) {
     password.value = "***";
     password.source = "environment";

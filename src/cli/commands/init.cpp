@@ -16,7 +16,7 @@
 #include "cli/output/json.h"
 #include "cli/output/progress.h"
 #include "cli/parse/command.h"
-#include "cli/settings/secrets.h"
+#include "cli/settings/settings.h"
 #include "lock/config/node_mode.h"
 #include "redlock/duration.h"
 #include "redlock/guard_admin.h"

@@ -12,7 +12,7 @@
 #include "cli/output/json.h"
 #include "cli/output/progress.h"
 #include "cli/parse/command.h"
-#include "cli/settings/node_list.h"
+#include "cli/settings/settings.h"
 #include "cli/system/synchronized.h"
 #include "cli/system/text.h"
 #include "lock/config/redis_string.h"

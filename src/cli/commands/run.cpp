@@ -26,7 +26,7 @@
 #include "cli/run/run_health.h"
 #include "cli/run/supervisor.h"
 #include "cli/settings/databases.h"
-#include "cli/settings/secrets.h"
+#include "cli/settings/settings.h"
 #include "cli/system/standard_error.h"
 #include "cli/system/text.h"
 #include "lock/config/default_ttl.h"

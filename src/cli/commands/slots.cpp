@@ -6,7 +6,7 @@
 #include "cli/display/table.h"
 #include "cli/output/json.h"
 #include "cli/parse/command.h"
-#include "cli/settings/node_list.h"
+#include "cli/settings/settings.h"
 #include "lock/config/text/url_parts.h"
 #include "redlock/node_url.h"
 #include "redlock/slots.h"

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "cli/settings/secrets.h"
+#include "cli/settings/settings.h"
 
 namespace redlock::cli {
 namespace {

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "cli/output/json.h"
-#include "cli/settings/secrets.h"
+#include "cli/settings/settings.h"
 #include "cli/system/advice.h"
 #include "cli/system/standard_error.h"
 #include "cli/system/terminal_text.h"

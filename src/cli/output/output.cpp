@@ -19,7 +19,7 @@
 #include "cli/display/table.h"
 #include "cli/output/json.h"
 #include "cli/password/password_command.h"
-#include "cli/settings/secrets.h"
+#include "cli/settings/settings.h"
 #include "cli/system/advice.h"
 #include "cli/system/descriptor.h"
 #include "cli/system/standard_error.h"
@@ -199,7 +199,9 @@ Failure internal(std::string message) {
 }
 
 Failure failure(const ClientOptions& client, const Error& error, std::string_view name) {
-  std::string message = name.empty() ? error.message() : fmt::format("'{}': {}", name, error.message());
+  Error unnamed = error;
+  unnamed.lock.clear();  // the callers name all locks of their command
+  std::string message = name.empty() ? unnamed.message() : fmt::format("'{}': {}", name, unnamed.message());
   if (lacks_threads(error)) return failure(ErrorCode::overloaded, message, error.nodes);
   if (const auto what_to_do = remedy(options::valid_urls(client.nodes), error); !what_to_do.empty())
     message += fmt::format("; {}", what_to_do);

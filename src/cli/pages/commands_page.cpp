@@ -83,7 +83,7 @@ std::string markdown_item(const Option& option) {
     const bool is_literal = option.default_text.empty();
     prose += fmt::format(" Default: {0}{1}{0}.", is_literal ? "'" : "", default_of(option));
   }
-  if (const char* variable = find_option(option.name)->variable)
+  if (const char* variable = find_option(kOptions, option.name)->variable)
     prose += fmt::format(" Environment: {}.", variable);
   const std::string entry = fmt::format("**`{}`**: {}", usage_of(option), with_code_spans(prose));
   std::string text = fmt::format("- {}\n", filled(entry, "\n  "));

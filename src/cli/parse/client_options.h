@@ -2,7 +2,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "cli/parse/command.h"
@@ -12,8 +11,5 @@ namespace redlock::cli {
 // Throws UsageError. The error names the place that the bad value came from. Appends to `warnings`.
 ClientOptions client_options(const Command& command, const CommandLine& line, const Settings& settings,
                              std::vector<std::string>& warnings);
-
-// Returns the CLI's name for a field of the library's options: --max-ttl for max_ttl.
-std::string option_for(std::string_view field);
 
 }  // namespace redlock::cli

@@ -9,10 +9,10 @@
 #include <algorithm>
 
 #include "cli/parse/help.h"
+#include "cli/parse/typed_options.h"
 #include "cli/settings/option_text.h"
 #include "cli/settings/settings.h"
 #include "cli/system/advice.h"
-#include "cli/system/suggest.h"
 #include "cli/system/text.h"
 #include "lock/config/redis_string.h"
 #include "lock/config/text/url_parts.h"
@@ -103,18 +103,25 @@ std::vector<std::string> long_options(const CLI::App& app, const std::string& co
   return names;
 }
 
-// Returns our equivalent of an option of flock(1), or an empty text.
-std::string_view instead_of_flock(std::string_view option) {
-  if (!option.starts_with('-')) return {};
-  if (!option.starts_with("--")) option = option.substr(option.starts_with("-x") ? 2 : 1, 1);  // -xn, -w5
-  if (option == "n" || option == "--nonblock" || option == "--nb") return "--try";
-  if (option == "w" || option == "--timeout") return "--wait 10s";
-  if (option == "s") return "--shared";
-  return option == "E" ? "--conflict-exit-code N" : "";
+// Adds our equivalent of an argument for flock(1), such as -xn, -w5 or --timeout. `next` may be its value.
+void add_flock_equivalent(CommandWords& ours, std::string argument, const std::string& next) {
+  const std::string name = argument.substr(0, argument.find('='));
+  if (name == "--nonblock" || name == "--nonblocking" || name == "--nb") argument = "-n";
+  if (name == "--timeout") argument.replace(0, name.size() + 1, "-w");
+  if (!argument.starts_with('-')) return;
+  const auto end = std::min(argument.find_first_not_of("xens", 1), argument.size());
+  if (argument.find('s') < end) ours.emplace_back("--shared");
+  if (argument.find('n') < end) ours.emplace_back("--try");
+  const std::string value = end + 1 < argument.size() ? argument.substr(end + 1) : next;
+  const bool is_number = !value.empty() && value.find_first_not_of("0123456789.") == std::string::npos;
+  const std::string seconds = (value.starts_with('.') ? "0" : "") + value + "s";
+  if (argument[end] == 'w') ours.insert(ours.end(), {"--wait", is_number ? seconds : "DURATION"});
+  if (argument[end] == 'E') ours.insert(ours.end(), {"--conflict-exit-code", is_number ? value : "N"});
 }
 
 // `name` is that of the command; empty if there is none.
-std::string describe(const CLI::App& app, const std::string& name, const CLI::ParseError& error) {
+std::string describe(const CLI::App& app, const std::string& name, const CLI::ParseError& error,
+                     const std::vector<std::string>& arguments, const CommandLine& line) {
   const std::string hint =
       "see " + mentioned_redlock(name.empty() ? CommandWords{"--help"} : CommandWords{name, "--help"});
   auto extra = app.remaining(true);
@@ -123,7 +130,13 @@ std::string describe(const CLI::App& app, const std::string& name, const CLI::Pa
   if (!extra.empty() && extra.front().size() > 1 && extra.front().front() == '-') {
     const std::string option = extra.front().substr(0, extra.front().find('='));
     if (name.empty() || name == "run" || name == "acquire")
-      if (auto advice = flock_option_error(option); !advice.empty()) return advice;
+      if (auto advice =
+              flock_option_error({std::ranges::find(arguments, extra.front()), arguments.end()}, line);
+          !advice.empty())
+        return advice;
+    if (option == "--strict-ttl")
+      return "--strict-ttl was removed; drop it, since max_ttl now limits every lock";
+    if (option == "--long-locks") return "--long-locks was removed; drop it, since it had no effect";
     const auto meant = nearest(option, long_options(app, name));
     if (meant == option)
       return fmt::format("{0} must come after the command: redlock {1} {0} ...", option,
@@ -178,7 +191,7 @@ ParseResult parse_once(std::vector<std::string> arguments) {
   } catch (const CLI::CallForVersion&) {
     result.text = "redlock " REDLOCK_VERSION "\n";
   } catch (const CLI::ParseError& error) {
-    result.error = describe(app, name(), error);
+    result.error = describe(app, name(), error, arguments, result.line);
   }
   result.line.command = name();
   result.command = find_command(result.line.command);
@@ -218,14 +231,19 @@ ParseResult parse_arguments(const std::vector<std::string>& arguments) {
   return whole.starts_program() && whole.text.empty() ? std::move(before) : std::move(whole);
 }
 
-std::string flock_option_error(const std::string& option) {
-  const std::string_view ours = instead_of_flock(option);
-  if (ours.empty()) return {};
+std::string flock_option_error(std::span<const std::string> arguments, const CommandLine& line) {
   CommandWords words{"redlock", "run"};
-  for (const std::string_view word : split(ours, ' ')) words.emplace_back(word);
+  for (std::size_t i = 0; i < arguments.size() && arguments[i] != "--"; ++i) {
+    const std::string next = i + 1 < arguments.size() ? arguments[i + 1] : "";
+    if (!arguments[i].starts_with('-') && !next.starts_with('-')) break;  // later options are the program's
+    add_flock_equivalent(words, arguments[i], next);
+    if (words.size() == 2) return {};
+  }
+  if (words.size() == 2) return {};
+  add_typed_options(words, "run", line);
   words.insert(words.end(), {"NAME", "--", "CMD"});
-  return fmt::format("unknown option '{}'; the equivalent of flock's option is: {}", printable(option),
-                     advised(words));
+  return fmt::format("unknown option '{}'; the equivalent of flock's options is: {}",
+                     printable(arguments[0].substr(0, arguments[0].find('='))), advised(words));
 }
 
 std::string unknown_command(const std::string& name) {

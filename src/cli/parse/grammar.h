@@ -1,6 +1,7 @@
 // Splits a command line into a command, its options and its arguments, according to their tables.
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -24,7 +25,8 @@ ParseResult parse_arguments(const std::vector<std::string>& arguments);
 // Returns the error message for a name that is no command.
 std::string unknown_command(const std::string& name);
 
-// If `option` is one of flock(1), returns an error that names our equivalent. Otherwise an empty text.
-std::string flock_option_error(const std::string& option);
+// If the first argument is an option of flock(1), returns an error with our equivalent of it and of the later
+// ones. Otherwise an empty text.
+std::string flock_option_error(std::span<const std::string> arguments, const CommandLine& line);
 
 }  // namespace redlock::cli

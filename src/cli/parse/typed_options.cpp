@@ -7,7 +7,7 @@
 #include "cli/parse/grammar.h"
 #include "cli/password/password_command.h"
 #include "cli/settings/option_text.h"
-#include "cli/settings/secrets.h"
+#include "cli/settings/settings.h"
 #include "lock/config/text/visible_text.h"
 
 namespace redlock::cli {
@@ -48,6 +48,10 @@ CommandWords typed_client_options(const CommandLine& line) {
   return words;
 }
 
+void add_typed_options(CommandWords& words, std::string_view command, const CommandLine& line) {
+  for (const Option* option : options_of(command)) add_typed_option(words, *option, line);
+}
+
 std::string with_missing_dashes(const std::vector<std::string>& arguments, const CommandLine& line) {
   const std::string& program = line.repeated[1];
   const auto after = [&](auto from, const std::string& word) {
@@ -62,7 +66,7 @@ std::string with_missing_dashes(const std::vector<std::string>& arguments, const
   const CommandLine typed = parse_arguments(ours).line;
 
   CommandWords words{line.command};
-  for (const Option* option : options_of(line.command)) add_typed_option(words, *option, typed);
+  add_typed_options(words, line.command, typed);
   words.insert(words.end(), {"NAME", "--"});
   if (is_flock_command || (rest == arguments.end() && is_shell_line(program)))
     words.insert(words.end(), {"sh", "-c"});

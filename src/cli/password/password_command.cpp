@@ -9,9 +9,10 @@
 #include <vector>
 
 #include "cli/password/password_output.h"
-#include "cli/settings/usage_error.h"
+#include "cli/settings/settings.h"
 #include "cli/system/hidden_command.h"
 #include "lock/config/text_file.h"
+#include "lock/settings/client_settings.h"
 #include "redlock/name.h"
 
 namespace redlock::cli {
@@ -23,14 +24,6 @@ constexpr std::string_view kProviderName = "the password command";
 // for it.
 constexpr std::chrono::milliseconds kKillAfterTimeout{100};
 
-// Returns the strongest source of a password other than the command.
-std::optional<Given> other_password(const Settings& settings) {
-  auto file = settings.find("password-file");
-  if (environment("REDLOCK_PASSWORD") == nullptr || (file && file->source == Source::command_line))
-    return file;
-  return Given{{}, "REDLOCK_PASSWORD", Source::environment};
-}
-
 std::vector<std::string> inherited_environment() {
   std::vector<std::string> entries;
   for (const char* const* entry = environ; *entry != nullptr; ++entry)
@@ -40,24 +33,12 @@ std::vector<std::string> inherited_environment() {
 
 }  // namespace
 
-bool uses_password_command(const Settings& settings) {
-  const auto command = settings.find("password-command");
-  const auto other = other_password(settings);
-  if (!command) return false;
-  // A password command that calls redlock would otherwise start itself indefinitely.
-  if (environment("REDLOCK_LOGIN_NODE") != nullptr && command->source != Source::command_line) return false;
-  return !other || command->source <= other->source;
-}
-
 CredentialsProvider password_command(const Settings& settings) {
   CredentialsOptions options;
   options.timeout = settings.duration("password-timeout").value_or(options.timeout);
   options.refresh = settings.duration("password-refresh").value_or(options.refresh);
   if (!uses_password_command(settings)) return {};
   const Given command = *settings.find("password-command");
-  if (const auto other = other_password(settings); other && other->source == command.source)
-    reject(fmt::format("{} and {} cannot be used together", command.where, other->where));
-  if (options::trimmed(command.text).empty()) reject(fmt::format("{}: the command is empty", command.where));
   options.name = fmt::format("{} '{}'", kProviderName, shown_command(command.text));
   const auto call = [text = command.text, inherited = inherited_environment(),
                      limit = options.timeout + kKillAfterTimeout](const CredentialsRequest& request) {

@@ -15,9 +15,6 @@ namespace redlock::cli {
 // source.
 CredentialsProvider password_command(const Settings& settings);
 
-// Returns whether the command is used instead of REDLOCK_PASSWORD and --password-file.
-bool uses_password_command(const Settings& settings);
-
 // Returns the command's program alone, since its arguments may contain a secret.
 std::string shown_command(std::string_view command);
 

@@ -4,7 +4,7 @@
 
 #include <string_view>
 
-#include "cli/settings/secrets.h"
+#include "cli/settings/settings.h"
 
 namespace redlock::cli {
 

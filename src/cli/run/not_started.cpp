@@ -26,8 +26,8 @@ namespace {
 // file that permits the access `mode`. Returns an empty text if there is none.
 std::string file_of(const std::string& command, int mode) {
   if (command.find('/') != std::string::npos) return ::access(command.c_str(), F_OK) == 0 ? command : "";
-  const char* directories = environment("PATH");
-  for (const std::string_view directory : split(directories != nullptr ? directories : "", ':')) {
+  const std::string directories = environment("PATH").value_or("");
+  for (const std::string_view directory : split(directories, ':')) {
     std::string path = std::string(directory.empty() ? "." : directory) + "/" + command;
     if (::access(path.c_str(), mode) == 0) return path;
   }

@@ -10,6 +10,7 @@
 #include "cli/settings/databases.h"
 #include "cli/system/text.h"
 #include "lock/core/base/fields.h"
+#include "lock/settings/client_settings.h"
 #include "redlock/duration.h"
 
 namespace redlock::cli {
@@ -21,20 +22,7 @@ LockName Input::lock_name() const {
 }
 
 milliseconds Input::ttl(milliseconds otherwise) const {
-  const auto given = settings.find("ttl");
-  const std::string where = given ? given->where : "--ttl";
-  const milliseconds ttl = settings.duration("ttl").value_or(std::min(otherwise, client.max_ttl));
-  if (ttl > client.max_ttl) {
-    const auto limit = settings.find("max-ttl");
-    reject(fmt::format(
-        "{}: {} is longer than the maximum of {} (set by {}); use a shorter TTL ('redlock run' keeps "
-        "extending the lock while its command runs)",
-        where, format_duration(ttl), format_duration(client.max_ttl), limit ? limit->where : "--max-ttl"));
-  }
-  AcquireOptions options;
-  options.ttl = ttl;
-  if (const auto error = validate(options, client)) reject(fmt::format("{}: {}", where, error->detail));
-  return ttl;
+  return checked_ttl(settings, client, otherwise);
 }
 
 std::optional<ListenAddress> Input::address(OptionName option) const {

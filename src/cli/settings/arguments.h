@@ -7,7 +7,6 @@
 #include <string_view>
 
 #include "cli/settings/settings.h"
-#include "cli/settings/usage_error.h"
 #include "cli/system/listen.h"
 #include "redlock/name.h"
 #include "redlock/options.h"

@@ -4,14 +4,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
-#include <filesystem>
 #include <string_view>
-#include <system_error>
 
 #include "databases/on_demand/library.h"
 #include "lock/config/check.h"
-#include "lock/core/base/hex.h"
 
 namespace redlock::cli {
 namespace {
@@ -31,21 +27,6 @@ constexpr Database kDatabases[] = {
 };
 
 }  // namespace
-
-std::string with_absolute_sqlite_path(const std::string& config, std::string_view nodes) {
-  constexpr std::string_view kScheme = "sqlite:";
-  const auto file = nodes.substr(std::min(kScheme.size(), nodes.size()));
-  const bool is_relative = nodes.starts_with(kScheme) && !file.empty() &&
-                           std::string_view("/~:").find(file.front()) == std::string_view::npos;
-  std::error_code error;
-  const auto directory = std::filesystem::absolute(config, error).parent_path().string();
-  if (!is_relative || error) return std::string(nodes);
-  const auto is_plain = [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '/' || c == '.' || c == '_' || c == '-';
-  };
-  return fmt::format("{}{}/{}", kScheme, core::percent_encoded(directory, is_plain, core::Letters::upper),
-                     file);
-}
 
 std::optional<std::string> left_out_database(const std::vector<NodeUrl>& nodes) {
   constexpr std::string_view kDrivers = REDLOCK_DRIVERS;

@@ -21,7 +21,7 @@ std::string phrase(const Option& option) {
   std::string notes;
   if (const auto standard = default_of(option); !standard.empty())
     notes = fmt::format("default: {}", standard);
-  if (const char* variable = find_option(option.name)->variable)
+  if (const char* variable = find_option(kOptions, option.name)->variable)
     notes += fmt::format("{}{}", notes.empty() ? "" : "; ", variable);
   if (notes.empty()) return std::string(option.help);
   // Put the brackets at the end of the first line: the lines below it are a list, and are not wrapped.

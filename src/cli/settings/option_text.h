@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/settings/option.h"
+#include "cli/settings/options_table.h"
 
 namespace redlock::cli {
 

@@ -4,40 +4,25 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "cli/settings/options_table.h"
+#include "lock/settings/settings.h"
 
 namespace redlock::cli {
 
-class ParsedOptions {
+class ParsedOptions : public Flags {
  public:
-  // The parser fills the member that fits the option.
-  struct Value {
-    bool set = false;                   // a flag
-    int count = 0;                      // a repeatable flag
-    std::optional<std::string> text{};  // the last value; empty if an optional one was left out
-    std::vector<std::string> texts{};   // a repeatable option with a value
-  };
-
   // The reference stays valid for as long as this object lives.
   Value& operator[](OptionName option) { return values_[option->name]; }
 
-  [[nodiscard]] bool has(OptionName flag) const { return value(flag).set; }
-  [[nodiscard]] int count(OptionName flag) const { return value(flag).count; }
+  [[nodiscard]] bool has(OptionName flag) const { return value(*flag).set; }
+  [[nodiscard]] int count(OptionName flag) const { return value(*flag).count; }
   // Returns the value of the option, which is "true" for a plain flag. Returns nothing if it was not given.
-  [[nodiscard]] std::optional<std::string> text(OptionName option) const { return value(option).text; }
-  [[nodiscard]] const std::vector<std::string>& texts(OptionName option) const { return value(option).texts; }
-
- private:
-  [[nodiscard]] const Value& value(OptionName option) const {
-    static const Value none;
-    const auto found = values_.find(option->name);
-    return found == values_.end() ? none : found->second;
+  [[nodiscard]] std::optional<std::string> text(OptionName option) const { return value(*option).text; }
+  [[nodiscard]] const std::vector<std::string>& texts(OptionName option) const {
+    return value(*option).texts;
   }
-
-  std::map<std::string_view, Value> values_;
 };
 
 // A command line, split into options and arguments. Their values are not checked yet.

@@ -141,6 +141,30 @@ void abandon_openssl_users() {
     if (manager->in_own_process() && manager->may_use_openssl()) manager->abandon();
 }
 
+redlock_status open_manager(
+    const redlock_setting* settings, size_t count, redlock_manager* manager,
+    const std::function<expected<Settings, Error>(std::span<const redlock_setting>)>& read) {
+  if ((settings == nullptr && count > 0) || manager == nullptr)
+    return report(REDLOCK_INVALID, "settings or manager is null");
+  *manager = 0;
+  if (count > kMaxSettings) return report(REDLOCK_INVALID, "count exceeds 1000 settings");
+  return without_exceptions([&]() -> redlock_status {
+    const auto all = read(std::span(settings, count));
+    auto opened = all.and_then(Manager::open);
+    if (!opened) return report(opened.error());
+    const auto text = [](std::optional<std::chrono::milliseconds> time) {
+      return time ? std::to_string(time->count()) + "ms" : "";
+    };
+    (*opened)->settings_by_name = {{"prefix", all->client.prefix},
+                                   {"max_ttl", text(all->client.max_ttl)},
+                                   {"default_ttl", text(all->client.default_ttl)}};
+    [[maybe_unused]] static const bool stops_at_exit = net::call_before_openssl_ends(abandon_openssl_users);
+    const std::lock_guard lock(open_managers().mutex);
+    *manager = open_managers().by_handle.emplace(++last_handle, std::move(*opened)).first->first;
+    return REDLOCK_OK;
+  });
+}
+
 redlock_status report_abandoned() {
   return report(
       REDLOCK_CLOSED,
@@ -158,18 +182,20 @@ const char* redlock_message() {
 }
 
 redlock_status redlock_open(const redlock_setting* settings, size_t count, redlock_manager* manager) {
-  if (settings == nullptr || manager == nullptr)
-    return c::report(REDLOCK_INVALID, "settings or manager is null");
-  *manager = 0;
-  if (count > c::kMaxSettings) return c::report(REDLOCK_INVALID, "count exceeds 1000 settings");
-  return c::without_exceptions([&]() -> redlock_status {
-    auto opened = c::read_settings({settings, count}).and_then(c::Manager::open);
-    if (!opened) return c::report(opened.error());
-    [[maybe_unused]] static const bool stops_at_exit =
-        redlock::net::call_before_openssl_ends(c::abandon_openssl_users);
-    const std::lock_guard lock(c::open_managers().mutex);
-    *manager = c::open_managers().by_handle.emplace(++c::last_handle, std::move(*opened)).first->first;
-    return REDLOCK_OK;
+  return c::open_manager(settings, count, manager, [](auto given) { return c::read_settings(given); });
+}
+
+redlock_status redlock_open_config(const char* file, const redlock_setting* settings, size_t count,
+                                   redlock_manager* manager) {
+  return c::open_manager(settings, count, manager,
+                         [file](auto given) { return c::read_config(file, given); });
+}
+
+redlock_status redlock_get_setting(redlock_manager manager, const char* name) {
+  return c::with_manager(manager, [name](const c::Manager& found) {
+    const auto value = found.settings_by_name.find(name != nullptr ? name : "");
+    if (value != found.settings_by_name.end()) return c::report(REDLOCK_OK, value->second);
+    return c::report(REDLOCK_INVALID, "name must be prefix, max_ttl or default_ttl");
   });
 }
 

@@ -51,6 +51,8 @@ class Manager {
   EventQueue& events() { return events_; }
   CredentialRequests& credentials() { return *credentials_; }
 
+  std::unordered_map<std::string, std::string> settings_by_name;  // for redlock_get_setting()
+
  private:
   struct Lock {
     std::uint64_t tag = 0;

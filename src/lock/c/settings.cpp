@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "redlock/config.h"
 #include "redlock/duration.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
@@ -96,8 +97,7 @@ unexpected<Error> bad_setting(std::string detail) {
 
 }  // namespace
 
-expected<Settings, Error> read_settings(std::span<const redlock_setting> settings) {
-  Settings read;
+expected<Settings, Error> read_settings(std::span<const redlock_setting> settings, Settings read) {
   const auto fields = fields_of(read);
   for (std::size_t i = 0; i < settings.size(); ++i) {
     const auto [name, value] = settings[i];
@@ -115,6 +115,19 @@ expected<Settings, Error> read_settings(std::span<const redlock_setting> setting
     read.logs = read.logs || std::holds_alternative<LogLevel*>(field->second);
   }
   return read;
+}
+
+expected<Settings, Error> read_config(const char* file, std::span<const redlock_setting> settings) {
+  auto own = read_settings(settings);
+  if (!own) return own;
+  // Manager::open() replaces this provider.
+  if (own->asks_for_credentials)
+    own->client.credentials = [](const CredentialsRequest&) { return Credentials{}; };
+  return load_config(file != nullptr ? std::optional<std::string>(file) : std::nullopt, own->client)
+      .and_then([&](ClientOptions loaded) {
+        if (!own->client.nodes.empty()) loaded.nodes.clear();
+        return read_settings(settings, {std::move(loaded)});
+      });
 }
 
 }  // namespace redlock::c

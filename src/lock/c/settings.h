@@ -15,6 +15,8 @@ struct Settings {
   bool asks_for_credentials = false;
 };
 
-expected<Settings, Error> read_settings(std::span<const redlock_setting> settings);
+expected<Settings, Error> read_settings(std::span<const redlock_setting> settings, Settings read = {});
+// The same on top of the configuration file and the environment.
+expected<Settings, Error> read_config(const char* file, std::span<const redlock_setting> settings);
 
 }  // namespace redlock::c

@@ -172,7 +172,7 @@ class Config(ProgramTest):
 
     def test_characters_that_nobody_sees_are_shown(self):
         for written, shown in (("lock:\u00a0", "lock:<U+00A0>"), ("lock:\u200b", "lock:<U+200B>"), ("gr\u00f6\u00dfe:", "gr\u00f6\u00dfe:")):
-            path = self.write(f"prefix = {written}\n")
+            path = self.write(f'prefix = "{written}"\n')
             with self.subTest(shown=shown):
                 result = self.expect(self.redlock("--config", path, "config", env=environment()), 0)
                 self.assertRegex(result.stdout, rf"prefix +{re.escape(shown)} ")

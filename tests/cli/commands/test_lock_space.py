@@ -81,7 +81,7 @@ class LockSpace(support.OwnNodesTest):
         self.take(self.name)
         config = Path(self.path("redlock.conf"))
         for prefix, shown in (("“lock:”", "typographic quotes"), ("\u00a0lock:", "<U+00A0>lock:"), ("lock:\u200b", "<U+200B>")):
-            config.write_text(f"prefix = {prefix}\n", encoding="utf-8")
+            config.write_text(f'prefix = "{prefix}"\n', encoding="utf-8")
             for options in (("--prefix", prefix), ("--config", str(config))):
                 (line,) = self.lock(*options)
                 self.assertIn(shown, line)

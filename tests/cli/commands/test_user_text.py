@@ -21,7 +21,7 @@ def texts() -> list[str]:
         return [text for text in re.findall(r'"([^"\n]*)"', code) if re.fullmatch(r"[^=@\\]{8,120}", text)]
 
     rng = random.Random(1)
-    fields = [text.split("::")[1] for text in literals("cli/**/options_table.h") if text.startswith("ClientOptions::")]
+    fields = [text.split("::")[1] for text in literals("**/*s_table.h") if text.startswith("ClientOptions::")]
     return [
         *literals("lock/os/thread.h"),
         *(f"{field} is {field}: set" for field in fields),

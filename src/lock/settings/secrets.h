@@ -6,7 +6,7 @@
 
 #include "redlock/result.h"
 
-namespace redlock::cli {
+namespace redlock::settings {
 
 // Returns `text` with *** for the password in every URL and connection string.
 std::string mask_passwords(std::string_view text);
@@ -20,4 +20,4 @@ void scrub_arguments(int argc, char** argv);
 // the file.
 expected<std::string, std::string> read_password(std::string_view where, const std::string& path);
 
-}  // namespace redlock::cli
+}  // namespace redlock::settings

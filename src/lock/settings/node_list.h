@@ -7,7 +7,7 @@
 
 #include "redlock/result.h"
 
-namespace redlock::cli {
+namespace redlock::settings {
 
 // Returns the URLs in `text`; each one is valid. Besides the lists that the library's split_node_urls()
 // reads, it accepts host or host:port for redis://host:port. An empty entry is an error. An error is one line
@@ -22,4 +22,4 @@ expected<std::string, std::string> with_user(const std::string& node, std::strin
 // The name of a node in messages, without a password. `node` is a valid URL, or an address without redis://.
 std::string label_of(const std::string& node);
 
-}  // namespace redlock::cli
+}  // namespace redlock::settings

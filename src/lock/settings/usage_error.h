@@ -1,6 +1,5 @@
 // Reports a mistake in the command line or the settings. Only the first one is shown, so checking ends there:
-// cli.cpp catches the exception, prints it and exits with 64. Throw it only while a command is being
-// prepared.
+// load_config() catches the exception, and so does the CLI while it prepares a command.
 #pragma once
 
 #include <stdexcept>
@@ -9,11 +8,24 @@
 
 #include "redlock/result.h"
 
-namespace redlock::cli {
+namespace redlock::settings {
 
 struct UsageError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
+
+template <class... Texts>
+std::string concat(const Texts&... texts) {
+  std::string all;
+  return (all += ... += texts);
+}
+
+template <class Texts>
+std::string comma_list(const Texts& texts) {
+  std::string all;
+  for (const auto& text : texts) (all += all.empty() ? "" : ", ") += text;
+  return all;
+}
 
 // `message` is one line that says what is wrong and what to write instead.
 [[noreturn]] inline void reject(const std::string& message) {
@@ -27,4 +39,4 @@ T or_reject(expected<T, std::string> value, const std::string& prefix = {}) {
   return std::move(*value);
 }
 
-}  // namespace redlock::cli
+}  // namespace redlock::settings

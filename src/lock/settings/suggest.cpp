@@ -1,12 +1,12 @@
 // Finds the most similar name. Compares names by the Damerau-Levenshtein distance, in its simple form
 // (optimal string alignment).
-#include "cli/system/suggest.h"
+#include "lock/settings/suggest.h"
 
 #include <algorithm>
 #include <cstddef>
 #include <numeric>
 
-namespace redlock::cli {
+namespace redlock::settings {
 
 namespace {
 
@@ -60,4 +60,4 @@ std::optional<std::string> nearest(std::string_view name, const std::vector<std:
   return best;
 }
 
-}  // namespace redlock::cli
+}  // namespace redlock::settings

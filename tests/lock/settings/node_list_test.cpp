@@ -1,15 +1,16 @@
 // Reads lists of nodes as people write them. A list with two meanings must be an error: a wrong node costs
 // votes.
-#include "cli/settings/node_list.h"
+#include "lock/settings/node_list.h"
 
 #include <gtest/gtest.h>
 
 #include <random>
 
+#include "lock/config/node_url_list.h"
 #include "tests/support/mentions.h"
 #include "tests/support/substrings.h"
 
-namespace redlock::cli {
+namespace redlock::settings {
 namespace {
 
 using Nodes = std::vector<std::string>;
@@ -139,6 +140,49 @@ TEST(ParseNodes, TheRestIsRefusedWithoutAPassword) {
   }
 }
 
+TEST(ParseNodes, ListsOfOtherLanguages) {
+  const Nodes two{"redis://a:1", "redis://[::1]:2"};
+  for (const char* text :
+       {R"(["redis://a:1","redis://[::1]:2"])", "['redis://a:1', 'redis://[::1]:2']",
+        " [redis://a:1, redis://[::1]:2]\n", "[\r\n  'redis://a:1',\r\n  'redis://[::1]:2',\r\n]",
+        "('redis://a:1', 'redis://[::1]:2')", "(redis://a:1 redis://[::1]:2)",
+        "{'redis://a:1', 'redis://[::1]:2'}", R"('["redis://a:1", "redis://[::1]:2"]')",
+        R"("["redis://a:1", "redis://[::1]:2"]")", "- redis://a:1\n- redis://[::1]:2\n",
+        "  - 'redis://a:1'\n  - 'redis://[::1]:2'", "'''\nredis://a:1\nredis://[::1]:2\n'''",
+        "redis://a:1,\\\n  redis://[::1]:2", "redis://a:1 \\\r\nredis://[::1]:2",
+        "redis://a:1\\\n,redis://[::1]:2"}) {
+    EXPECT_EQ(parse_nodes("X", text), two) << text;
+    EXPECT_EQ(options::with_split_nodes({.nodes = {text}}).nodes, two) << text;
+  }
+  EXPECT_EQ(parse_nodes("X", "[a:1, [::1]:2]"), two);
+  EXPECT_EQ(parse_nodes("X", "[::1]:2,[::2]"), (Nodes{"redis://[::1]:2", "redis://[::2]"}));
+  EXPECT_EQ(parse_nodes("X", "['a,ssl=true', 'b,ssl=true']"), parse_nodes("X", "'a,ssl=true' 'b,ssl=true'"));
+  EXPECT_EQ(options::with_split_nodes({.nodes = {"['redis://a']"}}).nodes, Nodes{"redis://a"});
+}
+
+TEST(ParseNodes, ListSyntaxThatCouldBeMisreadIsNamed) {
+  const std::pair<const char*, const char*> lists[] = {{"['redis://a',", "bracket"},
+                                                       {"(a:1,b:1", "bracket"},
+                                                       {"['redis://a', null]", "quotes"},
+                                                       {R"([{"host": "a", "port": 1}])", "bracket"},
+                                                       {R"(["redis://:secret\u0026@a"])", "backslashes"},
+                                                       {"redis://a,redis://b,\\", "backslash"},
+                                                       {"redis://a,redis://b\\\n  c:1", "backslash"},
+                                                       {"[redis://a,redis://b,]", "empty"},
+                                                       {"['redis://a', '']", "empty"},
+                                                       {"- redis://a - redis://b", "YAML"},
+                                                       {"redis://a # first\nredis://b", "comments"},
+                                                       {"[]", "empty"}};
+  for (const auto& [text, cause] : lists) {
+    const auto nodes = parse_nodes("X", text);
+    ASSERT_FALSE(nodes) << text;
+    EXPECT_TRUE(mentions(nodes.error(), {cause})) << text;
+    EXPECT_THAT(nodes.error(), Not(HasSubstr("secret")));
+    EXPECT_TRUE(validate(ClientOptions{.nodes = {text}})) << text;
+  }
+  EXPECT_TRUE(mentions(validate(ClientOptions{.nodes = {"['redis://a',"}})->detail, {"bracket"}));
+}
+
 // For any text, parse_nodes() returns valid URLs or an error, and never hangs.
 TEST(ParseNodes, AnyPieces) {
   std::mt19937 random(7);
@@ -147,7 +191,8 @@ TEST(ParseNodes, AnyPieces) {
                                 ",",        ";",         " ",
                                 "'",        "@",         ":",
                                 "/m",       "[:",        "]",
-                                "%",        "1",         "\xff"};
+                                "%",        "[",         "\\\n",
+                                "- ",       "1",         "\xff"};
   int read = 0;
   for (int round = 0; round < 20000; ++round) {
     std::string text;
@@ -162,4 +207,4 @@ TEST(ParseNodes, AnyPieces) {
 }
 
 }  // namespace
-}  // namespace redlock::cli
+}  // namespace redlock::settings

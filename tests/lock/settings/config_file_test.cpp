@@ -1,17 +1,18 @@
 // How settings files are read, and the one-line error for each mistake.
-#include "cli/settings/config_file.h"
+#include "lock/settings/config_file.h"
 
 #include <gtest/gtest.h>
 
 #include <random>
 #include <string>
 
-#include "cli/settings/settings.h"
-#include "cli/system/text.h"
+#include "lock/config/text/visible_text.h"
+#include "lock/settings/node_list.h"
+#include "lock/settings/settings.h"
 #include "tests/support/mentions.h"
 #include "tests/support/substrings.h"
 
-namespace redlock::cli {
+namespace redlock::settings {
 namespace {
 
 using namespace std::string_literals;
@@ -73,11 +74,25 @@ TEST(ConfigFile, QuotesAndCommentsAsPeopleWriteThem) {
   EXPECT_EQ(value("ttl = 20 s # longer", "ttl"), "20 s");
   EXPECT_EQ(value("ttl =\u00a020s\u00a0\u00a0#\u00a0longer", "ttl"), "20s");
   EXPECT_EQ(value("nodes = redis://a,\u00a0redis://b\u00a0", "nodes"), "redis://a, redis://b");
-  // No-break spaces belong to the prefix. A # after one of them begins no comment.
-  EXPECT_EQ(value("prefix =\u00a0lock:\u00a0# ours", "prefix"), "\u00a0lock:\u00a0# ours");
   EXPECT_EQ(value("ttl = 20s # longer", "ttl"), "20s");
   EXPECT_EQ(value("tls-server-name = \"a # b\"", "tls-server-name"), "a # b");
   EXPECT_THAT(value("ttl = # later", "ttl"), HasSubstr("'ttl' has no value"));
+}
+
+TEST(ConfigFile, TheNodesMayGoOnForSeveralLines) {
+  for (const std::string nodes :
+       {"['redis://a', 'redis://b?db=1'] # both",
+        "[ # ours\n  'redis://a', # first\n\n  # 'redis://c',\n  'redis://b?db=1',\n]",
+        "\n[\n'redis://a',\n'redis://b?db=1'\n]", "redis://a, \\\n  redis://b?db=1",
+        "redis://a,\nredis://b?db=1", "\n\tredis://a\n\t# nodes in the second zone\n\tredis://b?db=1",
+        "\n- redis://a\n- redis://b?db=1", "\"redis://a,\n  redis://b?db=1\"",
+        "\"\"\"\n  redis://a\n  redis://b?db=1\n\"\"\""}) {
+    const std::string text = "nodes = " + nodes + "\n\n  ttl = 20s\n";
+    EXPECT_EQ(parse_nodes("X", value(text, "nodes")),
+              (std::vector<std::string>{"redis://a", "redis://b?db=1"}))
+        << text;
+    EXPECT_EQ(value(text, "ttl"), "20s") << text;
+  }
 }
 
 TEST(ConfigFile, APrefixMayHaveQuotesAndAComment) {
@@ -100,6 +115,14 @@ TEST(ConfigFile, APrefixWithTwoReadingsIsRefused) {
   for (const std::string written : {"#jobs:", "; none", "\"new:\" # was \"old:\""})
     EXPECT_TRUE(
         mentions(value("prefix = " + written, "prefix"), {"error: f:1: prefix", "quotes", "comment"}));
+}
+
+TEST(ConfigFile, APrefixThatLooksPastedNeedsQuotes) {
+  for (const std::string prefix : {"\u00a0lock:", "lock:\u00a0# ours", "lock:\u200b", "\u201clock:\u201d"}) {
+    EXPECT_TRUE(
+        mentions(value("prefix =" + prefix, "prefix"), {"error: f:1:", "prefix", "retype", "quotes"}));
+    EXPECT_EQ(value("prefix = \"" + prefix + '"', "prefix"), prefix);
+  }
 }
 
 TEST(ConfigFile, AByteOrderMarkAndLineEndingsChangeNothing) {
@@ -133,6 +156,12 @@ TEST(ConfigFile, EveryMistakeIsOneLineWithItsPlace) {
       {"no-line = true;", {"f:1: no-line:", "';'", "comment", "'#'"}},
       {"nodes = redis://a ; ours", {"f:1: nodes:", "';'", "comment"}},
       {"nodes = redis://a ; redis://b:x", {"f:1: nodes: URL 2:", "port", "65535"}},
+      {"nodes = [\n  'redis://a',\nttl = 1s", {"f:1: nodes:", "bracket"}},
+      {"nodes = redis://a, \\\nttl = 1s", {"f:1: nodes:", "backslash"}},
+      {"nodes = a:1,\n  b:1\n  ttl:10", {"f:3:", "missing '='"}},
+      {"nodes = redis://a\n#nodes = redis://b,\n  redis://c", {"f:3:", "missing '='"}},
+      {"nodes = a:1\nb:1", {"f:2:", "indented"}},
+      {"nodes = redis://a\n[run]", {"f:2:", "sections"}},
       {"ttl = x ; ours", {"f:1: ttl:", "\"x\"", "begin"}},
       {"tl = 1s", {"f:1:", "unknown setting", "'tl'", "'ttl'"}},
       {"Nodes = x", {"f:1:", "'Nodes'", "'nodes'"}},
@@ -153,7 +182,7 @@ TEST(ConfigFile, EveryMistakeIsOneLineWithItsPlace) {
     const auto file = parse_config("f", text);
     ASSERT_FALSE(file) << text;
     EXPECT_TRUE(mentions(file.error(), facts));
-    EXPECT_EQ(first_unprintable(file.error()), std::nullopt) << file.error();
+    EXPECT_EQ(options::first_unprintable(file.error()), std::nullopt) << file.error();
     EXPECT_THAT(file.error(), Not(HasSubstr("geheim")));
   }
 }
@@ -162,7 +191,8 @@ TEST(ConfigFile, EveryMistakeIsOneLineWithItsPlace) {
 TEST(ConfigFile, AnyBytesAreReadOrRefused) {
   std::mt19937 random(7);
   const std::string pieces[] = {"nodes",          "ttl",      "=",    " ",   "\n", "\r\n",  "\"",  "#", "[",
-                                "redis://u:pw@h", "\xc3\xb6", "\xff", "\0"s, "\t", "color", "10s", "-", ","};
+                                "redis://u:pw@h", "\xc3\xb6", "\xff", "\0"s, "\t", "color", "10s", "-", ",",
+                                "nodes =",        "]",        "\\"};
   int read = 0;
   for (int round = 0; round < 20000; ++round) {
     std::string text;
@@ -175,7 +205,7 @@ TEST(ConfigFile, AnyBytesAreReadOrRefused) {
       for (const auto& [name, entry] : file->entries) EXPECT_NE(find_setting(name), nullptr) << name;
     } else {
       EXPECT_EQ(file.error().substr(0, 2), "f:");
-      EXPECT_EQ(first_unprintable(file.error()), std::nullopt) << file.error();
+      EXPECT_EQ(options::first_unprintable(file.error()), std::nullopt) << file.error();
     }
   }
   EXPECT_GT(read, 1000);
@@ -183,4 +213,4 @@ TEST(ConfigFile, AnyBytesAreReadOrRefused) {
 }
 
 }  // namespace
-}  // namespace redlock::cli
+}  // namespace redlock::settings

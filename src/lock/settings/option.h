@@ -1,11 +1,12 @@
-// One option of the CLI, as options_table.h describes it. Each field is used by at least one of these:
+// One option, as settings_table.h and the CLI describe it. Each field is used by at least one of these:
 // the parser, the help, the completions, the configuration file, the environment, or the pages under docs/.
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string_view>
 
-namespace redlock::cli {
+namespace redlock::settings {
 
 enum class Kind : std::uint8_t {
   flag,      // true or false; on the command line, --name alone means true
@@ -40,4 +41,28 @@ struct Option {
   std::string_view more{};  // sentences that only the manual has
 };
 
-}  // namespace redlock::cli
+// Returns nullptr if there is no option of that name.
+constexpr const Option* find_option(std::span<const Option> table, std::string_view name) {
+  for (const Option& option : table)
+    if (option.name == name) return &option;
+  return nullptr;
+}
+
+void there_is_no_such_option();  // never defined, so that a call at compile time is an error
+
+// Names an option in the source code. A name that is not in the table does not compile.
+template <const auto& kTable>
+class NameIn {
+ public:
+  consteval NameIn(const char* name) : option_(find_option(kTable, name)) {
+    if (option_ == nullptr) there_is_no_such_option();
+  }
+  constexpr NameIn(const Option& option) : option_(&option) {}
+  constexpr const Option& operator*() const { return *option_; }
+  constexpr const Option* operator->() const { return option_; }
+
+ private:
+  const Option* option_;
+};
+
+}  // namespace redlock::settings

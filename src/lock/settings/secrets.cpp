@@ -1,6 +1,6 @@
 // Error messages may quote invalid URLs, and passwords in those must be hidden, too. So this file finds
 // passwords without the URL parser.
-#include "cli/settings/secrets.h"
+#include "lock/settings/secrets.h"
 
 #include <algorithm>
 #include <cctype>
@@ -13,7 +13,7 @@
 #include "lock/config/text/url_parts.h"
 #include "lock/config/text_file.h"
 
-namespace redlock::cli {
+namespace redlock::settings {
 
 namespace {
 
@@ -154,4 +154,4 @@ expected<std::string, std::string> read_password(std::string_view where, const s
       [where](const std::string& why) { return std::string(where) + ": " + why; });
 }
 
-}  // namespace redlock::cli
+}  // namespace redlock::settings

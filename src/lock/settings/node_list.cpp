@@ -1,21 +1,21 @@
 // Hosts without redis:// are accepted only if they can have just one meaning: a wrong node is worse than an
 // error.
-#include "cli/settings/node_list.h"
-
-#include <fmt/format.h>
+#include "lock/settings/node_list.h"
 
 #include <algorithm>
 #include <cctype>
 
-#include "cli/settings/secrets.h"
 #include "lock/config/database_urls.h"
+#include "lock/config/list_pieces.h"
 #include "lock/config/node_mode.h"
 #include "lock/config/node_url_list.h"
 #include "lock/config/redis_string.h"
 #include "lock/config/text/url_parts.h"
+#include "lock/settings/secrets.h"
+#include "lock/settings/usage_error.h"
 #include "redlock/node_url.h"
 
-namespace redlock::cli {
+namespace redlock::settings {
 
 namespace {
 
@@ -58,8 +58,8 @@ bool is_plain(const NodeUrl& url) {
 expected<std::string, std::string> url_of_host(const options::ListEntry& entry, bool is_alone) {
   const std::string& host = entry.text;
   if (!is_alone && options::begins_with_key(host))
-    return unexpected<std::string>(fmt::format(
-        "expected a node but found key=value. URL parameters go after a '?'; {}", options::kSeveralStrings));
+    return unexpected<std::string>(concat(
+        "expected a node but found key=value. URL parameters go after a '?'; ", options::kSeveralStrings));
   if (options::is_host_and_port(host.substr(0, host.find('?')))) return "redis://" + host;
   if (host.find('@') != std::string::npos)
     return unexpected<std::string>(
@@ -69,9 +69,9 @@ expected<std::string, std::string> url_of_host(const options::ListEntry& entry, 
                                  : has_port(host) || entry.between_commas;
   if (is_host(host) && is_clear) return "redis://" + host;
   return unexpected<std::string>(
-      fmt::format("the scheme must be redis://, rediss://, unix://, redis+sentinel://, redis+cluster://, "
-                  "postgresql://, mariadb:// or sqlite:/ (example: {})",
-                  kForm));
+      concat("the scheme must be redis://, rediss://, unix://, redis+sentinel://, redis+cluster://, "
+             "postgresql://, mariadb:// or sqlite:/ (example: ",
+             kForm, ")"));
 }
 
 bool is_written_in_full(const std::string& node) {
@@ -83,51 +83,49 @@ bool is_written_in_full(const std::string& node) {
 }  // namespace
 
 expected<std::vector<std::string>, std::string> parse_nodes(std::string_view where, std::string_view text) {
-  const auto invalid = [where](const std::string& what) {
-    return unexpected<std::string>(fmt::format("{}: {}", where, what));
+  const auto invalid = [where, text](const std::string& what) {
+    return unexpected<std::string>(concat(where, ": ", options::with_syntax_advice(what, text)));
   };
   const auto entries = options::list_entries(text, options::Split::always);
   const auto named = std::ranges::count_if(entries, [](const auto& one) { return !one.text.empty(); });
-  if (named == 0) return invalid(fmt::format("the node list is empty; use {}", kForm));
+  if (named == 0) return invalid(concat("the node list is empty; use ", kForm));
   std::vector<std::string> nodes;
   std::size_t first_host = 0;  // the position of the first entry without a scheme, from 1; 0: none
   bool all_plain = true;
   for (const options::ListEntry& entry : entries) {
-    const std::size_t number = nodes.size() + 1;
+    const std::string number = std::to_string(nodes.size() + 1);
     // An empty entry is an error. If it were skipped, clients could end up with different lists of nodes, and
     // two of them could get the same lock.
     if (entry.text.empty())
-      return invalid(
-          fmt::format("URL {} is empty; check for an unset variable or an extra separator", number));
+      return invalid(concat("URL ", number, " is empty; check for an unset variable or an extra separator"));
     const bool is_full = entry.is_redis_string || is_written_in_full(entry.text);
     const auto node = is_full ? entry.text : url_of_host(entry, named == 1);
     const auto url = node.and_then(parse_node_url);
     const bool is_one_entry = entry.is_redis_string || entry.text.find_first_of(",;") == std::string::npos ||
                               options::kDatabaseUrls.is_connection_string(entry.text);
     if (!url && !is_full && !nodes.empty() && nodes.front().starts_with("sqlite:"))
-      return invalid(
-          fmt::format("URL {}: unexpected text after the SQLite file; in its path, encode a space as %20 and "
-                      "a comma as %2C",
-                      number));
+      return invalid(concat(
+          "URL ", number,
+          ": unexpected text after the SQLite file; in its path, encode a space as %20 and a comma as %2C"));
     if (!url)
-      return invalid(named == 1 && is_one_entry ? url.error()
-                                                : fmt::format("URL {}: {}", number, url.error()));
-    if (!is_full && first_host == 0) first_host = number;
+      return invalid(named == 1 && is_one_entry ? url.error() : concat("URL ", number, ": ", url.error()));
+    if (!is_full && first_host == 0) first_host = nodes.size() + 1;
     all_plain = all_plain && is_plain(*url) && !entry.is_redis_string;
     nodes.push_back(*node);
   }
   if (first_host > 0 && !all_plain)
-    return invalid(
-        fmt::format("URL {}: missing redis:// or rediss://; the scheme can be omitted only if every node is "
-                    "a plain host:port",
-                    first_host));
+    return invalid(concat("URL ", std::to_string(first_host),
+                          ": missing redis:// or rediss://; the scheme can be omitted only if every node is "
+                          "a plain host:port"));
   return nodes;
 }
 
 std::string shown_nodes(std::string_view text) {
   const auto entries = options::list_entries(text, options::Split::always);
   const auto is_string = [](const options::ListEntry& entry) { return entry.is_redis_string; };
-  if (std::ranges::none_of(entries, is_string) || !parse_nodes("", text)) return mask_passwords(text);
+  const bool is_simple =
+      std::ranges::none_of(entries, is_string) && text.find('\n') == std::string_view::npos;
+  if (is_simple || !parse_nodes("", text)) return mask_passwords(text);
   std::string shown;
   for (const auto& entry : entries) (shown += shown.empty() ? "" : ",") += mask_passwords(entry.text);
   return shown;
@@ -139,8 +137,8 @@ expected<std::string, std::string> with_user(const std::string& node, std::strin
   const std::size_t begin = node.find("://") + 3;
   const std::size_t at = node.find_first_of("@/?", begin);
   std::string url = node.substr(0, begin);
-  for (const char c : user) url += fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  url += "@" + node.substr(at != std::string::npos && node[at] == '@' ? at + 1 : begin);
+  url +=
+      options::encoded(user) + "@" + node.substr(at != std::string::npos && node[at] == '@' ? at + 1 : begin);
   const auto parsed = parse_node_url(url);
   if (parsed && !parsed->has_password) return url;
   return unexpected<std::string>(
@@ -152,4 +150,4 @@ std::string label_of(const std::string& node) {
   return url ? url->label() : node;
 }
 
-}  // namespace redlock::cli
+}  // namespace redlock::settings
