@@ -34,6 +34,15 @@ public sealed class QuorumLockOptions
 
     internal bool IsRegistered { get; set; }
 
+    internal bool UsesConfig { get; private set; }
+
+    internal string? ConfigFile { get; private set; }
+
+    /// <summary>Makes the provider read the redlock CLI's configuration file and <c>REDLOCK_</c> environment variables.
+    /// The other options override them.</summary>
+    /// <param name="file">By default the file that the CLI would read, if there is one.</param>
+    public void LoadConfig(string? file = null) => (this.UsesConfig, this.ConfigFile) = (true, file);
+
     /// <summary>Gets short-lived passwords, such as Entra ID tokens, for the servers whose connection string has none.</summary>
     /// <param name="callback">Gets a server's <c>host:port</c>, and has 8 s. It is called again before the password expires,
     /// and when a server refuses it.</param>

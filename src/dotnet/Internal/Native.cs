@@ -61,6 +61,12 @@ internal static unsafe partial class Native
     [LibraryImport(Library, EntryPoint = "redlock_open", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Open(string[] settings, nuint count, out Manager manager);
 
+    [LibraryImport(Library, EntryPoint = "redlock_open_config", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int OpenConfig(string? file, string[] settings, nuint count, out Manager manager);
+
+    [LibraryImport(Library, EntryPoint = "redlock_get_setting", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int GetSetting(ulong manager, string name);
+
     [LibraryImport(Library, EntryPoint = "redlock_acquire")]
     public static partial int Acquire(ulong manager, Name* names, nuint count, in Options options, out ulong id);
 

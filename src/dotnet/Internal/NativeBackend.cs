@@ -35,15 +35,26 @@ internal sealed class NativeBackend : IBackend
     {
         this.log = new(logger);
         this.settings = new(options, logger, this.log);
-        this.names = new(this.settings.HasPrefix, this.log);
-        this.log.Flush();
-
         Native.Load();
-        var status = Native.Open(this.settings.Pairs, (nuint)this.settings.Pairs.Length / 2, out this.manager);
+        var (pairs, count) = (this.settings.Pairs, (nuint)this.settings.Pairs.Length / 2);
+        var status = options.UsesConfig
+            ? Native.OpenConfig(options.ConfigFile, pairs, count, out this.manager)
+            : Native.Open(pairs, count, out this.manager);
         if (status != Native.Ok)
         {
             throw ErrorOf(status, options.Nodes.Any(node => node.Contains(',')) ? NodesAdvice : "")!;
         }
+        try
+        {
+            this.settings.ReadBack(this.manager.Number, options);
+        }
+        catch (QuorumLockException)
+        {
+            this.manager.Dispose();
+            throw;
+        }
+        this.names = new(this.settings.HasPrefix, this.log);
+        this.log.Flush();
         new Thread(this.FetchEvents) { IsBackground = true, Name = "QuorumLock events" }.UnsafeStart();
     }
 

@@ -16,22 +16,22 @@ internal sealed class NativeSettings
 
     private const int ProbeTimeoutMs = 2000;
     private const int MinLastTryMs = 500;
-    private static readonly TimeSpan DefaultMaxTtl = TimeSpan.FromSeconds(30);
     private readonly Log log;
-    private readonly TimeSpan maxTtl;
-    private readonly long shortestTtlMs;
     private readonly long tryTimeoutMs;
     private readonly bool hasFencing;
+    private TimeSpan maxTtl;
+    private long shortestTtlMs;
 
     public NativeSettings(QuorumLockOptions options, ILogger? logger, Log log)
     {
         // The keys of a configuration ignore case. These come first, because an error names a setting by its position.
         var settings = options.Settings.Select(each => KeyValuePair.Create(each.Key.ToLowerInvariant(), each.Value)).ToList();
         var given = settings.ToLookup(each => each.Key, each => each.Value);
-        if (options.Nodes.Count == 0 && !given.Contains("nodes"))
+        if (options.Nodes.Count == 0 && !given.Contains("nodes") && !options.UsesConfig)
         {
             throw new QuorumLockException(
-                QuorumLockError.Invalid, "QuorumLock has no servers. Pass a connection string to AddQuorumLock(), or fill QuorumLockOptions.Nodes.");
+                QuorumLockError.Invalid,
+                "QuorumLock has no servers. Pass a connection string to AddQuorumLock(), fill QuorumLockOptions.Nodes, or call LoadConfig().");
         }
         if (options.Nodes.Any(node => node is null))
         {
@@ -59,9 +59,7 @@ internal sealed class NativeSettings
             settings.Add(new("credentials", "true"));
         }
         this.Pairs = [.. settings.SelectMany(each => new[] { each.Key, each.Value })];
-        var prefix = given["prefix"].LastOrDefault();
-        this.HasPrefix = prefix != string.Empty;
-        if (prefix?.StartsWith(LockNames.Reserved, StringComparison.Ordinal) == true)
+        if (given["prefix"].LastOrDefault()?.StartsWith(LockNames.Reserved, StringComparison.Ordinal) == true)
         {
             throw new QuorumLockException(
                 QuorumLockError.Invalid,
@@ -69,17 +67,29 @@ internal sealed class NativeSettings
         }
 
         (this.log, this.Credentials, this.hasFencing) = (log, options.Credentials, options.Fencing);
-        this.maxTtl = options.MaxTtl ?? DefaultMaxTtl;
-        this.shortestTtlMs = (long)new[] { options.Ttl ?? DefaultTtl, this.maxTtl }.Min().TotalMilliseconds;
         this.tryTimeoutMs = (long)Math.Ceiling(Math.Max(options.TryTimeout?.TotalMilliseconds ?? 0, 0));
-        this.WarnAboutTimes(options);
     }
 
     public string[] Pairs { get; }
 
-    public bool HasPrefix { get; }
+    public bool HasPrefix { get; private set; }
 
     public Func<string, CancellationToken, ValueTask<QuorumLockCredentials>>? Credentials { get; }
+
+    /// <summary>Takes the values in effect from the manager, since they may come from the configuration file.</summary>
+    public void ReadBack(ulong manager, QuorumLockOptions options)
+    {
+        string Text(string name) => Native.GetSetting(manager, name) == Native.Ok ? Native.Message : "";
+        TimeSpan? Time(string name) =>
+            Text(name) is [.. var count, 'm', 's'] ? TimeSpan.FromMilliseconds(long.Parse(count, CultureInfo.InvariantCulture)) : null;
+        (this.HasPrefix, this.maxTtl) = (Text("prefix") != "", Time("max_ttl")!.Value);
+        this.shortestTtlMs = (long)new[] { Time("default_ttl") ?? DefaultTtl, this.maxTtl }.Min().TotalMilliseconds;
+        if (this.shortestTtlMs < MinTtl.TotalMilliseconds)
+        {
+            throw new QuorumLockException(QuorumLockError.Invalid, "The configured ttl or max-ttl is shorter than 1 s, the minimum in .NET.");
+        }
+        this.WarnAboutTimes(options);
+    }
 
     /// <summary>An event comes too late for the holder, since the lock may be free by then. So a loss is signalled this long
     /// before the lease ends, unless it is extended first.</summary>

@@ -1,0 +1,41 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace QuorumLock.Tests;
+
+/// <summary>The servers come from REDLOCK_NODES, which test_dotnet.py sets.</summary>
+public sealed class ConfigFile : IDisposable
+{
+    private readonly string path = Path.GetTempFileName();
+
+    public void Dispose() => File.Delete(this.path);
+
+    [Fact]
+    public async Task TheFileAndTheEnvironmentConfigureTheProvider()
+    {
+        File.WriteAllText(this.path, "prefix = shop:\nttl = 8s\ncolor = never\n");
+        using var resolver = new ServiceCollection().AddQuorumLock("", options => options.LoadConfig(this.path)).BuildServiceProvider();
+        await using var held = await resolver.GetRequiredService<QuorumLockProvider>().AcquireAsync("configured");
+        Assert.True(held.RemainingValidity < TimeSpan.FromSeconds(8));
+
+        using var samePrefix = new QuorumLockProvider(new QuorumLockOptions { Nodes = { RealNodes.Urls }, Settings = { ["prefix"] = "shop:" } });
+        Assert.Null(await samePrefix.TryAcquireAsync("configured"));
+        var overridden = new QuorumLockOptions { Settings = { ["prefix"] = "other:" } };
+        overridden.LoadConfig(this.path);
+        using var otherPrefix = new QuorumLockProvider(overridden);
+        await using var second = await otherPrefix.TryAcquireAsync("configured");
+        Assert.NotNull(second);
+    }
+
+    [Theory]
+    [InlineData("max_ttl = 30s", ":1: unknown setting 'max_ttl'")]
+    [InlineData("ttl = 500ms", "1 s")]
+    public void AMistakeStopsTheProvider(string line, string fact)
+    {
+        File.WriteAllText(this.path, line);
+        var options = new QuorumLockOptions();
+        options.LoadConfig(this.path);
+        var error = Assert.Throws<QuorumLockException>(() => new QuorumLockProvider(options));
+        Assert.Equal(QuorumLockError.Invalid, error.Error);
+        Assert.Contains(fact, error.Message, StringComparison.Ordinal);
+    }
+}
