@@ -61,6 +61,8 @@ endif()
 if(REDLOCK_BUILD_EXAMPLES)
   redlock_python_test(demo GROUP examples SECONDS 20 FILE examples/test_demo.py NEEDS redlock_program example_sell
     ENVIRONMENT "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")
+  redlock_python_test(payments_example GROUP main FILE examples/test_payments.py NEEDS redlock_program example_guide_payments
+    ENVIRONMENT "${program}" "PAYMENTS=$<TARGET_FILE:example_guide_payments>")
 endif()
 if(TARGET redlock_shared)
   redlock_python_test(services GROUP outside FILE examples/test_services.py NEEDS redlock_program ENVIRONMENT "${program}")
