@@ -267,6 +267,16 @@ TEST_F(MultiAcquisitionTest, TheDeadlineReportsTheLatestSetback) {
   }
 }
 
+TEST_F(MultiAcquisitionTest, TheIdleTimeoutAllowsTimeForEachOfManyLocks) {  // L12
+  begin({.names = 200});
+  call.on_refused(0, ErrorCode::contended, at(0ms), actions);
+  call.on_granted(0, at(0ms), actions);
+  call.on_wake(at(399ms), actions);
+  EXPECT_EQ(call.state(), MultiAcquisition::State::collecting);
+  call.on_wake(at(400ms), actions);
+  EXPECT_EQ(call.state(), MultiAcquisition::State::waiting);
+}
+
 TEST_F(MultiAcquisitionTest, EachIdleTimeoutHasFourRoundTripsAndNewJitter) {
   begin({.names = 3, .jitter = 1024});
   call.on_granted(0, at(10ms), actions);
