@@ -168,7 +168,7 @@ void Connector::on_transfer(int mode, MYSQL* session, const unsigned char* bytes
   if (session->host == nullptr) return;
   const Parameters& to = connecting->to_;
   std::free(session->host);
-  session->host = strdup((to.tls.server_name.empty() ? to.host : to.tls.server_name).c_str());
+  session->host = strdup(sql::tls_name(to.tls, to.host).c_str());
   const int socket = mysql_get_socket(session);
   fcntl(socket, F_SETFL, fcntl(socket, F_GETFL) | O_NONBLOCK);
   connecting->has_name_ = true;

@@ -11,6 +11,8 @@
 #include <memory>
 #include <string_view>
 
+#include "databases/sql/driver/driver.h"
+
 namespace redlock::postgresql {
 namespace {
 
@@ -48,16 +50,18 @@ std::string system_cas() {
   return "/etc/ssl/cert.pem";
 }
 
+std::string effective_value(const std::vector<std::pair<std::string, std::string>>& parameters,
+                            std::string_view wanted) {
+  for (const auto& [name, value] : parameters)
+    if (name == wanted && !value.empty()) return value;
+  return default_of(wanted);
+}
+
 // Uses the system's CAs if they were requested, or if verify-full has no others. Anybody can get a
 // certificate from these CAs, so the host name is always checked.
 void use_system_cas(std::vector<std::pair<std::string, std::string>>& parameters) {
-  const auto value_of = [&](std::string_view wanted) {
-    for (const auto& [name, value] : parameters)
-      if (name == wanted && !value.empty()) return value;
-    return default_of(wanted);
-  };
-  const std::string ca = value_of("sslrootcert");
-  const std::string mode = value_of("sslmode");
+  const std::string ca = effective_value(parameters, "sslrootcert");
+  const std::string mode = effective_value(parameters, "sslmode");
   const bool lacks_ca = ca.empty() && mode == "verify-full" && !has_personal_ca();
   if (!lacks_ca && (ca != "system" || mode == "disable")) return;
   std::erase_if(parameters,
@@ -88,7 +92,6 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
     if (parameter.first != kSearchPath) made.others.push_back(parameter);
   if (made.host.empty()) made.host = default_of("host");  // if empty, the local server's socket
   made.is_directory = made.host.empty() || made.host.front() == '/' || made.host.front() == '@';
-  made.certified_name = made.is_directory || tls.server_name.empty() ? made.host : tls.server_name;
 
   made.others.emplace_back("port", std::to_string(url.port));
   otherwise("dbname", url.database_name);
@@ -110,6 +113,10 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
     if (insists && !tls.server_name.empty() && tls.verify) value = "verify-full";
   }
   use_system_cas(made.others);
+  // libpq also looks this name up in .pgpass, so it stays as written unless it is checked.
+  const bool is_checked =
+      !tls.server_name.empty() || effective_value(made.others, "sslmode") == "verify-full";
+  made.certified_name = is_checked && !made.is_directory ? sql::tls_name(tls, made.host) : made.host;
   otherwise("sslcert", tls.certificate_file);
   otherwise("sslkey", tls.key_file);
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string>
 
+#include "lock/config/text/tls_name.h"
+
 namespace redlock::options {
 
 ParseError tls_mismatch(const NodeUrl& url, const TlsOptions& tls, const SettingNames& setting) {
@@ -18,7 +20,7 @@ ParseError tls_mismatch(const NodeUrl& url, const TlsOptions& tls, const Setting
     if (name == kCheckCertificate && value != "none" && !tls.verify)
       return "one of the node's parameters (such as ssl_cert_reqs) requires certificate verification, but " +
              no_verify_text(setting);
-    if (name == kServerName && lower(value) != lower(tls.server_name.empty() ? url.host : tls.server_name))
+    if (name == kServerName && lower(tls_name({}, value)) != lower(tls_name(tls, url.host)))
       return differs(name, setting("tls.server_name"));
     if (name == kCaFile && value != tls.ca_file) return differs(name, setting("tls.ca_file"));
     if (name == kCertificateFile && value != tls.certificate_file)

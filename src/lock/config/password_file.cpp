@@ -50,6 +50,9 @@ std::optional<std::string> file_error(const std::string& path) {
   const auto status = std::filesystem::status(os::native_path(path), error);
   if (error) return cannot_read(path, error.message());
   if (!std::filesystem::is_regular_file(status)) return cannot_read(path, "it is not a regular file");
+  // OpenSSL and the database clients read files to the end. A bundle of all public CAs has about 200 KiB.
+  if (std::filesystem::file_size(os::native_path(path), error) > (16U << 20U) && !error)
+    return cannot_read(path, "the file is larger than 16 MiB; check the path");
   if (!open_file(path)) return cannot_read(path, std::strerror(errno));
   return std::nullopt;
 }

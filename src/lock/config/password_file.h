@@ -14,7 +14,7 @@ namespace redlock::options {
 // without a password. An empty one cannot serve that purpose, because it is reported as the provider's error.
 inline constexpr std::string_view kNoPassword{"\0", 1};
 
-// Returns why `path` cannot be read as a regular file, or nothing if it can.
+// Returns why `path` cannot be read as a regular file of at most 16 MiB, or nothing if it can.
 std::optional<std::string> file_error(const std::string& path);
 
 // Returns the first line of a file, without a byte-order mark. It may contain any byte but NUL.

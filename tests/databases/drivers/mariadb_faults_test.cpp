@@ -143,6 +143,8 @@ TEST_F(MariadbFaults, CertificateIsCheckedAgainstTheName) {
   TlsOptions tls;
   tls.ca_file = certificates_->ours.file();
   EXPECT_EQ(refusal(url, tls).cause, Cause::tls) << "the certificate is not for 127.0.0.1";
+  tls.server_name = "db.example.";
+  EXPECT_EQ(refusal(url, tls).cause, Cause::none) << "a certificate has no final dot";
   tls.server_name = "db.example";
   const auto end = refusal(url, tls);
   EXPECT_EQ(end.cause, Cause::none) << end.text;

@@ -137,6 +137,8 @@ TEST(PostgresqlTls, CaAndNameOfTheOptionsAreChecked) {
   EXPECT_THAT(try_with(options), HasSubstr("db.example")) << "the certificate is for another name";
   options.tls.server_name = "db.example";
   EXPECT_EQ(try_with(options), "granted");
+  options.tls.server_name = "db.example.";
+  EXPECT_EQ(try_with(options), "granted") << "a certificate has no final dot";
   options.tls.server_name = "other.example";
   options.nodes.front() += "&sslmode=verify-ca";
   EXPECT_NE(try_with(options), "granted");

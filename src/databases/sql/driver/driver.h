@@ -20,12 +20,15 @@
 #include <variant>
 #include <vector>
 
+#include "lock/config/text/tls_name.h"
 #include "redlock/error.h"
 #include "redlock/export.h"
 #include "redlock/node_url.h"
 #include "redlock/options.h"
 
 namespace redlock::sql {
+
+using options::tls_name;  // inline, so a driver does not link to it
 
 // A parameter of a statement. `Bytes` is for columns of arbitrary bytes, such as the key of a lock.
 struct Bytes {

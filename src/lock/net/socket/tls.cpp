@@ -11,6 +11,7 @@
 #include <climits>
 #include <new>
 
+#include "lock/config/text/tls_name.h"
 #include "lock/core/base/assert.h"
 #include "lock/net/socket/tls_context.h"
 #include "lock/net/socket/tls_messages.h"
@@ -51,7 +52,7 @@ Tls::~Tls() {
 
 void Tls::expect_name(const TlsOptions& options, const std::string& host) {
   // Remove the interface (%eth0) of a link-local address: a certificate never contains it.
-  name_ = options.server_name.empty() ? host.substr(0, host.find('%')) : options.server_name;
+  name_ = redlock::options::tls_name(options, host.substr(0, host.find('%')));
   X509_VERIFY_PARAM* const wanted = SSL_get0_param(ssl_);
   if (is_address(name_)) {
     REDLOCK_ASSERT(X509_VERIFY_PARAM_set1_ip_asc(wanted, name_.c_str()) == 1);

@@ -13,6 +13,7 @@
 #include <optional>
 #include <utility>
 
+#include "lock/config/password_file.h"
 #include "lock/config/text/setting_name.h"
 #include "lock/os/files.h"
 #include "lock/redis/codec.h"
@@ -114,6 +115,10 @@ expected<TlsContext::Context, std::string> TlsContext::make() const {
     return unexpected<std::string>(std::string("this program uses ") + OpenSSL_version(OPENSSL_VERSION) +
                                    ", but redlock was built against " OPENSSL_VERSION_TEXT
                                    "; rebuild redlock against the program's version of OpenSSL");
+  // The files may have been replaced since the options were checked.
+  for (const auto* path : {&options_.ca_file, &options_.certificate_file, &options_.key_file})
+    if (auto error = path->empty() ? std::nullopt : options::file_error(*path))
+      return unexpected<std::string>(*error);
   ERR_clear_error();
   const auto failed = [](const std::string& what) { return unexpected<std::string>(what + openssl_says()); };
   Context context(SSL_CTX_new(TLS_client_method()));

@@ -3,6 +3,7 @@
 // line.
 #include <gtest/gtest.h>
 
+#include <filesystem>
 #include <fstream>
 #include <optional>
 #include <string>
@@ -92,6 +93,23 @@ TEST_F(TlsTest, AcceptsACertificateForTheHost) {
   auto named = trusting();
   named.tls.server_name = "redis.example";
   expect_works(url(), named);
+}
+
+TEST_F(TlsTest, TheFinalDotOfANameIsNotPartOfTheCertificate) {
+  serve(good());
+  auto named = trusting();
+  named.tls.server_name = "redis.example.";
+  expect_works(url(), named);
+  for (const char* wrong : {"other.example.", ".", ".."}) {
+    named.tls.server_name = wrong;
+    EXPECT_TRUE(mentions(why_not(url(), named), {"mismatch"})) << wrong;
+  }
+}
+
+TEST_F(TlsTest, RefusesAHugeFile) {
+  serve(good());
+  std::filesystem::resize_file(ca_.file(), 17U << 20U);
+  EXPECT_TRUE(mentions(why_not(url(), trusting()), {"ca.crt", "16 MiB"}));
 }
 
 // Sentinels and master both use TLS, and the client verifies both certificates.
