@@ -12,12 +12,11 @@
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <thread>
 #include <tuple>
 
 #include "cli/system/descriptor.h"
+#include "lock/config/text_file.h"
 #include "redlock/name.h"
 
 namespace redlock::cli {
@@ -90,14 +89,16 @@ std::optional<std::string> metrics_file_error(const std::string& path) {
 void update_metrics_file(const std::string& path, const std::string& lock, const RunRecord& run,
                          const Output& output) {
   const Descriptor directory = lock_directory(path);
-  std::ifstream file(path, std::ios::binary);
-  const std::string former{std::istreambuf_iterator<char>(file), {}};
-  auto metrics = RunMetrics::parse(former);
+  constexpr std::size_t kMaxBytes = 4U
+                                    << 20U;  // RunMetrics::kMaxLocks of the longest names need a fifth of it
+  std::error_code ignored;                   // The command may have put a pipe there, which would block.
+  const auto former =
+      std::filesystem::is_regular_file(path, ignored) ? options::read_file(path, kMaxBytes) : std::string();
+  auto metrics = former ? RunMetrics::parse(*former) : std::nullopt;
   if (!metrics)
-    output.note(
-        fmt::format("--metrics-file: replacing '{}', which is corrupt or contains other metrics; the "
-                    "counters restart at 0",
-                    printable(path)));
+    output.note(fmt::format("--metrics-file: replacing '{}', so the counters restart at 0: {}",
+                            printable(path),
+                            former ? "it is corrupt or contains other metrics" : former.error()));
   if (!metrics) metrics.emplace();
   metrics->add(lock, run);
   if (const int error = replace_file(path, metrics->text()); error != 0)

@@ -90,6 +90,11 @@ class MetricsFile(ProgramTest):
                 self.assertEqual(self.value("exit_code"), 0)
                 self.assertEqual(self.expect(self.job("--", "true"), 0).stderr, "")
 
+    def test_what_the_command_leaves_there_does_not_change_its_exit_code(self) -> None:
+        self.expect(self.job("--", "sh", "-c", 'truncate -s 5M "$0"; exit 3', self.file), 3, "job.prom", "4096 KiB")
+        self.expect(self.job("--", "sh", "-c", 'rm "$0"; mkfifo "$0"; exit 4', self.file), 4)
+        self.assertEqual(self.value("exit_code"), 4)
+
     def test_jobs_may_share_a_file(self) -> None:
         other = 'größe "17"'
         self.expect(self.job("--", "true"), 0)
