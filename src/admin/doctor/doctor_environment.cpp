@@ -3,6 +3,7 @@
 #include "admin/doctor/doctor_checks.h"
 
 #include "lock/net/socket/tls_context.h"
+#include "lock/redis/codec.h"
 #include "redlock/name.h"
 
 namespace redlock::admin {
@@ -159,15 +160,23 @@ void check_access(const NodeFacts& node, Findings& out) {
 
 void check_unknown(const NodeFacts& node, Findings& out) {
   if (!node.probe.known() || node.probe.database) return;
+  const auto remedy = [](const std::string& refusal, const char* grant) {
+    return redis::is_unknown_command(refusal)
+               ? "the server lacks this command, so check its configuration yourself"
+               : grant;
+  };
   if (!node.dangerous)
-    out.add(Severity::note, "rights-unknown", node,
-            "could not read the lock user's ACL (" + node.acl_refusal + ")",
+    out.add(
+        Severity::note, "rights-unknown", node,
+        "could not read the lock user's ACL (" + node.acl_refusal + ")",
+        remedy(
+            node.acl_refusal,
             "grant +acl|whoami and +acl|dryrun (Redis 6: +acl|getuser), or connect as an administrator and "
-            "specify the user to check with --lock-user NAME");
+            "specify the user to check with --lock-user NAME"));
   if (!node.config_refusal.empty())
     out.add(Severity::note, "config-unknown", node,
             "could not read the persistence and backlog settings (" + node.config_refusal + ")",
-            "grant +config|get to the user that doctor connects as");
+            remedy(node.config_refusal, "grant +config|get to the user that doctor connects as"));
   if (!node.scan.permitted)
     out.add(Severity::note, "keys-unknown", node, "could not scan the node for lock keys",
             "grant +scan to the user that doctor connects as");

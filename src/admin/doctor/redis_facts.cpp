@@ -257,6 +257,16 @@ class Gathering {
       if (!node.user.empty() && !node.dangerous) question.add({"ACL", "GETUSER", node.user});
     };
     for (const auto& [node, answer] : ask_each(rules)) read_user(answer, node);
+    // The ACL still permits a command that rename-command has removed.
+    const auto descriptions = [](const NodeFacts& node, Question& question) {
+      if (!node.dangerous) return;
+      for (const std::string& command : *node.dangerous) question.add({"COMMAND", "INFO", command});
+    };
+    for (const auto& [node, answer] : ask_each(descriptions))
+      for (std::size_t i = node.dangerous->size(); i-- > 0;)
+        if (has_reply(answer, Type::array, i) &&
+            std::ranges::count(answer.values[i].items, Type::nil, &redis::Value::type) > 0)
+          node.dangerous->erase(node.dangerous->begin() + static_cast<std::ptrdiff_t>(i));
   }
 
   [[nodiscard]] const NodeUrl& url_of(const NodeFacts& node) const {

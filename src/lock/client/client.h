@@ -128,6 +128,7 @@ class Client final : public NodeEvents, private VoteGate::Listener {
   void on_order_result(core::Node node, core::OrderResult result) override {
     gate_.on_order_result(node, result);
   }
+  void on_order_refused(core::Node node, std::string_view why) override { gate_.on_order_refused(node, why); }
   void on_voters(core::Node node, const std::string* stored) override { gate_.on_voters(node, stored); }
   void on_clock_read(core::Node node, const core::Reading* reading) override {
     gate_.on_clock_read(node, reading);

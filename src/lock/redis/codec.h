@@ -129,6 +129,10 @@ Cause cause_of_error(std::string_view error_text);
 
 // Whether an error reply says that the server does not know the command, or has disabled it.
 bool is_unknown_command(std::string error_text);
+// Whether it says that, or that the user may not run the command.
+bool lacks_command(const std::string& error_text);
+// If the error says that a lock script could not run a command, rewrites it to name that command.
+void name_script_command(std::string& error_text);
 
 // Makes a server's text safe for a log: one line, printable ASCII, at most 200 characters.
 std::string clean_text(std::string_view text);

@@ -206,7 +206,8 @@ std::optional<core::Micros> read_time(const Value& value) {
 // Reads the replies to a check. If the node is settling, the key `redlock:settling` contains the time at
 // which that ends, in ms on the node's clock.
 std::optional<core::Reading> read_check(const Value* values, Sections sections, CheckMemory& memory) {
-  core::Reading reading;
+  std::optional<core::Reading> found(std::in_place);  // it is large, so every path returns it without a copy
+  core::Reading& reading = *found;
   const int replies = check_replies(sections);
   for (int i = 0; i < replies && reading.failed == Cause::none; ++i)
     if (is_error(values[i])) reading.failed = cause_of_error(values[i].text);
@@ -220,10 +221,9 @@ std::optional<core::Reading> read_check(const Value* values, Sections sections, 
                        fits(time, time.type == Value::Type::array && time.items.size() == 2) &&
                        fits(info, info.type == Value::Type::bulk) &&
                        fits(stats, stats.type == Value::Type::bulk);
-  if (!all_fit) return std::nullopt;
-  if (reading.failed != Cause::none) return reading;
   const auto node_time = read_time(time);
-  if (!node_time) return std::nullopt;
+  if (!all_fit || (reading.failed == Cause::none && !node_time)) found.reset();
+  if (!found || !node_time || reading.failed != Cause::none) return found;
   reading.node_time = *node_time;
   read_mark(keys.items[0], memory, reading);
   reading.settling = keys.items[1].type == Value::Type::bulk;
@@ -238,7 +238,7 @@ std::optional<core::Reading> read_check(const Value* values, Sections sections, 
     reading.replication.is_record_corrupt = !reading.replication.record;
   }
   read_facts(info.text, stats.text, memory, reading);
-  return reading;
+  return found;
 }
 
 std::optional<core::Reading> read_check(const Value* values, Sections sections) {
@@ -267,10 +267,9 @@ std::optional<core::Verification> read_served(const Value* values) {
   for (const Value* value = values + kCheckReplies; value != end; ++value)
     if (!is_error(*value) && value->type != Value::Type::bulk) return std::nullopt;
   found.voters = read_voters(*end);
-  // A user that may not read the list would count the votes of any node (S11). A slot has no list, and may
+  // A client that cannot read the list would count the votes of any node (S11). A slot has no list, and may
   // answer with a redirection.
-  const Value* const needed =
-      is_error(*end) && cause_of_error(end->text) == Cause::permission ? end + 1 : end;
+  const Value* const needed = is_error(*end) && lacks_command(end->text) ? end + 1 : end;
   if (const Value* const refusal = std::find_if(values, needed, is_error); refusal != needed) {
     found.reading.failed = cause_of_error(refusal->text);
     return found;

@@ -44,6 +44,8 @@ class NodeEvents {
   // To verify(). `found` is null if the node did not answer.
   virtual void on_verified(core::Node node, const core::Verification* found) = 0;
   virtual void on_order_result(core::Node node, core::OrderResult result) = 0;
+  // Precedes the result if the server lacks or forbids a command of the order. `why` names that command.
+  virtual void on_order_refused(core::Node node, std::string_view why) = 0;
   // To write_voters(): the list that the node has now. It is null if the node did not answer, or refused.
   virtual void on_voters(core::Node node, const std::string* stored) = 0;
   // To read_clock(): only the times are set. It is null if the node did not answer.

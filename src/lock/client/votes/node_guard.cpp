@@ -288,14 +288,15 @@ std::optional<core::NodeVerdict> NodeGuard::reject_duplicate_vote(core::Node nod
 std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
   if (development_ && cause == Cause::mismatch) return config_.conversion_advice;
   if (cause == Cause::permission)
-    return "the guard requires MGET, TIME and INFO, and the keys redlock:guard, redlock:voters, "
+    return "the guard requires GET, MGET, TIME and INFO, and the keys redlock:guard, redlock:voters, "
            "redlock:settling and redlock:replicas; add them to the user's permissions";
   if (cause == Cause::settling && evicted_.has(node)) return core::kEvicted.text();
   if (cause == Cause::evicting && at_error_limit_.has(node)) return core::kErrorLimit.text();
   if (cause == Cause::evicting) return "if you cannot change that, " + std::string(core::kGuardOffAdvice);
   if (cause == Cause::no_owner) return "too few cluster masters confirm the owner";
   if (cause == Cause::other)
-    return "the guard requires MGET, TIME and INFO to detect data loss, but this server lacks at least one "
+    return "the guard requires GET, MGET, TIME and INFO to detect data loss, but this server lacks at least "
+           "one "
            "of these commands; " +
            std::string(core::kMissingRemedy);
   if (cause == Cause::unverified && !guard_.missing(node).empty())

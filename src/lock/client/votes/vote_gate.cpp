@@ -1,5 +1,7 @@
 #include "lock/client/votes/vote_gate.h"
 
+#include <tuple>
+
 #include "lock/client/interface/guest.h"
 #include "lock/client/interface/trial_vote.h"
 
@@ -46,6 +48,11 @@ void VoteGate::judge(core::Node node, RequestTag tag, const core::Reply& reply, 
   if (checked.rejected() && !keeps_text) text = why = guard_.why_uncounted(node, checked.cause);
   // Otherwise the error would suggest that the end of the quarantine helps.
   if (checked.cause == Cause::settling && !keeps_text && text.empty()) text = why = unproven_.refusal(node);
+  if (checked.cause == Cause::settling && checked.rejected() && !keeps_text &&
+      !order_refusals_[node].empty()) {
+    text = why = "its quarantine cannot begin: " + order_refusals_[node];
+    if (starts_lease) std::tie(checked.cause, checked.time_left) = std::pair(Cause::other, core::kNoTimeLeft);
+  }
   if (!checked.lacks_proof()) return deliver(node, tag, checked, text, proof);
   const auto refused =
       unproven_.hold({node, tag, checked, guard_.lists_as_of(), std::string(text)}, starts_lease);
@@ -110,6 +117,8 @@ void VoteGate::on_check(core::Node node, const core::Reading& reading) {
 }
 
 void VoteGate::on_verified(core::Node node, const core::Verification* found) {
+  if (found != nullptr && found->reading.settling)
+    order_refusals_[node].clear();  // another client has begun it
   if (found != nullptr) unproven_.on_verified(node, *found);
   guard_.on_verified(node, found, unproven_.report(node));
   if (found != nullptr) {
@@ -140,6 +149,7 @@ void VoteGate::on_clock_read(core::Node node, const core::Reading* reading) {
 }
 
 void VoteGate::on_order_result(core::Node node, core::OrderResult result) {
+  if (result != core::OrderResult::failed) order_refusals_[node].clear();
   guard_.on_order_result(node, result);
   run_commands();
   scheduler_.finish_event();

@@ -65,6 +65,7 @@ class VoteGate {
   void on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text);
   void on_verified(core::Node node, const core::Verification* found);
   void on_order_result(core::Node node, core::OrderResult result);
+  void on_order_refused(core::Node node, std::string_view why) { order_refusals_[node] = why; }
   void on_voters(core::Node node, const std::string* stored) { guard_.on_voters(node, stored); }
   void on_clock_read(core::Node node, const core::Reading* reading);
   void on_prompt_answer(core::Node node, const core::PromptAnswer& answer);
@@ -114,7 +115,8 @@ class VoteGate {
   Listener& listener_;
   NodeGuard guard_;
   UnprovenVotes unproven_;
-  std::vector<HeldVote> early_votes_;  // held back until the list of voting nodes is known
+  core::PerNode<std::string> order_refusals_{};  // why a quarantine cannot begin; only explains errors
+  std::vector<HeldVote> early_votes_;            // held back until the list of voting nodes is known
 };
 
 }  // namespace redlock::client

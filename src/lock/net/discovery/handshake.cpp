@@ -60,8 +60,12 @@ std::string Handshake::begin() {
   else if (url_.has_password)
     add(Command::auth, {"AUTH", url_.password});
   if (url_.database != 0) add(Command::select, {"SELECT", std::to_string(url_.database)});
-  add(Command::client_id, {"CLIENT", "ID"});
-  add(Command::set_name, {"CLIENT", "SETNAME", kClientName});
+  if (omits_client_) {
+    add_shortcoming(shortcoming(Command::client_id) + " (the server disconnected during the handshake)");
+  } else {
+    add(Command::client_id, {"CLIENT", "ID"});
+    add(Command::set_name, {"CLIENT", "SETNAME", kClientName});
+  }
   add(Command::info, {"INFO", "server"});
   if (wants_replication_) add(Command::replication, {"INFO", "replication"});
   if (!url_.tag.empty() && !has_mode(url_)) add(Command::member, {"CLUSTER", "MYID"});

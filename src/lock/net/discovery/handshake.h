@@ -55,6 +55,9 @@ class Handshake {
   void want_master() { wants_master_ = wants_replication_ = true; }
   void want_replication() { wants_replication_ = true; }
   void allow_cluster_member() { allows_cluster_member_ = true; }
+  // Some proxies disconnect on a command that they do not know. Returns whether this changes the next
+  // begin().
+  bool omit_client_commands(bool omit) { return std::exchange(omits_client_, omit) != omit; }
   // Sets the password for the next begin().
   void use_password(std::string password) {
     url_.password = std::move(password);
@@ -119,6 +122,7 @@ class Handshake {
   bool wants_master_ = false;
   bool wants_replication_ = false;
   bool allows_cluster_member_ = false;
+  bool omits_client_ = false;
   std::vector<redis::Value> facts_;
   redis::Verifier verifier_;
   core::Verification verification_;

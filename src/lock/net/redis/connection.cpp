@@ -314,6 +314,7 @@ void Connection::on_received() {
       case redis::Decoder::Status::broken:
         return on_protocol_error(stream_.problem());
       case redis::Decoder::Status::value:
+        if (value.type == redis::Value::Type::error) redis::name_script_command(value.text);
         if (state_ == State::up) login_.on_reply(value);
         if (state_ == State::connecting) {
           on_handshake(value);
@@ -344,11 +345,14 @@ void Connection::on_stream_error(const StreamError& error) {
   if (error.kind == Kind::tls) return fail("TLS: ", error.text);
   if (error.kind == Kind::refused) return fail("refused: ", error.text);
   if (state_ == State::up) return fail("connection lost: ", error.text);
-  // A server that expects TLS closes an unencrypted connection without an answer.
+  if (handshake_.omit_client_commands(true)) return connect(std::nullopt);
+  // A server that expects TLS closes an unencrypted connection without an answer. So does twemproxy, which
+  // must stay refused: it would run a batch of locks on the shard of the first one.
   std::string why = error.text;
   if (handshake_.heard_nothing() && !url_.tls && !locator_.address().host.empty())
     why += " before any reply arrived; if the server uses TLS on this port, use rediss://";
-  fail("connection lost during the handshake: ", why);
+  fail("connection lost during the handshake: ",
+       why + "; a proxy must answer INFO, TIME and EVALSHA, which twemproxy does not");
 }
 
 void Connection::on_dead() {
@@ -383,6 +387,7 @@ void Connection::go_down(Failure failure) {
   silence_.cancel();
   recovery_.cancel();
   if (login_.provider()) login_.provider()->cancel();
+  handshake_.omit_client_commands(false);
   write_failed_.reset();
   up_event_due_ = false;
 

@@ -45,6 +45,13 @@ RedisNode::RedisNode(HostContext& shared, const NodeUrl& url, core::Node node, C
 Connection::Events RedisNode::connection_events() {
   Connection::Events events;
   events.reply = [this](const client::RequestTag& tag, const core::Reply& reply, std::string_view text) {
+    // The result of a release has no room for the reason.
+    const bool cannot_release = reply.kind == core::ReplyKind::failed && !reply.nothing_sent &&
+                                tag.machine == client::Machine::release &&
+                                redis::lacks_command(std::string(text));
+    if (cannot_release && shared_.log && !std::exchange(warned_of_release_, true))
+      shared_.log(LogLevel::error,
+                  "node " + connection_.url().label() + " cannot release locks: " + std::string(text));
     client().on_reply(node_, tag, reply, text);
   };
   if (shared_.guarded)
@@ -95,7 +102,8 @@ core::Verification RedisNode::completed(core::Verification found) {
   if (found.lacks_receipt()) connection_.verifier().expect_new_receipt();
   connection_.schedule().verified(found);
   // A short check may be permitted, so only another verification can tell the next votes why they fail.
-  if (found.reading.failed == Cause::permission) connection_.schedule().unanswered();
+  if (found.reading.failed == Cause::permission || found.reading.failed == Cause::other)
+    connection_.schedule().unanswered();
   return found;
 }
 
@@ -223,6 +231,8 @@ void RedisNode::carry_out(const core::GuardOrder& order) {
   raw(resp, 1, core::Guard::kVerifyEvery, [this](const RawAnswer& answer) {
     const auto result =
         answer.cause == Cause::none ? redis::read_order_result(answer.values.front()) : std::nullopt;
+    if (result == core::OrderResult::failed && redis::lacks_command(answer.values.front().text))
+      client().on_order_refused(node_, text_without(answer.values.front().text, {}));
     client().on_order_result(node_, result.value_or(core::OrderResult::failed));
   });
 }

@@ -13,6 +13,9 @@ namespace redlock::net {
 namespace {
 
 constexpr core::Millis kAskAgain{10000};
+// Some proxies disconnect on HELLO or SUBSCRIBE, which also fails the requests for locks. After this many
+// disconnects in a row, the client asks only every ten minutes.
+constexpr int kMaxDisconnects = 3;
 // A node sends at most one hand-over message for each request to enter the wait queue. It may send this many
 // more before the client ends the connection. Without this limit, anybody who may publish on the node could
 // flood the client.
@@ -65,6 +68,7 @@ void Subscription::subscribe() {
                 if (answer.cause != Cause::none || answer.values.front().type != redis::Value::Type::push)
                   return on_refusal(answer, "SUBSCRIBE is unavailable");
                 asked_ = false;
+                disconnects_ = 0;
                 refusal_.clear();
                 set(true);
               });
@@ -76,8 +80,12 @@ void Subscription::on_refusal(const RawAnswer& answer, std::string_view what) {
   asked_ = false;
   name_subscriber(core::kNobody);
   if (!ask_again_at_) ask_again_at_ = os::transport_clock() + kAskAgain;
-  if (answer.cause != Cause::none) return;
-  const redis::Value& said = answer.values.front();
+  const bool disconnects = answer.cause == Cause::disconnected && ++disconnects_ >= kMaxDisconnects;
+  if (disconnects) ask_again_at_ = os::transport_clock() + 60 * kAskAgain;
+  if (answer.cause != Cause::none && !disconnects) return;
+  const redis::Value said = disconnects
+                                ? redis::Value{redis::Value::Type::error, 0, "the server disconnects", {}}
+                                : answer.values.front();
   if (redis::cause_of_error(said.text) == Cause::no_owner) {
     ask_again_at_ = os::transport_clock() + kAskAgain / 20;
     return;
@@ -94,7 +102,7 @@ void Subscription::on_refusal(const RawAnswer& answer, std::string_view what) {
 void Subscription::on_up() {
   up_ = true;
   hand_overs_left_ = std::max(hand_overs_left_, kUnexpected);
-  if (!channel_.empty()) ask();
+  if (!channel_.empty() && (disconnects_ < kMaxDisconnects || !ask_again_at_)) ask();
 }
 
 void Subscription::on_down() {

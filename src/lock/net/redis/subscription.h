@@ -81,6 +81,7 @@ class Subscription {
   bool asked_ = false;
   bool subscribed_ = false;
   std::int64_t hand_overs_left_ = 0;  // how many more messages the node may send
+  int disconnects_ = 0;               // how many requests in a row have ended with their connection
   std::string refusal_;               // the last refusal that was logged
   std::optional<core::Micros> ask_again_at_;
 };

@@ -73,9 +73,10 @@ TEST(ConnectionFaults, SurvivesACloseAtEveryByteOfTheHandshake) {
   const std::string hello = ":100\r\n+OK\r\n$21\r\n# Server\r\nrun_id:fake\r\n";
   for (std::size_t k = 0; k < hello.size(); ++k) {
     FakeServer server([&](int connection, const Arguments& arguments) -> Act {
-      if (connection > 0)
+      if (connection > 1)
         return after_handshake([](int, const Arguments& w) { return friendly(w); })(connection, arguments);
-      return {.bytes = hello.substr(0, k), .close = true};
+      // The first attempt includes a second connection, without the CLIENT commands.
+      return {.bytes = hello.substr(connection == 0 ? 0 : hello.find('$'), k), .close = true};
     });
     Transport transport(tcp_url(server.port()));
     const auto kept = transport.acquire("k");
