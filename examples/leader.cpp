@@ -60,13 +60,8 @@ std::stop_token stop_on_signal() {
   return source.get_token();
 }
 
-// Works as the leader until the lease is lost or `shutdown` fires.
-void lead(const redlock::Lease& lease, const std::stop_token& shutdown) {
-  std::stop_source term;
-  const auto step_down = [&term] { term.request_stop(); };
-  const std::stop_callback on_lost(lease.lost(), step_down);
-  const std::stop_callback on_shutdown(shutdown, step_down);
-
+// Works as the leader until `term` fires, because the lease is lost or the process shuts down.
+void lead(const redlock::Lease& lease, const std::stop_token& term) {
   std::mutex mutex;
   std::condition_variable_any sleeper;  // unlike sleep_for(), it can be interrupted by a stop token
   std::unique_lock lock(mutex);
@@ -74,8 +69,10 @@ void lead(const redlock::Lease& lease, const std::stop_token& shutdown) {
     const auto at = now();
     const auto left = lease.valid_for();
     if (left > kMaxStepTime) print(at, "works, safe until " + std::to_string((at + left).count()));
-    sleeper.wait_for(lock, term.get_token(), kStepInterval, [] { return false; });
+    sleeper.wait_for(lock, term, kStepInterval, [] { return false; });
   }
+  const auto loss = lease.why_lost();
+  print(now(), "leads no more: " + (loss ? loss->message() : "shutting down"));
 }
 
 }  // namespace
@@ -92,18 +89,7 @@ int main(int argc, char** argv) {
     return 64;
   }
 
-  while (!shutdown.stop_requested()) {
-    print(now(), "stands by");
-    // Without the option `wait`, acquire() waits as long as necessary, both for other leaders and for nodes
-    // that are down.
-    auto lease = manager->acquire(argv[1], {.ttl = kTtl, .stop = shutdown});
-    if (!lease) {
-      if (lease.error().code == redlock::ErrorCode::cancelled) break;
-      std::cerr << lease.error().message() << '\n';
-      return 69;
-    }
-    lead(*lease, shutdown);
-    const auto at = now();  // a step must not start after this time
-    print(at, "leads no more: " + std::string(to_string(lease->release())));
-  }
+  const auto ended = manager->campaign(argv[1], {.ttl = kTtl, .stop = shutdown}, lead);
+  if (!ended) std::cerr << ended.error().message() << '\n';
+  return ended ? 0 : 69;
 }

@@ -100,9 +100,19 @@ TEST_F(LeaderTest, AnotherProcessTakesOverAndTwoNeverLead) {
   ASSERT_NE(third, second);
 
   // After SIGTERM the leader hands over: it releases the lock at once, instead of letting it expire.
+  const auto count_keys = [](const std::string& token) {
+    int count = 0;
+    for (int i = 0; i < 5; ++i) count += servers()[i].command({"GET", "lock:captain"}) == token ? 1 : 0;
+    return count;
+  };
+  std::string token;
+  ASSERT_TRUE(eventually([&, node = 0]() mutable {
+    token = servers()[node++ % 5].command({"GET", "lock:captain"});
+    return token.size() >= 32 && count_keys(token) >= 3;
+  }));
   process(third).signal(SIGTERM);
   EXPECT_EQ(process(third).wait(), 0) << process(third).output();
-  EXPECT_THAT(process(third).output(), HasSubstr("leads no more: released"));
+  EXPECT_LT(count_keys(token), 3);
   const int fourth = next_leader();
   ASSERT_GE(fourth, 0);
 
