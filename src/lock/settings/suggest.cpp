@@ -43,10 +43,10 @@ std::optional<std::string> nearest(std::string_view name, const std::vector<std:
   };
   std::size_t min_distance = kMaxEdits + 1;
   for (const std::string& candidate : known) {
-    const std::size_t far = distance(bare(name), bare(candidate));
-    const bool alike = far <= (std::min(bare(name).size(), bare(candidate).size()) > 4 ? kMaxEdits : 1);
-    if (alike && far < min_distance) {
-      min_distance = far;
+    const std::size_t edits = distance(bare(name), bare(candidate));
+    const bool alike = edits <= (std::min(bare(name).size(), bare(candidate).size()) > 4 ? kMaxEdits : 1);
+    if (alike && edits < min_distance) {
+      min_distance = edits;
       best = candidate;
     }
   }
