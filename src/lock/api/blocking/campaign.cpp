@@ -34,7 +34,7 @@ expected<void, Error> LockManager::campaign(std::string_view name, AcquireOption
     // The first attempt does not wait, or a standby could take an `invalid` days later for a mistake in its
     // own configuration. By then, a single node may be the cause.
     options.wait = is_first ? std::optional(core::Millis{0}) : std::nullopt;
-    const auto served =
+    auto served =
         run_under(acquire_from(manager, name, AcquireOptions(options), {.retries = true}), serve_term);
     if (served || options.stop.stop_requested()) return {};
     const ErrorCode code = served.error().code;
