@@ -55,6 +55,7 @@ struct HostContext : HostConfig, StreamContext {
   // have expired, so it settles longer by GuardOptions::grace. This interval must be well below that grace.
   core::Millis ask_again{5000};
   bool warned_of_database = false;  // see lock/redis/other_databases.h
+  bool warned_of_release = false;
   redis::Encoder encoder;
   RandomPool random;
   // The replies to requests that were not sent (NodeEvents::withheld). They are delivered at the end of the

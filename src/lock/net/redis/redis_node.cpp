@@ -49,7 +49,7 @@ Connection::Events RedisNode::connection_events() {
     const bool cannot_release = reply.kind == core::ReplyKind::failed && !reply.nothing_sent &&
                                 tag.machine == client::Machine::release &&
                                 redis::lacks_command(std::string(text));
-    if (cannot_release && shared_.log && !std::exchange(warned_of_release_, true))
+    if (cannot_release && shared_.log && !std::exchange(shared_.warned_of_release, true))
       shared_.log(LogLevel::error,
                   "node " + connection_.url().label() + " cannot release locks: " + std::string(text));
     client().on_reply(node_, tag, reply, text);

@@ -82,7 +82,6 @@ class RedisNode final : public NodeLink {
 
   std::unique_ptr<Slot> slot_;
   core::Micros look_for_mark_at_{0};
-  bool warned_of_release_ = false;
   bool has_unsent_votes_ = false;
   Wait wait_ = Wait::none;
   bool closed_ = false;
