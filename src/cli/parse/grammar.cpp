@@ -237,7 +237,7 @@ std::string flock_option_error(std::span<const std::string> arguments, const Com
     const std::string next = i + 1 < arguments.size() ? arguments[i + 1] : "";
     if (!arguments[i].starts_with('-') && !next.starts_with('-')) break;  // later options are the program's
     add_flock_equivalent(words, arguments[i], next);
-    if (words.size() == 2) return {};
+    if (words.size() == 2 && !options::has_term("-x -e --exclusive", arguments[i])) return {};
   }
   if (words.size() == 2) return {};
   add_typed_options(words, "run", line);

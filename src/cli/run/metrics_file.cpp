@@ -89,9 +89,8 @@ std::optional<std::string> metrics_file_error(const std::string& path) {
 void update_metrics_file(const std::string& path, const std::string& lock, const RunRecord& run,
                          const Output& output) {
   const Descriptor directory = lock_directory(path);
-  constexpr std::size_t kMaxBytes = 4U
-                                    << 20U;  // RunMetrics::kMaxLocks of the longest names need a fifth of it
-  std::error_code ignored;                   // The command may have put a pipe there, which would block.
+  constexpr std::size_t kMaxBytes = 4U << 20U;  // five times RunMetrics::kMaxLocks of the longest names
+  std::error_code ignored;                      // The command may have put a pipe there, which would block.
   const auto former =
       std::filesystem::is_regular_file(path, ignored) ? options::read_file(path, kMaxBytes) : std::string();
   auto metrics = former ? RunMetrics::parse(*former) : std::nullopt;

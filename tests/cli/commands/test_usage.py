@@ -26,6 +26,8 @@ MISTAKES = [
     (["run", "--timeout=.5", "n", "true"], ("'--timeout'", "--wait 0.5s NAME")),
     (["run", "-snE3", "n", "--", "true"], "--shared --try --conflict-exit-code 3 NAME"),
     (["run", "-E", "9", "--ttl", "7s", "-xw", "60", "n", "--", "true"], "--conflict-exit-code 9 --wait 60s --ttl 7s NAME"),
+    (["run", "-x", "-w", "540", "n", "--", "true"], ("'-x'", "run --wait 540s NAME")),
+    (["run", "--exclusive", "--timeout", "540", "n", "true"], ("'--exclusive'", "run --wait 540s NAME")),
     (["run", "-w", "soon", "n", "--", "true"], "--wait DURATION"),
     (["agent", "--strict-ttl"], ("--strict-ttl", "removed", "max_ttl")),
     (["status", "--long-locks"], ("--long-locks", "removed")),
