@@ -38,6 +38,7 @@ void Model::cut_off(std::optional<ErrorCode> why, bool hangs, Millis quarantine)
 void Model::set_outage(std::optional<ErrorCode> why, bool hangs, Millis quarantine) {
   const bool changes = cut_off_.has_value() != why.has_value();
   cut_off_ = why;
+  quarantine = std::min<Millis>(quarantine, std::chrono::years{100});  // or the clock would overflow
   quarantine_ends_ = quarantine > Millis{0} ? std::optional(now_ + quarantine) : std::nullopt;
   for (const HeldPtr& call : waiters_)
     if (changes && call->request.patient) set_deadline(*call);

@@ -89,6 +89,13 @@ TEST_F(ErrorsInWorld, OnlyAMutexWithLittlePatienceFailsInAQuarantine) {
   EXPECT_EQ(world_.now(), 30s);
 }
 
+TEST_F(ErrorsInWorld, TheLongestQuarantineDoesNotEndAtOnce) {
+  world_.quarantine(std::chrono::milliseconds::max());
+  const auto lease = locks_.acquire("a", {.wait = 1h});
+  ASSERT_FALSE(lease);
+  EXPECT_GT(lease.error().time_left, 24h);
+}
+
 TEST_F(ErrorsInWorld, AnOutageThatReplacesAQuarantineDoesNotEndWithIt) {
   world_.quarantine(1s);
   world_.cut_off();
