@@ -22,7 +22,7 @@ void SendWindow::expect(std::optional<core::Micros> wait) {
 }
 
 void SendWindow::protect(core::Millis ttl, core::Instant now) {
-  if (ttl < 4 * round_trip_.value_or(latency_)) return;  // no limit would meet W4, and all calls would pay
+  if (ttl < 6 * round_trip_.value_or(latency_)) return;  // no limit meets its target; all calls would pay
   if (ttl > shortest_ttl_ && !core::passed(protected_until_, now)) return;
   shortest_ttl_ = ttl;
   protected_until_ = now + ttl;

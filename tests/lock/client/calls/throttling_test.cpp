@@ -136,11 +136,12 @@ TEST_F(Throttling, ADeadlineCountsFromTheCall) {
 
 TEST_F(Throttling, ATtlThatIsTooShortForTheNetworkFailsNoOtherCall) {
   std::vector<const Caller*> others;
-  for (int round = 0; round < 20; ++round) {
-    if (round % 5 == 1) burst(1, {.ttl = 100ms, .wait = 0s, .watchdog = false});
+  for (int round = 0; round < 40; ++round) {
+    // The longer TTL has room for the shortest round trip, but not for the usual variation.
+    if (round % 5 == 1) burst(1, {.ttl = round < 20 ? 100ms : 170ms, .wait = 0s, .watchdog = false});
     burst(20, {.wait = 100ms});
     for (auto one = callers.end() - 20; one != callers.end(); ++one) others.push_back(one->get());
-    nodes->advance(40ms);
+    nodes->advance(round % 10 == 0 ? 40ms : 46ms);
     answer_round();
   }
   EXPECT_EQ(std::ranges::count_if(others, [](const Caller* one) { return !one->lease; }), 0);

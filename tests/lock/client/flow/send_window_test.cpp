@@ -174,16 +174,16 @@ TEST_F(SendWindowTest, AShortTtlLowersTheTarget) {
   EXPECT_NEAR(window.limit(), 10, 1);
 }
 
-TEST_F(SendWindowTest, ATtlOfLessThanFourRoundTripsIsIgnored) {
+TEST_F(SendWindowTest, ATtlOfLessThanSixRoundTripsIsIgnored) {
   send(1);
   serve(1, 40ms);
-  window.protect(159ms, host.time);
+  window.protect(239ms, host.time);
   EXPECT_EQ(window.limit(), kInitial);
   host.advance(1s);
   send(1);  // after an idle period, the round trip is measured anew
-  window.protect(159ms, host.time);
+  window.protect(239ms, host.time);
   EXPECT_EQ(window.limit(), kInitial);
-  window.protect(160ms, host.time);
+  window.protect(240ms, host.time);
   EXPECT_EQ(window.limit(), 32);
 }
 
