@@ -24,6 +24,9 @@ constexpr int kCyclesOfEach = 200;
 constexpr int kCycleNames = 16;
 constexpr int kExtendEvery = 20;
 constexpr auto kTtl = 2000ms;
+// Until a cut. Some connections must outlast the first use of both scripts for releases, which have 18 kB
+// each.
+constexpr std::size_t kMaxBytes = 60000;
 
 struct Count {
   int granted = 0;
@@ -88,8 +91,7 @@ TEST(CutConnection, TenThousandCyclesLeaveOnlyExpiringKeys) {
   RedisServer server({.durable = false, .password = {}, .settings = {}});
   std::minstd_rand random(7);
   Relay relay(server.port(), {.byte_by_byte = false, .cut_after = [&](int) {
-                                return std::optional<std::size_t>(
-                                    1 + random() % 25000);  // the text of a script has up to 9000 bytes
+                                return std::optional<std::size_t>(1 + random() % kMaxBytes);
                               }});
   const auto options = through(relay, "redis://");
   Count count;
@@ -119,8 +121,9 @@ TEST(CutConnection, AThousandCyclesOverTlsLeaveOnlyExpiringKeys) {
                                    "tls-cert-file " + pair.certificate_file, "tls-key-file " + pair.key_file,
                                    "tls-ca-cert-file " + ca.file(), "tls-auth-clients no"}});
   std::minstd_rand random(7);
-  Relay relay(tls_port, {.byte_by_byte = false,
-                         .cut_after = [&](int) { return std::optional<std::size_t>(1 + random() % 25000); }});
+  Relay relay(tls_port, {.byte_by_byte = false, .cut_after = [&](int) {
+                           return std::optional<std::size_t>(1 + random() % kMaxBytes);
+                         }});
   auto options = through(relay, "rediss://");
   options.tls.ca_file = ca.file();
   Count count;
