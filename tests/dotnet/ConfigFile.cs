@@ -26,6 +26,23 @@ public sealed class ConfigFile : IDisposable
         Assert.NotNull(second);
     }
 
+    [Fact]
+    public void AVariableThatWasSetInsideTheProcessIsReadOrRefused()
+    {
+        var options = new QuorumLockOptions();
+        options.LoadConfig(this.path);
+        Environment.SetEnvironmentVariable("REDLOCK_MAX_TTL", "soon");
+        try
+        {
+            var error = Assert.Throws<QuorumLockException>(() => new QuorumLockProvider(options));
+            Assert.Contains("REDLOCK_MAX_TTL", error.Message, StringComparison.Ordinal);
+        }
+        finally
+        {
+            Environment.SetEnvironmentVariable("REDLOCK_MAX_TTL", null);
+        }
+    }
+
     [Theory]
     [InlineData("max_ttl = 30s", ":1: unknown setting 'max_ttl'")]
     [InlineData("ttl = 500ms", "1 s")]

@@ -43,6 +43,20 @@ internal static unsafe partial class Native
         }
     }
 
+    /// <summary>On Unix, .NET changes only its own copy of the environment. A CLI that this process starts would get that
+    /// copy, and could use other nodes or another prefix than the native library.</summary>
+    public static void RefuseHiddenVariables()
+    {
+        var hidden = OperatingSystem.IsWindows() ? null : Environment.GetEnvironmentVariables().Keys.Cast<string>().FirstOrDefault(name =>
+            name.StartsWith("REDLOCK_", StringComparison.Ordinal) && Environment.GetEnvironmentVariable(name) != Marshal.PtrToStringUTF8(GetEnv(name)));
+        if (hidden is not null)
+        {
+            throw new QuorumLockException(
+                QuorumLockError.Invalid,
+                $"{hidden} was set inside this process, where LoadConfig() cannot read it. Set it before the process starts, or use QuorumLockOptions instead.");
+        }
+    }
+
     public static int Acquire(ulong manager, byte[][] names, in Options options, out ulong id)
     {
         var parts = names.Length == 1 ? stackalloc Name[1] : new Name[names.Length];
@@ -63,6 +77,9 @@ internal static unsafe partial class Native
 
     [LibraryImport(Library, EntryPoint = "redlock_open_config", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int OpenConfig(string? file, string[] settings, nuint count, out Manager manager);
+
+    [LibraryImport("libc", EntryPoint = "getenv", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint GetEnv(string name);
 
     [LibraryImport(Library, EntryPoint = "redlock_get_setting", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int GetSetting(ulong manager, string name);

@@ -37,6 +37,10 @@ internal sealed class NativeBackend : IBackend
         this.settings = new(options, logger, this.log);
         Native.Load();
         var (pairs, count) = (this.settings.Pairs, (nuint)this.settings.Pairs.Length / 2);
+        if (options.UsesConfig)
+        {
+            Native.RefuseHiddenVariables();
+        }
         var status = options.UsesConfig
             ? Native.OpenConfig(options.ConfigFile, pairs, count, out this.manager)
             : Native.Open(pairs, count, out this.manager);
