@@ -5,6 +5,7 @@ import json
 import socket
 import socketserver
 import threading
+from typing import Any
 
 from support import LIMIT, PATIENT, Node, OwnNodesTest, eventually, main
 
@@ -22,7 +23,7 @@ class DisconnectingProxy(socketserver.ThreadingTCPServer):
         self.refused: list[str] = []
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
-    def finish_request(self, request: socket.socket, client_address: object) -> None:
+    def finish_request(self, request: Any, client_address: object) -> None:
         def forward_replies() -> None:
             with contextlib.suppress(OSError):
                 while data := server.recv(65536):
@@ -94,7 +95,7 @@ class MissingCommands(OwnNodesTest):
                 node = self.without(command, parameters="?guard=off")
                 node.command("SET", "lock:job", "a" * 32, "EX", 600)
                 waiter = self.start(*PATIENT, "run", "--wait", "10m", "job", "--", "true")
-                eventually(lambda node=node: node.calls("set") >= 4, "the waiter polls")
+                eventually(lambda: self.cluster.nodes[-1].calls("set") >= 4, "the waiter polls")
                 node.command("DEL", "lock:job")
                 self.assertEqual(waiter.wait(LIMIT), 0)
 

@@ -185,7 +185,7 @@ class SqliteRecipes(unittest.TestCase):
 
             def transfer(**values: int) -> bool:
                 def run(statement: str) -> int:
-                    return session.run(re.sub(r":(\w+)", lambda name: str(values[name[1]]), statement), [])
+                    return session.run(re.sub(r":(\w+)", lambda name: str(values[str(name[1])]), statement), [])
 
                 run(begin)
                 is_accepted = run(check) == 2 and run(read) >= values["amount"]
