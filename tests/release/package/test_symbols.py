@@ -9,7 +9,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 
-INNER = re.compile(r"\bredlock::(\w+::)*(core|client|record|redis|os|net|sql|c|detail)::")
+INNER = re.compile(r"\bredlock::(\w+::)*(core|client|record|redis|os|net|sql|c|settings|detail)::")
 # Not for users: the components for databases and for tests call them.
 FOR_COMPONENTS = (
     "redlock::sql::add_driver(",
@@ -23,7 +23,7 @@ FOR_COMPONENTS = (
 # loader is a part of the C library; thread-local variables need it.
 NEEDED = {"libssl", "libcrypto", "libuv", "libstdc++", "libgcc_s", "libc", "libm"}
 # The C interface never loses or changes a function, whatever the SONAME.
-C_NAMES = "message open close acquire cancel valid_for release next_event provide_credentials"
+C_NAMES = "message open open_config get_setting close acquire cancel valid_for release next_event provide_credentials"
 C_FUNCTIONS = tuple(f"redlock_{name}" for name in C_NAMES.split())
 LOADER = "ld-linux"
 
