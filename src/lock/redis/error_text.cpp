@@ -131,6 +131,8 @@ void name_script_command(std::string& error_text) {
     text.remove_prefix(call + kCall.size());
     (names += names.empty() ? "" : " or ") += text.substr(0, text.find('\''));
   }
+  if (error_text.find("script: on @") != std::string::npos)  // Valkey 9.1 omits the hash
+    names = "the server does not say which; locks need GET, SET, DEL, PTTL, PEXPIRE and TIME";
   if (names.empty()) return;
   error_text = (is_denied ? "ERR The user executing the script can't run this command: "
                           : "ERR Unknown Redis command called from script: ") +
