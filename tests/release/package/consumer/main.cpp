@@ -7,6 +7,7 @@
 #include <redlock/async_client.h>
 #include <redlock/async_wait.h>
 #include <redlock/c.h>
+#include <redlock/config.h>
 #include <redlock/copyable_lease.h>
 #include <redlock/credentials.h>
 #include <redlock/detached.h>
@@ -67,6 +68,7 @@ void words() {
   expect(redlock::split_node_urls("redis://a,redis://b").size() == 2, "a list of URLs is split");
   expect(redlock::parse_node_url("redis://h:1/2")->label() == "h:1/2", "a URL is read and labelled");
   expect(redlock::LockName::make("").error().code == redlock::ErrorCode::invalid, "an empty name is refused");
+  expect(!redlock::load_config("/nonexistent/redlock.conf"), "a missing configuration file is refused");
   expect(redlock::printable("\n") == "\\x0a", "text is made printable");
   const redlock::Token token{1, 2};
   expect(redlock::Token::parse(token.to_string()) == token, "a token is read back");
