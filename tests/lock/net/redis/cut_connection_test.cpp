@@ -24,8 +24,8 @@ constexpr int kCyclesOfEach = 200;
 constexpr int kCycleNames = 16;
 constexpr int kExtendEvery = 20;
 constexpr auto kTtl = 2000ms;
-// Until a cut. Some connections must outlast the first use of both scripts for releases, which have 18 kB
-// each.
+// The relay cuts each connection after a random number of bytes, up to this one. Some connections must last
+// long enough to upload both scripts for releases, which have 18 kB each.
 constexpr std::size_t kMaxBytes = 60000;
 
 struct Count {
