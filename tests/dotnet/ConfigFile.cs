@@ -43,6 +43,26 @@ public sealed class ConfigFile : IDisposable
         }
     }
 
+    [Fact]
+    public void ADirectoryThatWasSetInsideTheProcessIsRefusedUnlessTheFileIsNamed()
+    {
+        QuorumLockOptions searching = new(), naming = new();
+        searching.LoadConfig();
+        naming.LoadConfig(this.path);
+        var before = Environment.GetEnvironmentVariable("XDG_CONFIG_HOME");
+        Environment.SetEnvironmentVariable("XDG_CONFIG_HOME", this.path + ".d");
+        try
+        {
+            using var provider = new QuorumLockProvider(naming);
+            var error = Record.Exception(() => new QuorumLockProvider(searching).Dispose());
+            Assert.Equal(!OperatingSystem.IsWindows(), error?.Message.Contains("XDG_CONFIG_HOME", StringComparison.Ordinal) ?? false);
+        }
+        finally
+        {
+            Environment.SetEnvironmentVariable("XDG_CONFIG_HOME", before);
+        }
+    }
+
     [Theory]
     [InlineData("max_ttl = 30s", ":1: unknown setting 'max_ttl'")]
     [InlineData("ttl = 500ms", "1 s")]

@@ -45,10 +45,11 @@ internal static unsafe partial class Native
 
     /// <summary>On Unix, .NET changes only its own copy of the environment. A CLI that this process starts would get that
     /// copy, and could use other nodes or another prefix than the native library.</summary>
-    public static void RefuseHiddenVariables()
+    public static void RefuseHiddenVariables(bool searchesForFile)
     {
+        bool IsRead(string name) => name.StartsWith("REDLOCK_", StringComparison.Ordinal) || (searchesForFile && name is "HOME" or "XDG_CONFIG_HOME");
         var hidden = OperatingSystem.IsWindows() ? null : Environment.GetEnvironmentVariables().Keys.Cast<string>().FirstOrDefault(name =>
-            name.StartsWith("REDLOCK_", StringComparison.Ordinal) && Environment.GetEnvironmentVariable(name) != Marshal.PtrToStringUTF8(GetEnv(name)));
+            IsRead(name) && Environment.GetEnvironmentVariable(name) != Marshal.PtrToStringUTF8(GetEnv(name)));
         if (hidden is not null)
         {
             throw new QuorumLockException(

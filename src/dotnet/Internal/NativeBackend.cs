@@ -39,7 +39,7 @@ internal sealed class NativeBackend : IBackend
         var (pairs, count) = (this.settings.Pairs, (nuint)this.settings.Pairs.Length / 2);
         if (options.UsesConfig)
         {
-            Native.RefuseHiddenVariables();
+            Native.RefuseHiddenVariables(options.ConfigFile is null);
         }
         var status = options.UsesConfig
             ? Native.OpenConfig(options.ConfigFile, pairs, count, out this.manager)
